@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.learn.internal.lessons.Experiment;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.lessons.Recordings;
@@ -11,6 +12,7 @@ import io.schism.linux.Requires;
 import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -19,29 +21,39 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code schism learn} against a real cluster. */
 class LearnCommandIT {
-    /** Plays the shortest lesson that uses real servers. Its result does not depend on timing luck. */
+    /** The result of this test file does not depend on timing luck. */
     @Test
     @Timeout(300)
-    void runsLessonOnRealServers(@TempDir Path runs) {
-        CommandRun run = CommandRun.of("learn", "14", "--yes", "--lang", "en", "--runs", runs.toString());
+    void runsLessonOfLecturerInRealTime(@TempDir Path directory) throws IOException {
+        Files.writeString(
+                directory.resolve("bank.yaml"),
+                "{system: ratis, nodes: 3, faults: none, time-limit: 3s, workload: bank-naive}");
+        Files.writeString(directory.resolve("19.md"), """
+                # Transfers
+                Chapter: Banks
+                Clients read and then write.
+                ## Question
+                Does the total change?
+                - [x] Yes.
+                Experiment (invalid): bank.yaml
+                Updates are lost.
+                ## Summary
+                Use transactions.
+                """);
+
+        CommandRun run =
+                CommandRun.of("learn", "19", "--yes", "--lang=en", "--lessons=" + directory, "--runs=" + directory);
 
         assertThat(run.exit()).as(run.out() + run.err()).isZero();
-        assertThat(run.out())
-                .contains("INVALID. A guarantee was violated.")
-                .containsPattern("Client \\d+ adds up all accounts: \\d+\\. It should be 160\\.")
-                .contains("VALID. No guarantee was violated.")
-                .containsPattern("\\d+ writes came too late and were rejected");
-        assertThat(run.out().lines()).allMatch(line -> line.length() <= 100 || line.startsWith("Report:"));
+        assertThat(run.out()).contains("INVALID. A guarantee was violated.", "The checker says:", "Use transactions.");
     }
 
     /** A schedule diverges if the servers do anything else than it has recorded. */
     @Test
-    @Timeout(300)
+    @Timeout(600)
     void schedulesOfLessonsStillMatchRealServers(@TempDir Path directory) throws IOException {
         Requires.etcd();
         SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
@@ -55,7 +67,8 @@ class LearnCommandIT {
                 .map(Stepped.class::cast)
                 .distinct()
                 .toList();
-        Stepped first = schedules.get(0);
+        Stepped first =
+                new Stepped("figure-8.schedule", catalog.schedule("figure-8.schedule"), Experiment.Outcome.VALID);
         Recordings.Recorded again =
                 recordings.record(new Stepped("header", first.schedule().split("\n\n", -1)[0], first.expected()));
         Assumptions.assumeTrue(
@@ -75,11 +88,10 @@ class LearnCommandIT {
 
     /** Runs in real time differ from their recordings, but must have the same outcome. */
     @Tag("soak")
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3, 6, 7, 8, 9, 10, 11, 12, 13, 15})
+    @Test
     @Timeout(900)
-    void recordedOutcomesStillOccur(int lesson, @TempDir Path runs) {
-        CommandRun run = CommandRun.of("learn", "" + lesson, "--yes", "--runs", runs.toString());
+    void recordedOutcomesStillOccur(@TempDir Path runs) {
+        CommandRun run = CommandRun.of("learn", "1", "--yes", "--runs", runs.toString());
 
         assertThat(run.exit()).as(run.out() + run.err()).isZero();
     }

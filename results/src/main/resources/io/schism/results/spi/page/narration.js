@@ -4,6 +4,9 @@
 /** What a step is told by, from the least to the most telling. */
 const TOPICS = ['input', 'message', 'progress', 'log', 'call', 'vote', 'commit', 'role', 'fault', 'note', 'violation'];
 
+/** The steps of a schedule that are told in place of their effects. */
+const FAULT_STEPS = ['heal', 'stop', 'crash', 'cut', 'heal-link', 'drop', 'backup', 'restore'];
+
 /** Names a range of entries in a log: by their names if it is short and has some, and otherwise by their indexes. */
 function describeEntries(log, from, to, names) {
   const MAX_NAMED = 6,
@@ -106,8 +109,11 @@ function describeEvent(run, index) {
     return describeTransfer(run, index);
   }
   if (event === 'step') {
-    const [kind, node] = note.text.split(' ');
-    return [kind === 'heal' ? 'fault' : 'input', hasText('step.' + kind) ? t('step.' + kind, node) : note.text];
+    const [kind, ...words] = note.text.split(/[ >]/);
+    return [
+      FAULT_STEPS.includes(kind) ? 'fault' : 'input',
+      hasText('step.' + kind) ? t('step.' + kind, ...words) : note.text,
+    ];
   }
   if (note) {
     return [event === 'violation' ? event : 'note', [note.node, note.text].filter(Boolean).join(' '), note.details];
@@ -115,7 +121,7 @@ function describeEvent(run, index) {
   if (call) {
     const text = event === 'completed' && call.outcome === 'ok' ? call.label : requestOf(call);
     const key = run.clientsOnly ? 'client.' + event : event === 'invoked' ? event : call.outcome;
-    return ['call', t('step.' + key, call.node, text)];
+    return ['call', t('step.' + key, call.node, text, call.client || t('the-client'))];
   }
   if (fault) {
     return ['fault', fault.sentences?.[event] ?? t('step.' + event, nameOfFault(fault))];
@@ -132,9 +138,9 @@ function describeEvent(run, index) {
 
 /** Returns the sentence for the events from `first` to `last`, its topic, and the next most telling thing as details. */
 function narrate(run, first, last) {
-  const { members, time, event } = run.events[last],
+  const { members, time, note } = run.events[last],
     leader = Object.values(members ?? {}).find(member => member.role === 'leader');
-  if (run.lockStep && time < STEP_NANOS && first === 0 && event !== 'violation' && leader) {
+  if (run.lockStep && time < STEP_NANOS && first === 0 && !note && leader) {
     return { topic: 'input', text: t('step.ready', leader.name, leader.term), details: '' };
   }
   const told = d3

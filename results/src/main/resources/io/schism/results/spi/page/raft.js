@@ -65,13 +65,23 @@ const nameOfFault = ({ family, name }) =>
 /** Returns a call as it was sent, without its response. */
 const requestOf = call => call.label.replace(/ → .*/, '');
 
+/** Returns the CSS class that colors a term. Consecutive terms differ, and the number is always shown too. */
+const classOfTerm = term => (term > 0 ? 'term-' + (term % 5) : '');
+
+/** The symbols of the entries that servers append for themselves, by the names that lessons give them. */
+const OWN_ENTRIES = new Map([
+  ['no-op', '∅'],
+  ['address', '@'],
+  ['config', '±'],
+]);
+
 const termOfEntry = (log, index) => (index > log.last ? 0 : log.runs.findLast(run => run.from <= index)?.term || 0);
 
 /**
  * Returns the indexes of the entries to draw, with null for a gap. The prefix that all members have committed is left
  * out, except for named entries. If the rest is too long, its start shows where the logs diverge.
  */
-function visibleIndexes(members, names, columns) {
+function visibleIndexes(members, names, columns, start) {
   const last = d3.max(members, member => member.log.last),
     agree = index => new Set(members.map(member => termOfEntry(member.log, index)).filter(Boolean)).size < 2;
   let common = Math.min(last - 1, ...members.map(member => member.commit));
@@ -79,22 +89,27 @@ function visibleIndexes(members, names, columns) {
     common--;
   }
   const named = Object.keys(names).map(key => parseInt(key)),
-    first = Math.max(1, Math.min(common + 1, ...named.filter(index => index > last - columns)));
+    // No row is empty, unless the page wants to start at a later entry.
+    ends = members.map(member => Math.max(start, member.log.last)),
+    first = Math.max(1, Math.min(common + 1, ...ends, ...named.filter(index => index > last - columns)));
   const head = Math.floor((columns - 1) / 2);
   return last - first < columns
     ? d3.range(first, last + 1)
     : [...d3.range(first, first + head), null, ...d3.range(last - (columns - head - 2), last + 1)];
 }
 
-/** Draws each member's log, one cell per entry. `names` names some entries, and `changed` are the latest events. */
-function drawLogEntries(element, members, names, changed = []) {
+/**
+ * Draws each member's log, one cell per entry. `names` names some entries, `changed` are the latest events, and
+ * `firstEntry` is the index at which a lesson starts.
+ */
+function drawLogEntries(element, members, names, { changed = [], firstEntry = 1 }) {
   const [LABELS_EM, CELL_EM] = [4.2, 3.6],
     width = element.clientWidth / parseFloat(getComputedStyle(element).fontSize);
-  const indexes = visibleIndexes(members, names, Math.max(3, Math.floor((width - LABELS_EM) / CELL_EM))),
+  const indexes = visibleIndexes(members, names, Math.max(3, Math.floor((width - LABELS_EM) / CELL_EM)), firstEntry),
     folded = indexes[0] - 1;
   const entry = ({ name: member, log, commit }, index) => {
     if (index === null || index > log.last) {
-      return h('span', { class: 'gap' }, index === null && '…');
+      return h('span', { class: 'gap' }, index === null && log.last > indexes[indexes.indexOf(null) - 1] && '…');
     }
     const term = termOfEntry(log, index),
       name = names[index + '/' + term],
@@ -102,13 +117,19 @@ function drawLogEntries(element, members, names, changed = []) {
     return h(
       'span',
       {
-        class: ['entry', index <= commit && 'committed', before && termOfEntry(before.log, index) !== term && 'new']
+        class: [
+          'entry',
+          classOfTerm(term),
+          index <= commit && 'committed',
+          before && termOfEntry(before.log, index) !== term && 'new',
+        ]
           .filter(Boolean)
           .join(' '),
         title: t(index <= commit ? 'entry.committed' : 'entry.uncommitted', index, term || '?'),
       },
-      name && h('b', {}, name),
-      !(name?.length > 3) && h('span', { class: 'term' }, term ? (name ? term : 't' + term) : '·'),
+      name && h(OWN_ENTRIES.has(name) ? 'i' : 'b', {}, OWN_ENTRIES.get(name) ?? name),
+      (OWN_ENTRIES.has(name) || !(name?.length > 3)) &&
+        h('span', { class: 'term' }, term ? (name ? term : 't' + term) : '·'),
     );
   };
   const row = member =>
@@ -116,9 +137,13 @@ function drawLogEntries(element, members, names, changed = []) {
       'div',
       { class: 'entries', id: 'log-' + member.name },
       h('b', {}, member.name),
-      folded > 0 && h('span', { class: 'prefix', title: t('logs.folded', formatCount(folded)) }, '…'),
+      folded > 0 && h('span', { class: 'prefix entry committed', title: t('logs.folded', formatCount(folded)) }, '…'),
       indexes.map(index => entry(member, index)),
     );
+  const shown = members.flatMap(({ log }) => indexes.map(index => names[index + '/' + termOfEntry(log, index)]));
+  const legend = [...OWN_ENTRIES]
+    .filter(([name]) => shown.includes(name))
+    .map(([name, symbol]) => symbol + ' ' + t('entry.' + name));
   const heading = index => index && (index < 10000 ? index : '…' + String(index).slice(-3));
   const inputs = [members.map(({ name, log, commit }) => [name, log, commit]), changed.map(event => event.time)];
   render(element, [inputs, indexes, names], () => [
@@ -132,5 +157,6 @@ function drawLogEntries(element, members, names, changed = []) {
     ),
     members.map(row),
     h('p', { class: 'hint' }, t('logs.entries')),
+    legend.map(text => h('p', { class: 'hint' }, text)),
   ]);
 }

@@ -9,11 +9,12 @@ const stepAt = time => Math.floor(time / STEP_NANOS);
 /** Returns the client calls of a recording. Where there are many, only those of the evidence are `notable`. */
 function callsOf({ timeline, lockStep }) {
   const FEW = 200;
-  return timeline.calls.map(([row, from, to, outcome, recorded, part], id) => {
+  return timeline.calls.map(([row, from, to, outcome, recorded, part, client], id) => {
     // In lock-step, all requests concern one list.
     const label = lockStep ? recorded.replace(/^append list/, 'write').replace(/^r list/, 'read') : recorded;
     return {
       id: 'call-' + id,
+      client: typeof client === 'number' ? t('client') + ' ' + client : client,
       node: timeline.nodes[row].name,
       from: from * 1e3,
       to: to < 0 ? Infinity : to * 1e3,
@@ -127,20 +128,19 @@ function entryNamesOf({ lockStep }, events, calls) {
  * Returns the indexes of the events at which the viewer stops. In lock-step, those end a step or the comments on it. In real
  * time, they exclude the calls of a busy workload, and the heartbeats and disk operations that change nothing.
  */
-function notableStops({ lockStep }, events) {
+function notableStops({ lockStep, skipped = [] }, events) {
   const effective = new Set(events.filter(event => event.state).map(event => event.message?.id));
-  const isComment = ({ event, fault }) => event === 'remark' || !!fault;
+
   const notable = ({ time, event, message, state, call }, index) => {
     if (lockStep) {
-      const next = events[index + 1];
-      return (
-        event === 'violation' || stepAt(next?.time) !== stepAt(time) || (isComment(next) && !isComment(events[index]))
-      );
+      const next = events[index + 1],
+        endsStep = stepAt(next?.time) !== stepAt(time) || next.event === 'remark';
+      return !next || ['remark', 'violation'].includes(event) || (endsStep && !skipped.includes(stepAt(time)));
     }
     if (message) {
       return !message.type.startsWith('heartbeat') || message.rejected || effective.has(message.id);
     }
-    return call ? call.notable : state || !['written', 'synced'].includes(event);
+    return call ? call.notable : event !== 'synced' && (state || event !== 'written');
   };
   return d3.range(events.length).filter(index => notable(events[index], index));
 }
@@ -156,8 +156,29 @@ const instancesOf = application =>
       faults: events.filter(event => event.healedNanos).map(fault => [fault.timeNanos, fault.healedNanos, fault.text]),
     }));
 
+/** Returns how a node is down after a step of a schedule, if it is. */
+const outageAt = (moment, node) => (moment?.down.includes(node) ? 'down' : moment?.paused?.includes(node) && 'pause');
+
+/** Returns the periods in which steps of a schedule have the same label. Steps without one are left out. */
+function periodsOf(moments, labelOf) {
+  const periods = [];
+  moments.map(labelOf).forEach((label, step, labels) => {
+    if (label && label !== labels[step - 1]) {
+      periods.push([step * STEP_NANOS, 0, label]);
+    }
+    if (label) {
+      periods.at(-1)[1] = (step + 1) * STEP_NANOS;
+    }
+  });
+  return periods;
+}
+
 /** Returns a timeline with what the nodes logged, and with the roles in the trace if it knows them better. */
-function annotatedTimeline({ timeline, trace, notes, faults, lockStep, clientsOnly, application }, events, calls) {
+function annotatedTimeline(
+  { timeline, trace, notes, faults, lockStep, clientsOnly, application, moments = [] },
+  events,
+  calls,
+) {
   const rolesOf = name =>
     events
       .filter(({ member, state }) => member === name && state?.term)
@@ -178,7 +199,10 @@ function annotatedTimeline({ timeline, trace, notes, faults, lockStep, clientsOn
         node.roles.length && !(lockStep && tracedPeriod(trace).every(end => !isFinite(end)))
           ? node.roles
           : rolesOf(node.name),
-      gaps: translated(node.gaps),
+      gaps: [
+        ...translated(node.gaps),
+        ...periodsOf(moments, at => outageAt(at, node.name) && t('down.' + outageAt(at, node.name))),
+      ],
       faults: translated(node.faults),
     })),
     partitions: timeline.partitions.map(partition => ({ ...partition, label: label(partition.label) })),
@@ -191,8 +215,8 @@ function annotatedTimeline({ timeline, trace, notes, faults, lockStep, clientsOn
 }
 
 /**
- * Decodes a recording once. A page may add `entryNames`, the election `timers` after each step, a time `until` which to
- * show it, the events of the user's `application`, and `clientsOnly` if its nodes are clients.
+ * Decodes a recording once. A page may add `entryNames`, the `moments` after each step, the steps that are `skipped`,
+ * a time `until` which to show it, the events of the user's `application`, and `clientsOnly` if its nodes are clients.
  */
 function decodeRecording(recording) {
   const calls = callsOf(recording),
@@ -207,12 +231,32 @@ function decodeRecording(recording) {
   };
 }
 
+/**
+ * Returns the packet, if any, of a message that no step delivers, given the moments since it was sent. On an open link it
+ * is just slow. One that is dropped or meets an outage is drawn only in the step that sends it.
+ */
+function undelivered(message, moments, dropped) {
+  const { from, to } = message,
+    blocked =
+      dropped ||
+      moments.some(
+        at => at.down.includes(from) || at.down.includes(to) || at.cut.some(link => link[0] === from && link[1] === to),
+      );
+  return blocked && moments.length > 1 ? [] : [{ message, fate: blocked ? 'lost' : undefined }];
+}
+
 /** Returns the messages to draw after the events from `first` to `last`: what arrives, what waits, and what is lost. */
-function packetsAt({ events, flights, lockStep }, first, last, everything) {
+function packetsAt({ events, flights, lockStep, moments, skipped }, first, last, everything) {
   const MAX_ARRIVALS = 3,
-    { members } = events[last],
+    { members, time } = events[last],
+    step = stepAt(time),
     sent = members ? flights.filter(flight => flight.sent <= last) : [];
-  const arriving = sent.filter(({ delivered }) => delivered >= first && delivered <= last);
+  const arriving = sent.filter(
+    ({ delivered }) =>
+      delivered >= first &&
+      delivered <= last &&
+      (!lockStep || (stepAt(events[delivered].time) === step && !skipped?.includes(step))),
+  );
   const waiting = sent.filter(
     ({ message, delivered }) => delivered > last && (everything || lockStep || !message.type.startsWith('heartbeat')),
   );
@@ -227,10 +271,20 @@ function packetsAt({ events, flights, lockStep }, first, last, everything) {
       !(restarts.get(flight.message.from) > flight.sent) &&
       flights.some(other => other.delivered),
   );
+  const dropped = ({ from, to }, index) =>
+    events
+      .slice(index, last + 1)
+      .some(
+        ({ event, note }) => event === 'step' && note.text.startsWith('drop ') && note.text.endsWith(from + '>' + to),
+      );
   return [
     ...queued([
       ...waiting.map(({ message }) => ({ message })),
-      ...lost.map(({ message }) => ({ message, fate: 'lost' })),
+      ...lost.flatMap(({ message, sent: index }) =>
+        moments
+          ? undelivered(message, moments.slice(stepAt(events[index].time), step + 1), dropped(message, index))
+          : { message, fate: 'lost' },
+      ),
     ]),
     ...(arriving.length > MAX_ARRIVALS ? [] : arriving.map(({ message }) => ({ message, progress: 1, current: true }))),
   ];
@@ -242,8 +296,11 @@ function frameAt(run, first, last, everything) {
     { time, members } = run.events[last],
     happened = run.events.slice(first, last + 1);
   const faults = run.faults.filter(fault => fault.begun <= time && (fault.healed ?? Infinity) > time);
-  const nodes = run.timeline.nodes.map(({ name, roles }) => {
-    const down = faults.find(fault => fault.down.includes(name))?.family,
+  const moment = run.moments?.[stepAt(time)],
+    cuts = [...faults.flatMap(fault => fault.cut), ...(moment?.cut ?? [])],
+    hasJoined = ({ name }) => !moment || run.moments.slice(0, stepAt(time) + 1).some(at => name in at.timers);
+  const nodes = run.timeline.nodes.filter(hasJoined).map(({ name, roles }) => {
+    const down = outageAt(moment, name) || faults.find(fault => fault.down.includes(name))?.family,
       raft = members?.[name],
       [, , , role, term] =
         roles.findLast(([, from, to]) => from <= time && (time < to || to >= run.timeline.end)) ?? [];
@@ -253,7 +310,7 @@ function frameAt(run, first, last, everything) {
       term: raft?.term ?? term ?? -1,
       down,
       raft,
-      timer: run.timers?.[stepAt(time)]?.[name],
+      timer: moment?.timers[name],
     };
   });
   const links = d3
@@ -261,17 +318,20 @@ function frameAt(run, first, last, everything) {
     .filter(({ from, to }) => from !== to)
     .map(link => ({
       ...link,
-      cut: faults.some(fault => fault.cut.some(([from, to]) => from === link.from && to === link.to)),
+      cut: cuts.some(([from, to]) => from === link.from && to === link.to),
       impaired: faults.some(fault => fault.impaired.includes(linkOf(link))),
     }));
-  const isNow = call => happened.some(event => event.call === call || (event.event === 'violation' && call.offending));
+  const isNow = call =>
+    (run.lockStep && stepAt(call.to) === stepAt(time)) ||
+    happened.some(event => event.call === call || (event.event === 'violation' && call.offending));
   const calls = run.calls
     .filter(call => call.from <= time && (call.notable || isNow(call)))
     .map(call => ({ ...call, pending: call.to > time, current: isNow(call) }))
     .sort((a, b) => a.current - b.current || Math.min(a.to, time) - Math.min(b.to, time))
     .slice(-RECENT_CALLS);
   const packets = packetsAt(run, first, last, everything).filter(
-    ({ fate, message }) => !fate || !faults.some(fault => fault.down.includes(message.from)),
+    ({ fate, message }) => !fate || !nodes.some(node => node.down && node.name === message.from),
   );
-  return { time, nodes, links, faults, packets, calls, changed: happened.filter(event => event.state) };
+  const clients = [...new Set(run.calls.map(call => call.client))].filter(Boolean).sort();
+  return { time, clients, nodes, links, faults, packets, calls, changed: happened.filter(event => event.state) };
 }

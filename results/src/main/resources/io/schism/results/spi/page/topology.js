@@ -1,4 +1,4 @@
-// Draws the cluster at one moment: its nodes and its client, the links, and the messages on them.
+// Draws the cluster at one moment: its nodes and its clients, the links, and the messages on them.
 // A frame is as in
 // io.schism.learn.internal.play.Frame. If messages are decoded, it has `packets`, and each node has a member `raft`.
 'use strict';
@@ -56,8 +56,10 @@ const describeLink = link =>
 /** Returns the third line of a node's card: its part in an open election, or else its value or commit index. */
 function detailOf(node, frame) {
   const { raft, term } = node,
-    decided = frame.nodes.some(other => other.role?.toLowerCase() === 'leader' && other.term === term);
-  if (raft?.term === term && raft.vote && !decided && !node.down && raft.role !== 'pre-candidate') {
+    chosen = frame.nodes.find(other => other.name === raft?.vote);
+  // A vote matters only while its candidate stands, even if the term has no leader any more.
+  const open = chosen?.role?.toLowerCase() === 'candidate' && chosen.term === term;
+  if (open && raft.term === term && !node.down && raft.role !== 'pre-candidate') {
     return raft.votes.length ? t('votes', raft.votes.length, frame.nodes.length) : t('voted', raft.vote);
   }
   const commit = raft?.commit ?? node.commit;
@@ -83,7 +85,7 @@ function topology(element, onSelect, onPacket) {
   const svg = d3.select(element).append('svg').attr('role', 'group').attr('aria-label', t('cluster'));
   const callLayer = svg.append('g'),
     linkLayer = svg.append('g'),
-    clientLayer = svg.append('g').attr('class', 'client'),
+    clientLayer = svg.append('g'),
     nodeLayer = svg.append('g'),
     flyingLayer = svg.append('g').attr('class', 'flying').attr('aria-hidden', true),
     packetLayer = svg.append('g');
@@ -258,6 +260,12 @@ function topology(element, onSelect, onPacket) {
             .attr('class', name)
             .attr('x', x)
             .attr('y', top + y);
+        group
+          .append('rect')
+          .attr('y', top + 7)
+          .attr('height', 25)
+          .attr('rx', 6)
+          .attr('class', 'term-color');
         text('name', left + 10, 26);
         text('epoch', -left - 10, 26);
         text('part', left + 10, 50);
@@ -286,6 +294,12 @@ function topology(element, onSelect, onPacket) {
       .attr('aria-pressed', node => (onSelect ? String(selected) === node.name : null));
     groups.select('.name').text(node => node.name);
     groups.select('.epoch').text(node => (node.term < 0 ? '' : t('term', node.term)));
+    const termWidth = node => (node.term < 0 ? 0 : page.textWidth(t('term', node.term), FONT + 'px') + 8);
+    groups
+      .select('.term-color')
+      .attr('class', node => 'term-color ' + classOfTerm(node.term))
+      .attr('x', node => -left - 6 - termWidth(node))
+      .attr('width', termWidth);
     const fit = text => page.fit(text, CARD.width - 14, FONT + 'px');
     groups.select('.part').text(node => (role(node) === 'leader' ? '★ ' : '') + t('role.' + role(node)));
     groups.select('.detail').text(node => fit(detailOf(node, frame)));
@@ -306,51 +320,66 @@ function topology(element, onSelect, onPacket) {
       .text(trouble);
   }
 
-  /** Draws the client with its latest call, and a line to each node that it waits for or has just heard from. */
-  function drawClient(calls) {
-    const [x, y] = places.get(CLIENT),
+  /** Draws each client with its latest call, and a line to each node that it waits for or has just heard from. */
+  function drawClients(calls, named) {
+    const PITCH = 76,
+      clients = named.length ? named : [CLIENT],
+      [x, middle] = places.get(CLIENT),
       width = CARD.width + 12;
-    const shown = [...new Map(calls.map(call => [call.node, call])).values()].filter(
-      call => (call.pending || call.current) && places.has(call.node),
+    const clientOf = call => call.client || CLIENT,
+      yOf = client => middle + PITCH * (clients.indexOf(client) - (clients.length - 1) / 2),
+      route = call => clientOf(call) + '/' + call.node;
+    const shown = [...new Map(calls.map(call => [route(call), call])).values()].filter(
+      call => (call.pending || call.current) && places.has(call.node) && clients.includes(clientOf(call)),
     );
-    const latest = shown.find(call => call.current) ?? shown.at(-1);
     const kind = call => (call.pending ? 'pending' : call.offending ? 'offending' : call.outcome);
     const groups = callLayer
       .selectAll('g')
-      .data(shown, call => call.node)
+      .data(shown, route)
       .join(enter => enter.append('g').call(group => ['line', 'path'].forEach(shape => group.append(shape))))
       .attr('class', call => 'request ' + kind(call));
     const end = call => places.get(call.node);
     groups
       .select('line')
-      .attr('x1', x)
-      .attr('y1', y)
+      .attr('x1', x + width / 2)
+      .attr('y1', call => yOf(clientOf(call)))
       .attr('x2', call => end(call)[0])
       .attr('y2', call => end(call)[1]);
     groups
       .select('path')
       .attr('d', call => (call.pending ? 'M-11,-11L13,0L-11,11z' : 'M11,-11L-13,0L11,11z'))
       .attr('transform', call => {
-        const [dx, dy] = [end(call)[0] - x, end(call)[1] - y];
-        return `translate(${x + 0.45 * dx},${y + 0.45 * dy}) rotate(${(Math.atan2(dy, dx) * 180) / Math.PI})`;
+        const [ax, ay] = [x + width / 2, yOf(clientOf(call))],
+          [dx, dy] = [end(call)[0] - ax, end(call)[1] - ay];
+        return `translate(${ax + 0.3 * dx},${ay + 0.3 * dy}) rotate(${(Math.atan2(dy, dx) * 180) / Math.PI})`;
       });
-    const text = latest && (latest.pending ? requestOf(latest) : latest.label).replace(/^key [^:]*: /, '');
-    clientLayer.attr('transform', `translate(${x},${y})`).attr('class', 'client ' + (latest ? kind(latest) : ''));
     clientLayer
-      .selectAll('rect')
-      .data([0])
-      .join('rect')
-      .attr('x', -width / 2)
-      .attr('y', -33)
-      .attr('width', width)
-      .attr('height', 66)
-      .attr('rx', 33);
-    clientLayer
-      .selectAll('text')
-      .data(text ? [t('client'), page.fit(text, width - 16, FONT + 'px')] : [t('client')])
-      .join('text')
-      .attr('y', (line, i) => (text ? 24 * i - 7 : 7))
-      .text(line => line);
+      .selectAll('g')
+      .data(clients)
+      .join(enter =>
+        enter.append('g').call(group =>
+          group
+            .append('rect')
+            .attr('x', -width / 2)
+            .attr('y', -33)
+            .attr('width', width)
+            .attr('height', 66)
+            .attr('rx', 33),
+        ),
+      )
+      .attr('transform', client => `translate(${x},${yOf(client)})`)
+      .each(function (client) {
+        const own = shown.filter(call => clientOf(call) === client),
+          latest = own.find(call => call.current) ?? own.at(-1),
+          text = latest && (latest.pending ? requestOf(latest) : latest.label).replace(/^(key|if) [^:]*: /, '');
+        d3.select(this)
+          .attr('class', 'client ' + (latest ? kind(latest) : ''))
+          .selectAll('text')
+          .data([client || t('client'), text].filter(Boolean))
+          .join('text')
+          .attr('y', (line, i) => (text ? 24 * i - 7 : 7))
+          .text(line => page.fit(line, width - 16, FONT + 'px'));
+      });
   }
 
   /**
@@ -363,12 +392,18 @@ function topology(element, onSelect, onPacket) {
       [dx, dy] = [bx - ax, by - ay],
       length = Math.hypot(dx, dy);
     const edge = Math.min((CARD.width / 2 + DOT + 8) / Math.abs(dx), (CARD.height / 2 + DOT + 8) / Math.abs(dy)),
-      share = edge + progress * (1 - 2 * edge) + (place * (2 * DOT + 3)) / length,
+      share = edge + progress * (1 - 2 * edge) + (place * (2 * DOT + 12)) / length,
       aside = (DOT + 1) / length;
     return `translate(${ax + share * dx + aside * dy}px,${ay + share * dy - aside * dx}px)`;
   }
 
   const isPlaced = message => places.has(message.from) && places.has(message.to);
+
+  /** Returns the transform that turns a shape toward the receiver of a message. */
+  function heading({ from, to }) {
+    const [[ax, ay], [bx, by]] = [places.get(from), places.get(to)];
+    return `rotate(${(Math.atan2(by - ay, bx - ax) * 180) / Math.PI})`;
+  }
 
   function drawDot(group, message) {
     const symbol = symbolOfMessage(message),
@@ -377,6 +412,11 @@ function topology(element, onSelect, onPacket) {
       .append('circle')
       .attr('class', 'halo')
       .attr('r', radius + 4);
+    group
+      .append('path')
+      .attr('class', 'tip')
+      .attr('d', `M${radius - 3},-9L${radius + 13},0L${radius - 3},9z`)
+      .attr('transform', heading(message));
     group.append('circle').attr('r', radius);
     group.append('text').attr('y', 7).text(symbol);
     group.append('path').attr('class', 'strike').attr('d', 'M-16,16L16,-16');
@@ -404,7 +444,9 @@ function topology(element, onSelect, onPacket) {
       .attr('class', packet => [classOfMessage(packet.message), packet.fate, packet.current ? 'current' : ''].join(' '))
       .attr('aria-label', describe)
       .attr('data-link', packet => packet.message.from + '-' + packet.message.to)
-      .style('transform', packet => along(packet.message, packet.progress ?? 0.08, packet.place));
+      .style('transform', packet => along(packet.message, packet.progress ?? 0.08, packet.place))
+      .select('.tip')
+      .attr('transform', packet => heading(packet.message));
   }
 
   /**
@@ -440,7 +482,7 @@ function topology(element, onSelect, onPacket) {
     places = layout(frame.nodes.map(node => node.name));
     drawLinks(frame, selected);
     drawNodes(frame, selected);
-    drawClient(frame.calls ?? []);
+    drawClients(frame.calls ?? [], frame.clients ?? []);
     drawPackets(frame.packets ?? []);
     if (sent) {
       launch(sent);

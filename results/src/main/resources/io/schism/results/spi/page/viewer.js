@@ -21,11 +21,15 @@ function updateLink(changes) {
  * @param {Function} [options.onSelect] makes nodes and links selectable; see topology.js
  * @param {Function} [options.onPacket] called with a packet that was chosen; by default, the viewer goes to its message
  * @param {Function} [options.onMove] called after the cursor has moved
+ * @param {Function} [options.onDraw] called with each frame before it is drawn
  * @param {Function} [options.onEnd] called when a lecturer steps beyond the last stop
  * @param {Function} [options.adjust] returns the frame to draw in place of a recorded one
  * @param {Function} [options.fetchLatest] resolves to the recording of a live cluster, when the user rewinds
  */
-function viewer(element, { onSelect, onPacket, onMove = () => {}, onEnd, adjust = frame => frame, fetchLatest } = {}) {
+function viewer(
+  element,
+  { onSelect, onPacket, onMove = () => {}, onDraw, onEnd, adjust = frame => frame, fetchLatest } = {},
+) {
   const STEP_MILLIS = 1100,
     MAX_NODES = 9,
     LIVE = 1000;
@@ -232,7 +236,7 @@ function viewer(element, { onSelect, onPacket, onMove = () => {}, onEnd, adjust 
               class: 'call-row ' + (call.offending && !call.pending ? 'offending' : outcome(call)),
               title: call.label,
             },
-            h('b', {}, call.node),
+            h('b', {}, (run.lockStep && call.client) || call.node),
             h('span', {}, call.pending ? requestOf(call) : call.label),
             h('i', {}, t(call.offending && !call.pending ? 'violation' : 'outcome.' + outcome(call))),
           ),
@@ -244,7 +248,7 @@ function viewer(element, { onSelect, onPacket, onMove = () => {}, onEnd, adjust 
     const members = frame.nodes.map(node => node.raft).filter(Boolean),
       steps = run?.trace.steps ?? [];
     if (members.length) {
-      drawLogEntries($('replication'), members, names, frame.changed);
+      drawLogEntries($('replication'), members, names, frame);
     } else {
       const period =
         steps.some(step => step.message) && [steps[0], steps.at(-1)].map(step => page.formatTime(step.time));
@@ -256,12 +260,13 @@ function viewer(element, { onSelect, onPacket, onMove = () => {}, onEnd, adjust 
   function recorded() {
     const [first, last] = eventsAt(position),
       { time } = now();
+    const clock = run.moments?.at(-1).clock ? ' · ' + formatSeconds(run.moments[stepAt(time)].clock) : '';
     // A trace need not have times, and those of the startup are not known.
     const untimed = time < 1e6 && now().members && t('viewer.event', last + 1);
     return {
       frame: adjust(frameAt(run, first, last, $input('everything').checked)),
       sentence: narrate(run, first, last),
-      moment: run.lockStep ? t('viewer.step', stepAt(time)) : untimed || page.formatTime(time),
+      moment: run.lockStep ? t('viewer.step', stepAt(time)) + clock : untimed || page.formatTime(time),
       names: run.names,
     };
   }
@@ -283,6 +288,7 @@ function viewer(element, { onSelect, onPacket, onMove = () => {}, onEnd, adjust 
     $('position').setAttribute('aria-valuetext', moment);
     setText($('play'), timer ? '❚❚' : '▶');
     $('live')?.toggleAttribute('disabled', !run);
+    onDraw?.(frame);
     if (drawable) {
       diagram.draw(frame, selected, sent);
       setText($('remark'), remarkOn(frame) || frame.remark || '');

@@ -6,6 +6,7 @@ import io.schism.core.internal.faults.PlanFile;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.input.InputValue;
+import io.schism.results.RecordedCall;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -291,6 +292,7 @@ public interface Replayer {
          * @param header the lines of its schedule file that precede the steps
          * @param steps the steps that have applied, each with its recording
          * @param moments the cluster before the first step, and after each
+         * @param calls the history, in the order of invocations
          * @param divergence how the first step of the schedule that differed from its recording did so; empty if none did
          */
         record State(
@@ -298,6 +300,7 @@ public interface Replayer {
                 String header,
                 List<String> steps,
                 List<Moment> moments,
+                List<Call> calls,
                 ViewerRecording recording,
                 Verdict verdict,
                 String divergence) {}
@@ -308,8 +311,32 @@ public interface Replayer {
          * @param timers for each node, the time since it last restarted its election timer, as a fraction of the shortest
          *     election timeout
          * @param waiting the messages that can be delivered, oldest first
+         * @param down the nodes that are stopped
+         * @param cut the links that are cut, each as its sender and its receiver
+         * @param clock the reading of the shared clock in nanoseconds, or 0 if there is none
          */
-        record Moment(Map<String, Double> timers, List<Waiting> waiting) {}
+        record Moment(
+                Map<String, Double> timers,
+                List<Waiting> waiting,
+                List<String> down,
+                List<List<String>> cut,
+                long clock) {}
+
+        /**
+         * A request and its outcome. Times are those of the recording.
+         *
+         * @param to the time of its completion, or -1
+         * @param request the value of the invocation, in JSON
+         * @param response the value of the completion, in JSON
+         */
+        record Call(
+                String node,
+                long from,
+                long to,
+                RecordedCall.Ending ending,
+                String f,
+                String request,
+                String response) {}
 
         /** A message, and the step that delivers it. */
         record Waiting(String step, ViewerRecording.Message message) {}

@@ -97,6 +97,8 @@ class LivePageIT {
                 assertThat(count(".request.offending")).isOne();
                 assertThat(count(".lane.cut")).isEqualTo(4);
                 assertThat(text("replication")).contains("x=");
+                assertThat(text("node-" + old)).contains("x = ").doesNotContain("votes");
+                assertThat(count("#log-" + old + " .entry:not(.prefix)")).isPositive();
                 assertThat(callUntilOk("read", old)).matches("\\? read \\d+ \\(no longer checked\\)");
 
                 // A new tab on a phone shows the same.
@@ -215,11 +217,25 @@ class LivePageIT {
                 browser.clickOn("#back");
                 browser.clickOn("#back");
                 browser.await("$('moment').textContent === 'step 1'");
-                step("#tick-n3", 2);
+                browser.clickOn("#tool-tick");
+                step("#node-n3", 2);
                 assertThat(count(".member[data-role=candidate]")).isOne();
                 assertThat(browser.evaluate("+document.querySelector('#node-n3 .elapsed').getAttribute('width')")
                                 .asDouble())
                         .isPositive();
+                browser.clickOn("#lecture");
+                browser.clickOn("#tool-drop");
+                step(".packet[data-link=n2-n3]", 3);
+                browser.clickOn("#tool-stop");
+                step("#node-n1", 4);
+                assertThat(count(".member.down")).isOne();
+                step("#deliver-all", 5);
+                step("#link-n2-n3 .handle", 7);
+                assertThat(count(".lane.cut")).isEqualTo(2);
+                step("#node-n1", 8);
+                assertThat(count(".member.down")).isZero();
+                browser.clickOn("#lecture");
+
                 browser.clickOn("#save");
                 assertThat(text("saved")).endsWith("1.schedule");
                 assertThat(browser.consoleErrors()).isEmpty();
@@ -231,7 +247,15 @@ class LivePageIT {
         assertThat(Files.readAllLines(runs.resolve("play/1.schedule")))
                 .filteredOn(line -> line.contains("->"))
                 .extracting(line -> line.substring(0, line.indexOf("->")).strip())
-                .containsExactly("timeout n2", "tick n3");
+                .containsExactly(
+                        "timeout n2",
+                        "tick n3",
+                        "drop vote n2>n3",
+                        "stop n1",
+                        "drop vote n2>n1",
+                        "cut n2 n3",
+                        "cut n3 n2",
+                        "start n1");
     }
 
     @Test
@@ -239,11 +263,12 @@ class LivePageIT {
         CommandRun export = CommandRun.of("learn", "--export", runs.toString());
         assertThat(export.exit()).as(export.err()).isZero();
         browser.setViewport(1280, 720, false);
-        browser.open(runs.resolve("18.html"));
+        browser.open(runs.resolve("10.html"));
 
         assertThat(List.of("n1", "n2", "n3", "n4", "n5").stream().map(LivePageIT::namedEntries))
                 .containsExactly("AC", "A", "AC", "", "B");
-        assertThat(count(".packet.lost")).isPositive();
+        assertThat(count("#node-n5.down")).isOne();
+        assertThat(text("replication")).contains("@ a started node's address");
         assertThat(browser.evaluate("$('position').value === $('position').max").asBoolean())
                 .as("the outcome is hidden")
                 .isTrue();
@@ -265,6 +290,13 @@ class LivePageIT {
 
         browser.press("End");
         assertThat(namedEntries("n2")).isEqualTo("B");
+
+        browser.open(runs.resolve("14.html"));
+        browser.clickOn("#choice-a");
+        browser.clickOn("#lecture");
+        assertThat(count(".actor")).isEqualTo(2);
+        assertThat(text("board")).contains("lockAnnaoutdated", "lockBenlease: 9 s left", "fileAAA");
+        assertThat(browser.evaluate(SMALLEST_TYPE).asDouble()).isGreaterThanOrEqualTo(20);
         assertThat(browser.consoleErrors()).isEmpty();
     }
 

@@ -2,9 +2,13 @@ package io.schism.explore.internal.run;
 
 import io.schism.api.system.LockStep;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.checkers.store.StoreRequest;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer.Stepwise;
 import io.schism.core.spi.run.Replayer.Stepwise.Moment;
@@ -19,9 +23,11 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.control.Node;
+import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.spi.viewer.ViewerRecorder;
@@ -30,10 +36,12 @@ import io.schism.results.spi.viewer.ViewerRecording.Note;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -115,6 +123,9 @@ public final class InteractivePlayer {
                     () -> ScheduleReplay.compare(line, applied).map(difference -> line.step() + " " + difference));
             if (applied.isPresent()) {
                 observe(cluster);
+                if (line.step().kind() == StepKind.BACKUP) {
+                    recorder.backedUp();
+                }
             }
         }
 
@@ -137,7 +148,14 @@ public final class InteractivePlayer {
                     timers,
                     messages.all().stream()
                             .map(held -> new Waiting(messages.stepFor(held).toString(), describe(held)))
-                            .toList()));
+                            .toList(),
+                    names(cluster.stopped()),
+                    messages.cutLinks().stream().map(Observer::names).toList(),
+                    cluster.elapsed()));
+        }
+
+        private static List<String> names(Collection<Node> nodes) {
+            return nodes.stream().map(Node::name).toList();
         }
 
         /** Returns the node that restarts its election timer in an event, by the rules of the Raft paper. */
@@ -182,8 +200,7 @@ public final class InteractivePlayer {
         }
 
         State state(Episode episode) {
-            List<String> nodes =
-                    episode.output().keySet().stream().map(Node::name).toList();
+            List<String> nodes = names(episode.output().keySet());
             RunInfo info = new RunInfo(
                     "play",
                     system,
@@ -215,16 +232,44 @@ public final class InteractivePlayer {
                                     story.rule().orElse("")));
                         });
             }
-            RunRecord run =
-                    new RunRecord(info, episode.history(), List.of(), episode.result(), List.of(), episode.roles());
+            RunRecord run = new RunRecord(
+                    info, withoutObservers(episode.history()), List.of(), episode.result(), List.of(), episode.roles());
             return new State(
                     info.software(),
                     new ScheduleFile(system, episode.shape(), List.of()).format(List.of()),
                     episode.lines().stream().map(Line::toString).toList(),
                     List.copyOf(moments),
+                    RecordedCall.of(episode.history()).stream()
+                            .map(Observer::callOf)
+                            .toList(),
                     ViewerRecording.of(run, start(episode.lines().size() + 1), recorder.trace(), notes),
                     episode.result().verdict(),
                     divergence.orElse(""));
+        }
+
+        /** Leaves out the watches of all keys, which serve the checker and would crowd out the clients' requests. */
+        private static History withoutObservers(History history) {
+            Set<Long> polls = RecordedCall.indices(RecordedCall.of(history).stream()
+                    .filter(call -> call.invocation().value() instanceof Map<?, ?> request
+                            && StoreRequest.of(call.invocation().f(), request) instanceof StoreRequest.Changes watch
+                            && watch.watched() == null)
+                    .toList());
+            return History.of(history.operations().stream()
+                    .filter(operation -> !polls.contains(operation.index()))
+                    .toList());
+        }
+
+        private static Stepwise.Call callOf(RecordedCall call) {
+            Operation invocation = call.invocation();
+            Operation completion = call.completion();
+            return new Stepwise.Call(
+                    Objects.requireNonNull(invocation.node()),
+                    call.start(),
+                    completion == null ? -1 : call.end(),
+                    call.ending(),
+                    invocation.f(),
+                    OperationJson.text(invocation.value()),
+                    OperationJson.text(completion == null ? null : completion.value()));
         }
 
         private static long start(int step) {

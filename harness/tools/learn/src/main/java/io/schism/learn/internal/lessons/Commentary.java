@@ -4,44 +4,64 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
- * What the comments of a lesson's schedule say. Each concerns the moment after the step above it. Immutable.
+ * A lesson's schedule and what its comments say. Each concerns the moment after the step above it. Immutable.
  *
+ * @param steps the steps, without their recordings
  * @param remarks the sentences that tell the story
- * @param marks the comments that start with {@code #:}, which tell {@code lesson.js} what to draw
+ * @param marks the comments that start with {@code #:}
  */
-record Commentary(List<Comment> remarks, List<Comment> marks) {
+record Commentary(List<String> steps, List<Remark> remarks, List<Mark> marks) {
     private static final Pattern TRANSLATION = Pattern.compile("# ([a-z]{2}): (.+)");
-    private static final Pattern HEADER = Pattern.compile("(system|cluster|set)\\s.*");
+    private static final Pattern HEADER = Pattern.compile("(system|cluster|set|old)\\s.*");
 
-    /** A comment, and the number of steps above it. */
-    record Comment(int step, String text) {}
+    /** A sentence, and the number of steps above it. */
+    record Remark(int step, String text) {}
 
-    /** Reads the comments that follow the header, in a language as far as they are translated. */
+    /**
+     * Reads what follows the header, in a language as far as it is translated.
+     *
+     * @throws IllegalArgumentException if a mark is malformed; the message names its line
+     */
     static Commentary of(String schedule, String language) {
-        List<Comment> remarks = new ArrayList<>();
-        List<Comment> marks = new ArrayList<>();
-        @Nullable Integer steps = null;
-        for (String line : schedule.lines().map(String::strip).toList()) {
+        List<String> steps = new ArrayList<>();
+        List<Remark> remarks = new ArrayList<>();
+        List<Mark> marks = new ArrayList<>();
+        List<String> lines = schedule.lines().map(String::strip).toList();
+        boolean begun = false;
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i);
             Matcher translation = TRANSLATION.matcher(line);
-            if (HEADER.matcher(line).matches()) {
-                steps = 0;
-            }
-            if (steps == null || line.isEmpty() || HEADER.matcher(line).matches()) {
+            boolean header = HEADER.matcher(line).matches();
+            begun |= header;
+            if (!begun || header || line.isEmpty()) {
                 continue;
             }
             if (!line.startsWith("#")) {
-                steps++;
+                steps.add(line.split("->", 2)[0].strip());
             } else if (line.startsWith("#:")) {
-                marks.add(new Comment(steps, line.substring("#:".length()).strip()));
+                marks.add(Mark.parse(i + 1, steps.size(), line.substring("#:".length())));
             } else if (!translation.matches()) {
-                remarks.add(new Comment(steps, line.substring(1).strip()));
+                remarks.add(new Remark(steps.size(), line.substring(1).strip()));
             } else if (translation.group(1).equals(language) && !remarks.isEmpty()) {
-                remarks.set(remarks.size() - 1, new Comment(steps, translation.group(2)));
+                remarks.set(remarks.size() - 1, new Remark(steps.size(), translation.group(2)));
             }
         }
-        return new Commentary(remarks, marks);
+        return new Commentary(steps, remarks, marks);
+    }
+
+    List<Mark> marks(Mark.Kind kind) {
+        return marks.stream().filter(mark -> mark.kind() == kind).toList();
+    }
+
+    /** Returns the marks of a kind below one step. */
+    List<Mark> marks(Mark.Kind kind, int step) {
+        return marks(kind).stream().filter(mark -> mark.step() == step).toList();
+    }
+
+    /** Returns the words of a step, counted from 1. The two ends of a link are two words. */
+    List<String> words(int step) {
+        return step == 0 ? List.of() : List.of(steps.get(step - 1).split("[\\s>]+"));
     }
 }

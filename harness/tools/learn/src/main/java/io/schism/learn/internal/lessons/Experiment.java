@@ -25,10 +25,6 @@ public sealed interface Experiment {
         VALID,
         /** A guarantee was violated. */
         INVALID,
-        /** After the fault, clients are served by a new leader. */
-        NEW_LEADER,
-        /** The leader does not change, and clients are unaffected. */
-        SAME_LEADER,
         /** The run was inconclusive and may be retried. */
         INCONCLUSIVE;
 
@@ -109,6 +105,15 @@ public sealed interface Experiment {
         public String command() {
             return "./schism play --lock-step " + name;
         }
+
+        /** Returns what to draw, or throws an {@link IllegalArgumentException} that names the file and the line. */
+        Storyboard storyboard(Recordings.Recorded recorded, String language) {
+            try {
+                return Storyboard.of(Commentary.of(schedule, language), recorded);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(name + ": " + e.getMessage(), e);
+            }
+        }
     }
 
     /** An event whose occurrence shows that a run exercised the behavior that the lesson is about. */
@@ -116,13 +121,7 @@ public sealed interface Experiment {
         /** The verification of every injected fault. No other event is required. */
         FAULTS,
         /** A leader was elected while a fault was active. */
-        NEW_LEADER,
-        /** A write was rejected with a conflict. */
-        CONFLICT,
-        /** A request had an indeterminate outcome. */
-        TIMEOUT,
-        /** A client requested revisions that had already been compacted. */
-        COMPACTION
+        NEW_LEADER
     }
 
     /**

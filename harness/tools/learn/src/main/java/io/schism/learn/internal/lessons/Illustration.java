@@ -30,6 +30,16 @@ public record Illustration(String software, ViewerRecording recording) {
                         ? callAt(all, at.nanos()).stream()
                         : Stream.empty())
                 .toList();
+        if (violation && spoken.isEmpty()) {
+            // The checker's own words go with its own evidence.
+            return new Illustration(
+                    run.info().software(),
+                    ViewerRecording.of(
+                            run,
+                            run.activity().end(),
+                            ViewerRecording.Trace.NONE,
+                            ViewerRecording.Note.ofViolation(run).stream().toList()));
+        }
         return of(run, spoken, violation);
     }
 
@@ -67,9 +77,18 @@ public record Illustration(String software, ViewerRecording recording) {
                     call.start() / NANOS_PER_MICRO,
                     completion == null ? -1 : completion.time() / NANOS_PER_MICRO,
                     call.ending().ordinal(),
-                    call.describe(),
-                    (offending ? Diagram.Part.OFFENDING : Diagram.Part.EVIDENCE).ordinal()));
+                    label(call),
+                    (offending ? Diagram.Part.OFFENDING : Diagram.Part.EVIDENCE).ordinal(),
+                    call.invocation().process()));
         }
         return encoded;
+    }
+
+    /** Describes a call as the lesson's sentences do: by the version in its response, if there is one. */
+    private static String label(RecordedCall call) {
+        long version = Counterexample.version(call);
+        return version < 0
+                ? call.describe()
+                : (call.invocation().f().equals("read") ? "read" : "write") + " → v" + version;
     }
 }

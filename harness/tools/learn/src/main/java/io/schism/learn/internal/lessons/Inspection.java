@@ -1,15 +1,11 @@
 package io.schism.learn.internal.lessons;
 
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.Operation;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
-import io.schism.learn.internal.lessons.Experiment.RequiredEvent;
 import io.schism.learn.internal.lessons.Phrases.Phrase;
-import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunRecord;
@@ -17,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /** Turns a run on real servers into the outcome and timeline that a lesson shows. */
 public final class Inspection {
@@ -30,16 +25,10 @@ public final class Inspection {
     public static LessonResult of(ClusterRun experiment, RunOutcome run) {
         RunRecord record = run.record();
         List<RoleChange> elections = electionsDuringFaults(record);
-        long conflicts = count(record, Inspection::isConflict);
-        long indeterminate = count(record, call -> call.outcome() == Operation.Type.INFO);
-        long compacted = count(record, call -> call.errorKind() == ErrorKind.COMPACTED);
         boolean conclusive = record.faults().stream().allMatch(FaultPeriod::verified)
                 && switch (experiment.requiredEvent()) {
                     case FAULTS -> true;
                     case NEW_LEADER -> !elections.isEmpty();
-                    case CONFLICT -> conflicts > 0;
-                    case TIMEOUT -> indeterminate > 0;
-                    case COMPACTION -> compacted > 0;
                 };
         Verdict verdict = run.result().verdict();
         if (verdict == Verdict.UNKNOWN || (verdict == Verdict.VALID && !conclusive)) {
@@ -51,18 +40,7 @@ public final class Inspection {
             timeline.sort(Comparator.comparingLong(Inspection::timeOf));
             return result(Outcome.INVALID, timeline, run);
         }
-        if (experiment.requiredEvent() == RequiredEvent.CONFLICT) {
-            timeline.add(Phrase.of("saw.refused", conflicts));
-        }
-        if (experiment.requiredEvent() == RequiredEvent.TIMEOUT) {
-            timeline.add(Phrase.of("saw.unanswered", indeterminate));
-        }
-        if (experiment.requiredEvent() == RequiredEvent.COMPACTION) {
-            timeline.add(Phrase.of("saw.forgotten", compacted));
-        }
-        boolean testsLeadership = experiment.expected() != Outcome.VALID && experiment.expected() != Outcome.INVALID;
-        Outcome leadershipOutcome = elections.isEmpty() ? Outcome.SAME_LEADER : Outcome.NEW_LEADER;
-        return result(testsLeadership ? leadershipOutcome : Outcome.VALID, timeline, run);
+        return result(Outcome.VALID, timeline, run);
     }
 
     private static LessonResult result(Outcome outcome, List<Phrase> timeline, RunOutcome run) {
@@ -91,18 +69,6 @@ public final class Inspection {
     /** Returns the time of the phrase's event in nanoseconds. Phrases without a time sort last. */
     private static long timeOf(Phrase phrase) {
         return phrase.arguments().get(0) instanceof Counterexample.EventTime time ? time.nanos() : Long.MAX_VALUE;
-    }
-
-    private static long count(RunRecord run, Predicate<RecordedCall> filter) {
-        return RecordedCall.of(run.history()).stream().filter(filter).count();
-    }
-
-    /**
-     * Returns whether the call failed with a conflict, as writes based on a stale read or fencing token do in the bank
-     * and lock-fenced workloads.
-     */
-    private static boolean isConflict(RecordedCall call) {
-        return call.outcome() == Operation.Type.FAIL && call.errorKind() == ErrorKind.CONFLICT;
     }
 
     /** Returns the leader elections that happened while a verified fault was active. */

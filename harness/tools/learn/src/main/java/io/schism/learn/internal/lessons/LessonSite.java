@@ -1,5 +1,7 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.run.Replayer.Stepwise.Moment;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
@@ -55,7 +57,7 @@ public final class LessonSite {
      *
      * @param command runs it again; empty for a hand-written history
      * @param playCommand starts a cluster with its settings, to break by hand; empty unless it ran in real time
-     * @param commentary the comments of its schedule, if it has one
+     * @param story what to draw of its schedule, if it has one
      */
     private record Shown(
             String outcome,
@@ -64,9 +66,9 @@ public final class LessonSite {
             String command,
             String playCommand,
             List<Sentence> lines,
-            @Nullable Commentary commentary,
+            @Nullable Storyboard story,
             Object run,
-            List<Map<String, Double>> timers) {}
+            List<Moment> moments) {}
 
     private record Sentence(@Nullable Long time, String text) {}
 
@@ -128,7 +130,7 @@ public final class LessonSite {
                 title,
                 resource("lesson.html"),
                 resource("/io/schism/learn/internal/play/live.css") + resource("lesson.css"),
-                List.of(resource("lesson.js")),
+                List.of(resource("story.js"), resource("lesson.js")),
                 new Data(language, translations, file("index", language), chapters, lesson));
     }
 
@@ -173,7 +175,10 @@ public final class LessonSite {
 
     private static Shown shown(Experiment experiment, Recorded recorded, Phrases phrases) {
         return new Shown(
-                phrases.format(experiment.expected().key()),
+                phrases.format(
+                        experiment.expected() == Outcome.INVALID && recorded.verdict() == Verdict.VALID
+                                ? "outcome.application"
+                                : experiment.expected().key()),
                 experiment.expected() == Outcome.INVALID,
                 recorded.software(),
                 experiment instanceof Stepped stepped
@@ -183,8 +188,8 @@ public final class LessonSite {
                 recorded.lines().stream()
                         .map(line -> new Sentence(line.time(), line.text(phrases)))
                         .toList(),
-                experiment instanceof Stepped stepped ? Commentary.of(stepped.schedule(), phrases.language()) : null,
+                experiment instanceof Stepped stepped ? stepped.storyboard(recorded, phrases.language()) : null,
                 recorded.run(),
-                recorded.timers());
+                recorded.moments());
     }
 }

@@ -4,6 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer.Stepwise;
+import io.schism.core.spi.run.Replayer.Stepwise.Moment;
 import io.schism.learn.internal.lessons.Counterexample.EventTime;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
@@ -43,9 +44,17 @@ public final class Recordings {
      *
      * @param software the servers that ran; empty for a hand-written history
      * @param run a {@link io.schism.results.spi.viewer.ViewerRecording}, or its JSON
-     * @param timers in lock-step, the {@linkplain Stepwise.Moment#timers election timers} after each step
+     * @param verdict that of Schism's checkers, which do not know what a lesson's clients require
+     * @param moments in lock-step, the cluster after each step, without its waiting messages
+     * @param calls in lock-step, the history
      */
-    public record Recorded(String software, List<Line> lines, Object run, List<Map<String, Double>> timers) {}
+    public record Recorded(
+            String software,
+            List<Line> lines,
+            Object run,
+            Verdict verdict,
+            List<Moment> moments,
+            List<Stepwise.Call> calls) {}
 
     /** A {@link Phrase} about the run. {@code time} is that of its event in nanoseconds, if it has one. */
     public record Line(@Nullable Long time, String key, List<String> arguments) {
@@ -91,8 +100,21 @@ public final class Recordings {
      * Returns the recording of an experiment. If there is none, runs it and saves one in the lecturer's directory.
      *
      * @throws EnvironmentException if the experiment does not have its expected outcome, or cannot be run or saved
+     * @throws IllegalArgumentException if the comments of a schedule contradict its recording
      */
     public Recorded of(Experiment experiment) {
+        Recorded recorded = load(experiment);
+        if (experiment instanceof Stepped stepped) {
+            boolean violated =
+                    !stepped.storyboard(recorded, "en").breaches().isEmpty() || recorded.verdict() == Verdict.INVALID;
+            if (violated != (stepped.expected() == Outcome.INVALID)) {
+                throw unexpected(experiment);
+            }
+        }
+        return recorded;
+    }
+
+    private Recorded load(Experiment experiment) {
         if (experiment instanceof HandWritten written) {
             return of(WrittenHistory.of(written), experiment).orElseThrow(() -> unexpected(experiment));
         }
@@ -121,7 +143,7 @@ public final class Recordings {
     /**
      * Runs an experiment on real servers, whether or not it has a recording.
      *
-     * @throws EnvironmentException if it does not have its expected outcome, or a schedule diverges
+     * @throws EnvironmentException if a test does not have its expected outcome, or a schedule diverges or is unknown
      */
     public Recorded record(Experiment experiment) throws IOException {
         if (experiment instanceof Stepped stepped) {
@@ -130,14 +152,18 @@ public final class Recordings {
             if (!played.divergence().isEmpty()) {
                 throw new EnvironmentException(stepped.name() + ": " + played.divergence() + "; correct the schedule");
             }
-            if (played.verdict() != (stepped.expected() == Outcome.INVALID ? Verdict.INVALID : Verdict.VALID)) {
+            if (played.verdict() == Verdict.UNKNOWN) {
                 throw unexpected(experiment);
             }
             return new Recorded(
                     played.software(),
                     List.of(),
                     played.recording(),
-                    played.moments().stream().map(Stepwise.Moment::timers).toList());
+                    played.verdict(),
+                    played.moments().stream()
+                            .map(at -> new Moment(at.timers(), List.of(), at.down(), at.cut(), at.clock()))
+                            .toList(),
+                    played.calls());
         }
         ClusterRun run = (ClusterRun) experiment;
         return of(run.observe(attempt -> runner.attempt(run, attempt)), run).orElseThrow(() -> unexpected(run));
@@ -150,6 +176,8 @@ public final class Recordings {
                         drawn.software(),
                         result.timeline().stream().map(Line::of).toList(),
                         drawn.recording(),
+                        result.outcome() == Outcome.INVALID ? Verdict.INVALID : Verdict.VALID,
+                        List.of(),
                         List.of()));
     }
 

@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SteppedPlay implements AutoCloseable {
     /** The steps that the page offers. */
-    private static final Pattern STEP = Pattern.compile(
-            "(tick|wait|timeout|write|read|crash) n[1-9]|deliver [a-z-]+ n[1-9]>n[1-9]( newer=\\d{1,6})?|heal");
+    private static final Pattern STEP =
+            Pattern.compile("(tick|wait|timeout|write|read|stop|start) n[1-9]|(cut|heal-link) n[1-9] n[1-9]"
+                    + "|(deliver|drop) [a-z-]+ n[1-9]>n[1-9]( newer=\\d{1,6})?");
 
     private final Options options;
     private final LiveServer server;

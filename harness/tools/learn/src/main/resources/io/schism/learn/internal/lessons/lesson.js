@@ -22,74 +22,17 @@ Object.assign(TEXTS, {
   'lesson.by-hand': ['Or break the cluster by hand:', '或者手动制造故障：'],
   'lesson.score': ['{0} of {1} at the first try', '一次答对 {0}/{1}'],
   'lesson.next': ['Next: {0}', '下一课：{0}'],
-  'lesson.down': ['{0} is down', '{0} 已宕机'],
-  'lesson.up': ['{0} is back', '{0} 已恢复'],
-  'lesson.reconnect': ['The links work again', '链路已恢复'],
-  'lesson.cut': ['{0} cannot reach {1}', '{0} 与 {1} 不通'],
+  'lesson.checker': ['The checker says: {0}', '检查器的结论：{0}'],
 });
 
-/** Returns the recording of a schedule with what its comments add: remarks, names of entries, and faults. */
-function withCommentary(run, { remarks, marks }) {
-  const MARK = STEP_NANOS * 0.9,
-    REMARK = STEP_NANOS * 0.95;
-  const faults = [],
-    entryNames = {};
-  for (const { step, text } of marks) {
-    const [kind, first, second] = text.split(/\s+/),
-      time = step * STEP_NANOS + MARK,
-      [some, others] = [first, second].map(list => list?.split(',') ?? []);
-    const add = (family, name, healed, more) =>
-      faults.push({
-        family,
-        name,
-        sentences: { injected: name, healed },
-        targets: some,
-        begun: time,
-        down: [],
-        cut: [],
-        impaired: [],
-        ...more,
-      });
-    if (kind === 'entry') {
-      const log = run.trace.steps.findLast(each => each.time < time && each.state?.name === second)?.state.log;
-      if (log) {
-        entryNames[log.last + '/' + termOfEntry(log, log.last)] = first;
-      }
-    } else if (kind === 'down') {
-      some.forEach(node =>
-        add('down', t('lesson.down', node), t('lesson.up', node), { targets: [node], down: [node] }),
-      );
-    } else if (kind === 'cut') {
-      add('cut', t('lesson.cut', some.join(', '), others.join(', ')), t('lesson.reconnect'), {
-        cut: [...d3.cross(some, others), ...d3.cross(others, some)],
-      });
-    } else if (kind === 'up' || kind === 'reconnect') {
-      faults
-        .filter(fault => (kind === 'up' ? some.includes(fault.down[0]) : fault.cut.length))
-        .forEach(fault => (fault.healed ??= time));
-    }
-  }
-  const period = fault => [fault.begun, fault.healed ?? run.timeline.end, fault.name];
-  const timeline = {
-    ...run.timeline,
-    nodes: run.timeline.nodes.map(node => ({
-      ...node,
-      gaps: faults.filter(fault => fault.down.includes(node.name)).map(period),
-    })),
-  };
-  const notes = remarks.map(({ step, text }) => ({ time: step * STEP_NANOS + REMARK, kind: 'remark', text }));
-  return { ...run, timeline, faults, entryNames, notes: [...run.notes, ...notes] };
-}
-
 /** Returns the recording of an experiment, the lines that tell its story, and the time up to which it gives nothing away. */
-function decodeExperiment({ run, timers, lines, commentary, software, violation }) {
-  if (commentary) {
-    const recording = withCommentary({ ...run, timers }, commentary),
-      asked = commentary.marks.find(mark => mark.text === 'question')?.step ?? 0;
+function decodeExperiment({ run, moments, lines, story, software, violation }) {
+  if (story) {
+    const recording = withStory(run, moments, story);
     return {
       recording,
       lines: recording.notes.filter(note => note.kind !== 'step'),
-      question: (asked + 1) * STEP_NANOS,
+      question: (story.question + 1) * STEP_NANOS,
     };
   }
   const uncounted = timeline => ({ ...timeline, counts: timeline.counts.map(() => [[], [], []]) });
@@ -102,7 +45,9 @@ function decodeExperiment({ run, timers, lines, commentary, software, violation 
     spoken = timed.filter(line => callAt(line.time));
   const notes = spoken.map(line => ({ ...line, kind: violation && line === spoken.at(-1) ? 'violation' : 'remark' }));
   return {
-    recording: software ? { ...run, notes } : { ...run, timeline: uncounted(run.timeline), clientsOnly: true },
+    recording: software
+      ? { ...run, notes: [...run.notes, ...notes] }
+      : { ...run, timeline: uncounted(run.timeline), clientsOnly: true },
     lines: timed,
     question: software ? (run.faults[0]?.begun ?? run.timeline.end / 20) + 10 : Infinity,
   };
@@ -158,6 +103,8 @@ function beforeAnswer({ recording, question }) {
   /** The letters that the learner has chosen, in order, and which of those answers the viewer shows, or -1. */
   let answers = '',
     shown = -1;
+  /** The storyboard of the recording in the viewer, if it is that of a schedule. */
+  let story = null;
   $('viewer').hidden = false;
   const view = viewer($('viewer'), {
     onMove() {
@@ -165,7 +112,12 @@ function beforeAnswer({ recording, question }) {
       showSlide(false);
     },
     onEnd: () => showSlide(true),
+    adjust: frame =>
+      story ? { ...frame, firstEntry: d3.min(Object.keys(story.entryNames), id => parseInt(id)) } : frame,
+    onDraw: frame => drawStory(story, frame),
   });
+  $('topology').before(h('div', { id: 'board' }));
+  $('replication').before(h('div', { id: 'objects' }));
   $('lecture').before(button('slide', t('lesson.slide'), () => showSlide(!$('text').classList.contains('slide'))));
 
   /** Covers the lecture with the text, at the result that the viewer shows or else at the open question. */
@@ -222,6 +174,7 @@ function beforeAnswer({ recording, question }) {
     shown = attempts()[number] ? number : -1;
     const experiment = experiments[(attempts()[shown]?.choice ?? progress().at(-1).question.choices[0]).experiment];
     const recording = shown < 0 ? beforeAnswer(experiment) : experiment.recording;
+    story = experiment.story;
     view.open(
       recording,
       shown >= 0 && experiment.violation && experiment.software ? undefined : experiment.question - 1,
@@ -259,7 +212,7 @@ function beforeAnswer({ recording, question }) {
   }
 
   function drawResult({ choice, number }, question) {
-    const { violation, outcome, software, lines, command, playCommand } = experiments[choice.experiment];
+    const { violation, outcome, software, lines, command, playCommand, run } = experiments[choice.experiment];
     const line = ({ time, text }, i) =>
       button(`line-${number}-${i}`, text, () => look(number, time), {
         'data-answer': number,
@@ -288,7 +241,9 @@ function beforeAnswer({ recording, question }) {
           { class: 'experiment' },
           h('summary', {}, t('lesson.run')),
           h('pre', {}, command),
-          question.yourself && [h('p', {}, t('lesson.by-hand')), h('pre', {}, playCommand), prose(question.yourself)],
+          run.notes.filter(note => note.kind === 'violation').map(note => h('p', {}, t('lesson.checker', note.text))),
+          question.yourself && playCommand && [h('p', {}, t('lesson.by-hand')), h('pre', {}, playCommand)],
+          prose(question.yourself),
         ),
     );
   }

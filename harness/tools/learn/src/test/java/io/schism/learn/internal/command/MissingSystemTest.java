@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 class MissingSystemTest {
     @Test
     void refusesALessonBeforeItsFirstQuestion() throws IOException {
-        Subprocess.Result result = CommandRun.withoutSystems("learn", "3", "--lang", "en");
+        Subprocess.Result result = CommandRun.withoutSystems("learn", "1", "--lang", "en");
 
         assertThat(result.exitCode()).isEqualTo(70);
-        assertThat(result.output()).hasLineCount(1).startsWith("schism: Lesson 3 needs the system ratis, which is not");
+        assertThat(result.output()).hasLineCount(1).startsWith("schism: Lesson 1 needs the system ratis, which is not");
     }
 
     @Test
@@ -22,8 +22,8 @@ class MissingSystemTest {
         Subprocess.Result result = CommandRun.withoutSystems("learn", "--lang", "en");
 
         assertThat(result.exitCode()).isZero();
-        assertThat(result.output().lines().filter(line -> line.matches(" +[13] .*")))
-                .hasSize(2)
+        assertThat(result.output().lines().filter(line -> line.matches(" +1 .*")))
+                .hasSize(1)
                 .allMatch(line -> line.contains("needs ratis, which is not installed"));
     }
 }

@@ -60,17 +60,6 @@ class InspectionTest {
     }
 
     @Test
-    void compactedErrorCountsAsGap() {
-        operations.add(new Operation(0, SECOND, 0, Operation.Type.INVOKE, "refresh", null, null, null));
-        operations.add(new Operation(
-                1, 2 * SECOND, 0, Operation.Type.FAIL, "refresh", null, null, "compacted: index 7 is gone"));
-
-        assertThat(inspect(RequiredEvent.COMPACTION, CheckResult.valid("set-full", "fine"), true)
-                        .outcome())
-                .isEqualTo(Outcome.VALID);
-    }
-
-    @Test
     void describesStaleReadByObservedVersions() {
         call(1, "write", 5, 8, Operation.Type.OK);
         call(0, "read", 6, 7, Operation.Type.OK);

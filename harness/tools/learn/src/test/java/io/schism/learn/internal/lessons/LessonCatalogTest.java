@@ -3,7 +3,7 @@ package io.schism.learn.internal.lessons;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.schism.learn.internal.lessons.Commentary.Comment;
+import io.schism.learn.internal.lessons.Commentary.Remark;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
@@ -11,11 +11,8 @@ import io.schism.learn.internal.lessons.Lesson.Prediction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,7 +80,7 @@ class LessonCatalogTest {
         assertThat(phrases.format("q1.why")).isEqualTo("Each voted for itself.");
         assertThat(catalog.chapters(Phrases.in("en")).get("Raft: leader election"))
                 .extracting(Lesson::number)
-                .containsExactly(2, 4, 5, 6, 19);
+                .containsExactly(5, 6, 7, 8, 19);
     }
 
     @ParameterizedTest
@@ -107,8 +104,9 @@ class LessonCatalogTest {
     void readsCommentsAsFarAsTheyAreTranslated() {
         assertThat(Commentary.of(SCHEDULE, "zh"))
                 .isEqualTo(new Commentary(
-                        List.of(new Comment(1, "n2 参选。"), new Comment(2, "So does n3.")),
-                        List.of(new Comment(1, "question"))));
+                        List.of("timeout n2", "timeout n3"),
+                        List.of(new Remark(1, "n2 参选。"), new Remark(2, "So does n3.")),
+                        List.of(new Mark(8, 1, Mark.Kind.QUESTION, List.of()))));
     }
 
     @Test
@@ -126,32 +124,12 @@ class LessonCatalogTest {
         }
     }
 
-    /** The marks only tell the viewer what to draw, so nothing else keeps them true. */
     @Test
-    void noStepInvolvesNodeThatIsDrawnAsDownOrLinkThatIsDrawnAsCut() {
-        experiments().filter(Stepped.class::isInstance).map(Stepped.class::cast).forEach(stepped -> {
-            Set<String> down = new HashSet<>();
-            List<Set<String>> cut = new ArrayList<>();
-            for (String line : stepped.schedule().lines().toList()) {
-                List<String> words = List.of(line.split(" -> ", -1)[0].strip().split("[ >]"));
-                if (line.startsWith("#: down")) {
-                    down.addAll(nodes(words.get(2)));
-                } else if (line.startsWith("#: up")) {
-                    down.removeAll(nodes(words.get(2)));
-                } else if (line.startsWith("#: cut")) {
-                    nodes(words.get(2)).forEach(a -> nodes(words.get(3)).forEach(b -> cut.add(Set.of(a, b))));
-                } else if (line.startsWith("#: reconnect")) {
-                    cut.clear();
-                } else if (!line.startsWith("#") && !line.startsWith("crash")) {
-                    assertThat(words).as(stepped.name()).noneMatch(down::contains);
-                    assertThat(cut).as("%s: %s", stepped.name(), line).noneMatch(words::containsAll);
-                }
-            }
-        });
-    }
-
-    private static List<String> nodes(String list) {
-        return List.of(list.split(","));
+    void numbersLessonsInReadingOrder() {
+        assertThat(LessonCatalog.builtIn().chapters(Phrases.in("en")).values().stream()
+                        .flatMap(List::stream)
+                        .map(Lesson::number))
+                .isSorted();
     }
 
     private static Stream<Experiment> experiments() {

@@ -28,7 +28,7 @@ class PlaythroughTest {
     private static final Lesson LESSON = new Lesson(
             3,
             List.of(new Prediction("q1", 'b', BROKEN), new Remedy("q2", 'b', List.of(STILL_BROKEN, FIXED))),
-            LessonCatalog.builtIn().byNumber(3).texts());
+            LessonCatalog.builtIn().byNumber(12).texts());
     private static final Phrases ENGLISH = Phrases.in("en");
 
     private final List<String> output = new ArrayList<>();
@@ -61,7 +61,7 @@ class PlaythroughTest {
 
         assertThat(result.points()).contains(2);
         assertThat(experimentsRun).containsExactly(BROKEN, FIXED);
-        assertThat(output).contains(ENGLISH.format("right", 'c')).anyMatch(text -> text.contains("  c  Version 7"));
+        assertThat(output).contains(ENGLISH.format("right", 'c')).anyMatch(text -> text.contains("  c  The old list"));
     }
 
     @Test

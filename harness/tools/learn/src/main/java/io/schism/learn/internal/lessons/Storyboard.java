@@ -1,0 +1,112 @@
+package io.schism.learn.internal.lessons;
+
+import io.schism.learn.internal.lessons.Commentary.Remark;
+import io.schism.learn.internal.lessons.Mark.Kind;
+import io.schism.learn.internal.lessons.Recordings.Recorded;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * What a lesson draws of a schedule: its comments, verified against its recording. Immutable.
+ *
+ * @param question the last step that the learner sees before answering
+ * @param hidesServers whether the servers are drawn as one store
+ * @param skipped the steps at which the viewer stops only for a remark
+ * @param keys how to draw each key, such as {@code lock}
+ * @param entryNames the names of log entries, by {@code INDEX/TERM}
+ * @param facts the {@link Facts} before the first step, and after each
+ * @param breaches the requirements that the recording does not meet
+ */
+record Storyboard(
+        List<Remark> remarks,
+        int question,
+        boolean hidesServers,
+        List<Integer> skipped,
+        List<String> clients,
+        Map<String, String> keys,
+        Map<String, String> entryNames,
+        List<ClientCall> calls,
+        List<Map<String, String>> facts,
+        List<Breach> breaches) {
+    /** A fact that does not have the value that a mark gives it. */
+    record Breach(int step, String fact, String required, String actual) {}
+
+    /**
+     * Combines a schedule with its recording.
+     *
+     * @throws IllegalArgumentException if a mark contradicts the recording; the message names its line
+     */
+    static Storyboard of(Commentary commentary, Recorded recorded) {
+        Facts follower = new Facts(commentary, recorded);
+        List<Map<String, String>> facts = new ArrayList<>();
+        for (int step = 0; step <= commentary.steps().size(); step++) {
+            facts.add(follower.after(step));
+        }
+        for (Mark mark : commentary.marks(Kind.EXPECT)) {
+            compare(mark, facts.get(mark.step())).findFirst().ifPresent(wrong -> {
+                throw mark.error("the recording has " + wrong.fact() + "=" + wrong.actual() + ", not "
+                        + wrong.required() + "; correct the story or its steps");
+            });
+        }
+        for (Mark mark : commentary.marks(Kind.REQUIRE)) {
+            if (commentary.remarks().stream().noneMatch(remark -> remark.step() == mark.step())) {
+                throw mark.error("a violation here would not be told; add a sentence above this line");
+            }
+        }
+        Map<String, String> keys = new LinkedHashMap<>();
+        for (Mark mark : commentary.marks(Kind.DRAW)) {
+            mark.arguments().stream().skip(1).forEach(key -> keys.put(key, mark.subject()));
+        }
+        return new Storyboard(
+                commentary.remarks(),
+                commentary.marks(Kind.QUESTION).stream()
+                        .mapToInt(Mark::step)
+                        .findFirst()
+                        .orElse(0),
+                !commentary.marks(Kind.HIDE).isEmpty(),
+                skipped(commentary),
+                commentary.marks(Kind.CLIENT).stream()
+                        .map(Mark::subject)
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                keys,
+                follower.entryNames(),
+                follower.calls(),
+                facts,
+                commentary.marks(Kind.REQUIRE).stream()
+                        .flatMap(mark -> compare(mark, facts.get(mark.step())))
+                        .toList());
+    }
+
+    private static Stream<Breach> compare(Mark mark, Map<String, String> facts) {
+        return mark.arguments().stream().map(claim -> claim.split("=", 2)).flatMap(claim -> {
+            String actual = facts.get(claim[0]);
+            if (actual == null) {
+                throw mark.error(
+                        "there is no fact " + claim[0] + " here; use one of " + String.join(", ", facts.keySet()));
+            }
+            return actual.equals(claim[1])
+                    ? Stream.empty()
+                    : Stream.of(new Breach(mark.step(), claim[0], claim[1], actual));
+        });
+    }
+
+    /** Returns the steps from each {@code skip} mark to the next remark. */
+    private static List<Integer> skipped(Commentary commentary) {
+        List<Integer> skipped = new ArrayList<>();
+        for (Mark mark : commentary.marks(Kind.SKIP)) {
+            int end = commentary.remarks().stream()
+                    .mapToInt(Remark::step)
+                    .filter(step -> step > mark.step())
+                    .findFirst()
+                    .orElse(commentary.steps().size());
+            IntStream.rangeClosed(mark.step() + 1, end).forEach(skipped::add);
+        }
+        return skipped;
+    }
+}

@@ -1,2 +1,0 @@
-plan:
-  - {at: 2s, fault: partition@leader, hold: 1500ms}

@@ -1,2 +1,0 @@
-plan:
-  - {at: 2s, fault: wipe@one, hold: 0s}
