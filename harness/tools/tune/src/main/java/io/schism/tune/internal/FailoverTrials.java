@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -36,6 +37,14 @@ public record FailoverTrials(Conditions conditions, Timeouts timeouts, Way way, 
      * @throws EnvironmentException if the cluster does not start
      */
     public Measurement measure(Path directory, int maxFailovers, Duration budget, IntConsumer progress) {
+        return measureWhile(directory, budget, soFar -> {
+            progress.accept(soFar.lost().size());
+            return soFar.lost().size() < maxFailovers;
+        });
+    }
+
+    /** Like {@link #measure}, but asks after each failover whether more are needed. */
+    Measurement measureWhile(Path directory, Duration budget, Predicate<Measurement> needsMore) {
         SplittableRandom random = new SplittableRandom(seed);
         List<Event> events = new ArrayList<>();
         TrialRun run = new TrialRun(conditions, timeouts, directory, seed);
@@ -45,7 +54,7 @@ public record FailoverTrials(Conditions conditions, Timeouts timeouts, Way way, 
                 throw new EnvironmentException(
                         "cannot detect elections, because no term is logged; implement roles() or omit --pause");
             }
-            for (int i = 0; i < maxFailovers && (run.now() < budget.toNanos() || i == 0); i++) {
+            do {
                 if (!pause.isZero()) {
                     long from = run.now();
                     TrialRun.sleep(randomPhase(random));
@@ -60,8 +69,9 @@ public record FailoverTrials(Conditions conditions, Timeouts timeouts, Way way, 
                 TrialRun.sleep(randomPhase(random));
                 events.add(run.failOver(before.node(), way, EXTRA_DOWNTIME.plus(randomPhase(random))));
                 before = run.awaitHealthy();
-                progress.accept(i + 1);
-            }
+            } while (needsMore.test(new TrialLog(events, run.roles(), false, "", Measurement.Consistency.NONE)
+                            .measurement(timeouts))
+                    && run.now() < budget.toNanos());
         });
         boolean over = !Thread.currentThread().isInterrupted();
         TrialLog log =
@@ -83,14 +93,12 @@ public record FailoverTrials(Conditions conditions, Timeouts timeouts, Way way, 
         if (conditions.loss() > 0 || conditions.machines().isPresent()) {
             throw new IllegalArgumentException("it supports neither --loss nor --env ssh");
         }
-        // A round trip includes about one fsync.
-        Duration extra = conditions.jitter().plus(conditions.sync()).plus(conditions.diskDelay());
         List<List<Duration>> latencies = IntStream.range(0, conditions.nodes())
                 .mapToObj(from -> IntStream.range(0, conditions.nodes())
                         .mapToObj(to -> conditions
                                 .topology()
                                 .roundTrip(from, to)
-                                .plus(extra)
+                                .plus(extraLatency())
                                 .dividedBy(2))
                         .toList())
                 .toList();
@@ -122,5 +130,10 @@ public record FailoverTrials(Conditions conditions, Timeouts timeouts, Way way, 
         // A ticking follower resets its timer on each heartbeat. A sleeping one checks for heartbeats only on waking.
         Duration cycle = conditions.followersSleep() ? timeouts.election() : timeouts.heartbeat();
         return Duration.ofNanos(random.nextLong(cycle.toNanos() + 1));
+    }
+
+    /** Returns what the virtual clock adds to each round trip: the jitter and about one fsync. */
+    Duration extraLatency() {
+        return conditions.jitter().plus(conditions.sync()).plus(conditions.diskDelay());
     }
 }

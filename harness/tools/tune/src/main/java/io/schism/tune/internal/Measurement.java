@@ -53,8 +53,18 @@ public record Measurement(
         this(timeouts, lost, pauses, pausesWithElection, spuriousElections, problem, consistency, Optional.empty());
     }
 
-    /** Adds the trials on the virtual clock. The worse of the two verdicts applies. */
-    Measurement withVirtual(Measurement trials) {
+    /**
+     * Adds the trials on the virtual clock. The worse of the two verdicts applies. Computing takes no virtual time, so each
+     * trial is lengthened by the median time that a real leader needed for its first write, beyond two round trips.
+     */
+    Measurement withVirtual(Measurement trials, Duration roundTrip) {
+        Duration processing = median(each -> each.elected.map(each.outage::minus))
+                .map(time -> time.minus(roundTrip.multipliedBy(2)))
+                .filter(time -> !time.isNegative())
+                .orElse(Duration.ZERO);
+        List<Failover> lengthened = trials.lost.stream()
+                .map(each -> new Failover(each.outage.plus(processing), each.detection, each.elected))
+                .toList();
         return new Measurement(
                 timeouts,
                 lost,
@@ -63,7 +73,14 @@ public record Measurement(
                 spuriousElections,
                 problem,
                 consistency.and(trials.consistency),
-                Optional.of(trials));
+                Optional.of(new Measurement(
+                        timeouts,
+                        lengthened,
+                        trials.pauses,
+                        trials.pausesWithElection,
+                        0,
+                        trials.problem,
+                        trials.consistency)));
     }
 
     /**
@@ -103,7 +120,7 @@ public record Measurement(
      * @param operations the number of operations checked
      */
     public record Consistency(Verdict verdict, String reason, int operations) {
-        private static final Consistency NONE = new Consistency(Verdict.UNKNOWN, "nothing was recorded", 0);
+        static final Consistency NONE = new Consistency(Verdict.UNKNOWN, "nothing was recorded", 0);
 
         static Consistency of(RunOutcome run) {
             // Failed operations had no effect and are not checked.

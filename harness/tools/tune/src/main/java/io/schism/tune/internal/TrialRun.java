@@ -293,6 +293,10 @@ final class TrialRun {
                 }));
     }
 
+    List<RoleChange> roles() {
+        return cluster().roles();
+    }
+
     /** Returns the leader of the highest term in the logs. Does not wait for a stalled node. */
     Optional<Leader> lastElected() {
         return cluster().roles().stream()

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Tests the {@link Advisor}'s decision on a real cluster: measures the current setting, calibrates the simulator with
@@ -185,13 +186,15 @@ public final class Tuning {
         Duration time = Duration.ofNanos((long) (remaining().toNanos() * fraction));
         long began = System.nanoTime();
         FailoverTrials trials = new FailoverTrials(conditions, timeouts, way, pauses, seed + measured.size());
-        Optional<Measurement> virtual = Optional.empty();
+        UnaryOperator<Measurement> withVirtual = UnaryOperator.identity();
         try {
             if (virtualClock && !time.isZero()) {
                 progress.accept(
                         activity + " " + conditions.describe(timeouts) + " on a virtual clock" + timeLeftSuffix());
-                virtual = Optional.of(trials.measureVirtually(
-                        MAX_VIRTUAL_FAILOVERS, Collections.min(List.of(time.dividedBy(2), MAX_VIRTUAL_TIME))));
+                Measurement virtual = trials.measureVirtually(
+                        MAX_VIRTUAL_FAILOVERS, Collections.min(List.of(time.dividedBy(2), MAX_VIRTUAL_TIME)));
+                withVirtual = real ->
+                        real.withVirtual(virtual, conditions.meanRoundTrip().plus(trials.extraLatency()));
             }
         } catch (IllegalArgumentException | IOException e) {
             requireNoInterrupt();
@@ -199,16 +202,21 @@ public final class Tuning {
             progress.accept("continuing without the virtual clock: " + e.getMessage());
         }
         Duration left = time.minusNanos(System.nanoTime() - began);
-        Measurement real = measureInRealTime(activity, trials, virtual.isPresent() ? REAL_CHECKS : MAX_FAILOVERS, left);
-        Measurement both = virtual.map(real::withVirtual).orElse(real);
+        Measurement both = withVirtual.apply(measureInRealTime(activity, trials, withVirtual, left));
         if (!both.isEmpty() || both.violatesConsistency()) {
             measured.add(both);
         }
         return both;
     }
 
+    /** Returns whether to continue in real time. A few failovers suffice only while the virtual ones count. */
+    static boolean needsMore(Measurement soFar) {
+        return soFar.lost().size() < (soFar.sample().equals(soFar) ? MAX_FAILOVERS : REAL_CHECKS);
+    }
+
     /** Resumes an interrupted measurement. Measures nothing if the budget is almost spent. */
-    private Measurement measureInRealTime(String activity, FailoverTrials trials, int failovers, Duration limit) {
+    private Measurement measureInRealTime(
+            String activity, FailoverTrials trials, UnaryOperator<Measurement> withVirtual, Duration limit) {
         Timeouts timeouts = trials.timeouts();
         Duration time = limit;
         Measurement measurement = Measurement.none(timeouts, Optional.empty());
@@ -238,12 +246,14 @@ public final class Tuning {
             return Measurement.none(timeouts, Optional.of("no time was left"));
         }
         progress.accept(activity + " " + conditions.describe(timeouts) + timeLeftSuffix());
-        int before = measurement.lost().size();
+        Measurement before = measurement;
         try {
-            measurement = measurement.and(trials.measure(directory, failovers - before, time, lost -> {
-                if ((before + lost) % 10 == 0) {
-                    progress.accept("  " + (before + lost) + " failovers measured" + timeLeftSuffix());
+            measurement = measurement.and(trials.measureWhile(directory, time, latest -> {
+                Measurement all = withVirtual.apply(before.and(latest));
+                if (all.lost().size() % 10 == 0) {
+                    progress.accept("  " + all.lost().size() + " failovers measured" + timeLeftSuffix());
                 }
+                return needsMore(all);
             }));
         } catch (RuntimeException e) {
             if (!Thread.currentThread().isInterrupted()) {

@@ -6,6 +6,7 @@ import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,11 +25,37 @@ class MeasurementTest {
         Measurement virtual = trials(100, 1000, elections, verdict);
 
         assertThat(Recommendation.confirms(
-                        trials(3, realMillis, 0, Verdict.VALID).withVirtual(virtual)))
+                        trials(3, realMillis, 0, Verdict.VALID).withVirtual(virtual, Duration.ZERO)))
                 .isEqualTo(confirms);
         assertThat(Recommendation.confirms(
-                        trials(2, realMillis, 0, Verdict.VALID).withVirtual(virtual)))
+                        trials(2, realMillis, 0, Verdict.VALID).withVirtual(virtual, Duration.ZERO)))
                 .isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 1100, true", "6, 1100, false", "6, 3000, true", "40, 3000, false"})
+    void continuesInRealTimeIfTheVirtualTrialsDoNotCount(int count, long millis, boolean continues) {
+        Measurement both =
+                trials(count, millis, 0, Verdict.VALID).withVirtual(trials(100, 1000, 0, Verdict.VALID), Duration.ZERO);
+
+        assertThat(Tuning.needsMore(both)).isEqualTo(continues);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1200", "40, 1120", "150, 1000"})
+    void addsOnlyTheProcessingTimeOfARealLeader(long roundTrip, long expected) {
+        Measurement virtual = trials(100, 1000, 0, Verdict.VALID);
+        var failover =
+                new Measurement.Failover(Duration.ofMillis(5200), Optional.empty(), Optional.of(Duration.ofSeconds(5)));
+        Measurement real = new Measurement(
+                virtual.timeouts(), List.of(failover), 0, 0, 0, Optional.empty(), virtual.consistency());
+
+        assertThat(real.withVirtual(virtual, Duration.ofMillis(roundTrip))
+                        .virtual()
+                        .orElseThrow()
+                        .outages()
+                        .median())
+                .hasMillis(expected);
     }
 
     private static Measurement trials(int count, long millis, int elections, Verdict verdict) {
