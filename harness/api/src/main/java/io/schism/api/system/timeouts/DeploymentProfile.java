@@ -40,4 +40,9 @@ public interface DeploymentProfile {
     default boolean isNamedIn(String text) {
         return markers().stream().anyMatch(text::contains);
     }
+
+    /** Returns shell commands that collect a week of logs from the members. */
+    default List<String> logCommands() {
+        return List.of();
+    }
 }

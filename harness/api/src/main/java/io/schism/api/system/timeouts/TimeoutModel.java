@@ -104,11 +104,6 @@ public interface TimeoutModel {
         return List.of();
     }
 
-    /** Returns shell commands that collect a week of logs from the members. */
-    default List<String> logCommands() {
-        return List.of();
-    }
-
     /** Returns a sentence on the stalls that are too short to be logged, or an empty string. */
     default String unloggedStalls() {
         return "";

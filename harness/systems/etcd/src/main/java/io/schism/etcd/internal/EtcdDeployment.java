@@ -24,8 +24,8 @@ enum EtcdDeployment implements DeploymentProfile {
     /** See {@code cluster.etcd} in the configuration reference of Talos. */
     TALOS("Talos machine configuration", "/system/secrets/etcd/"),
     /**
-     * Has two profiles, and a default that depends on the platform; see {@code pkg/hwspeedhelpers} in
-     * openshift/cluster-etcd-operator.
+     * Has two profiles, and a default that depends on the platform; see {@code modules/etcd-tuning-parameters.adoc}
+     * in openshift/openshift-docs.
      */
     OPENSHIFT("OpenShift", "openshift-etcd", "/static-pod-certs/", "controlPlaneHardwareSpeed");
 
@@ -114,5 +114,19 @@ enum EtcdDeployment implements DeploymentProfile {
         return Optional.of(new Timeouts(
                 heartbeat.orElse(defaults().heartbeat()),
                 election.orElse(defaults().election())));
+    }
+
+    @Override
+    public List<String> logCommands() {
+        String journal = "ssh MEMBER journalctl -u " + (this == K3S ? "k3s" : "etcd") + " --since -7d >logs/MEMBER.log";
+        String week = " --prefix --tail=-1 --since=168h >logs/etcd.log";
+        String pods = "kubectl -n kube-system logs -l component=etcd" + week;
+        return switch (this) {
+            case FLAGS, ENV -> List.of(journal, pods);
+            case K3S -> List.of(journal);
+            case KUBEADM, RKE2 -> List.of(pods);
+            case TALOS -> List.of("talosctl -n MEMBER logs etcd >logs/MEMBER.log");
+            case OPENSHIFT -> List.of("oc -n openshift-etcd logs -l app=etcd -c etcd" + week);
+        };
     }
 }

@@ -301,13 +301,6 @@ final class EtcdTimeouts implements TimeoutModel {
     }
 
     @Override
-    public List<String> logCommands() {
-        return List.of(
-                "ssh MEMBER journalctl -u etcd --since -7d >logs/MEMBER.log",
-                "kubectl -n kube-system logs -l component=etcd --prefix --tail=-1 --since=168h >logs/etcd.log");
-    }
-
-    @Override
     public String unloggedStalls() {
         return "etcd logs only fsyncs above 1 s and heartbeats that are two intervals late.";
     }

@@ -66,14 +66,15 @@ enum RatisDeployment implements DeploymentProfile {
             4000,
             "schema_region_ratis",
             "group-00020000"),
-    /** See {@code CelebornConf}. */
+    /** See {@code CelebornConf}, which truncates both values to whole seconds. */
     CELEBORN(
             "celeborn-defaults.conf",
             "celeborn.master.ha.ratis.raft.server.rpc.timeout.%s",
             3000,
             5000,
             "celeborn",
-            "HARaftServer");
+            "HARaftServer",
+            "group-47BEDE733167");
 
     private final String title;
 
@@ -118,6 +119,11 @@ enum RatisDeployment implements DeploymentProfile {
 
     @Override
     public Timeouts nearest(Timeouts timeouts) {
+        if (this == CELEBORN) {
+            long min = RatisTimeouts.min(timeouts).plusMillis(999).toSeconds();
+            long max = Math.max(min + 1, timeouts.election().plusMillis(999).toSeconds());
+            return new Timeouts(Duration.ofSeconds(min).dividedBy(2), Duration.ofSeconds(max));
+        }
         return derivesMaximum()
                 ? new Timeouts(timeouts.heartbeat(), RatisTimeouts.min(timeouts).plusMillis(maxMillis - minMillis))
                 : timeouts;
@@ -145,12 +151,18 @@ enum RatisDeployment implements DeploymentProfile {
             return Optional.empty();
         }
         Duration shortest = min.orElse(Duration.ofMillis(minMillis));
-        Timeouts timeouts = nearest(new Timeouts(shortest.dividedBy(2), max.orElse(Duration.ofMillis(maxMillis))));
+        Timeouts stated = new Timeouts(shortest.dividedBy(2), max.orElse(Duration.ofMillis(maxMillis)));
+        Timeouts timeouts = derivesMaximum() ? nearest(stated) : stated;
         if (shortest.compareTo(timeouts.election()) > 0) {
             throw new IllegalArgumentException(
                     suffix.formatted("min") + " (" + Timeouts.format(shortest) + ") must not exceed "
                             + suffix.formatted("max") + " (" + Timeouts.format(timeouts.election()) + ")");
         }
         return Optional.of(timeouts);
+    }
+
+    @Override
+    public List<String> logCommands() {
+        return List.of("scp -r MEMBER:LOG_DIRECTORY logs/MEMBER  # with org.apache.ratis at the INFO level");
     }
 }

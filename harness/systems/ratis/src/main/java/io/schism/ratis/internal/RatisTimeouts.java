@@ -36,8 +36,12 @@ final class RatisTimeouts implements TimeoutModel {
 
     private static final Pattern LEADER =
             Pattern.compile(": change Leader from (?<previous>\\S+) to (?<leader>\\S+) at term (?<term>\\d{1,18})");
-    private static final Pattern WRITER =
-            Pattern.compile("(?:^|[-:\\])] ++|\\d )([\\w.-]++)[@:](group-\\w++)(?:->([\\w.-]+?)-[A-Z][a-z])?");
+    private static final String DIVISION = "([\\w.-]++)[@:](group-\\w++)(?:->([\\w.-]+?)-[A-Z][a-z])?";
+    private static final Pattern WRITER = Pattern.compile("(?:^|[-:\\])] ++|\\d )" + DIVISION);
+
+    /** In a product's own message, only the name of the thread shows the writer. */
+    private static final Pattern THREAD = Pattern.compile(" \\[" + DIVISION);
+
     private static final Pattern NEW_GROUP = Pattern.compile("new RaftServerImpl for (group-\\w++)");
     private static final Pattern VOTERS = Pattern.compile("set configuration [^\\[]*+\\[([^\\]\\[]++)\\]");
     private static final Pattern FAILED_CAMPAIGN = Pattern.compile("(?:: result|Election) (?:REJECTED|TIMEOUT)");
@@ -118,7 +122,9 @@ final class RatisTimeouts implements TimeoutModel {
         List<LogEvent> events = new ArrayList<>();
         Matcher writer = WRITER.matcher(line);
         boolean thrown = THROWN.matcher(line).lookingAt(); // may quote another member
-        boolean named = !thrown && line.contains("group-") && writer.find();
+        boolean named = !thrown
+                && line.contains("group-")
+                && (writer.find() || writer.usePattern(THREAD).find(0));
         if (named) {
             events.add(new LogEvent.Identity(Optional.of(writer.group(1)), Optional.of(writer.group(1))));
         }

@@ -97,7 +97,8 @@ class AdvisorTest {
                 true,
                 List.of(),
                 new ClusterLogs.OtherFiles(List.of(), List.of(), Map.of()),
-                List.of());
+                List.of(),
+                0);
         return StallProfile.observed(new Observations(Optional.of(logs), Optional.empty()), 3, Optional.empty());
     }
 

@@ -15,7 +15,7 @@ import io.schism.tune.internal.Forecast;
 import io.schism.tune.internal.Recommendation;
 import io.schism.tune.internal.StallProfile;
 import io.schism.tune.internal.Topology;
-import io.schism.tune.internal.command.simulate.TimeoutArguments;
+import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.Observations;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -124,8 +124,9 @@ final class AdviceText {
      * Returns the sentences that justify the decision.
      *
      * @param changeable whether the data would support a change
+     * @param command the command that tunes the same cluster if {@code --pause} is added
      */
-    List<String> reasons(boolean changeable) {
+    List<String> reasons(boolean changeable, String command) {
         Forecast current = advice.current();
         Forecast proposed = advice.proposed();
         String tolerates = name(current) + " tolerates leader stalls of up to " + format(current.toleratedPause());
@@ -162,7 +163,7 @@ final class AdviceText {
             case FEWER_ELECTIONS, FEWER_ELECTIONS_BUT_OUTLIERS -> {
                 reasons.add(name(proposed) + " tolerates " + format(proposed.toleratedPause())
                         + advice.outlook(current)
-                                .map(outlook -> ", which cuts needless elections from "
+                                .map(outlook -> ", which in the simulation cuts needless elections from "
                                         + number(outlook.elections().mean())
                                         + " to "
                                         + number(advice.outlook(proposed)
@@ -171,6 +172,10 @@ final class AdviceText {
                                                 .mean())
                                         + " " + horizon() + ".")
                                 .orElse("."));
+                if (stalls.observed().logs().isPresent()
+                        && stalls.observed().elections(ClusterLogs.Cause.STALL).isEmpty()) {
+                    reasons.add("This is a precaution: in the logs, no stall is seen to cause an election.");
+                }
                 if (advice.reason() == Reason.FEWER_ELECTIONS_BUT_OUTLIERS) {
                     reasons.add("The few stalls above " + format(advice.stall())
                             + " may still trigger one; find their cause.");
@@ -188,11 +193,8 @@ final class AdviceText {
                         .ifPresent(tight -> reasons.add(
                                 name(tight) + " tolerates it with less to spare; to consider that, add --margin 1x."));
                 if (advice.stall().compareTo(stalls.longest()) < 0) {
-                    reasons.add(
-                            "To accept an election for the longest stalls, tune for the next one: schism tune --no-confirm --system "
-                                    + conditions.system() + " --current "
-                                    + TimeoutArguments.spell(current.timeouts(), conditions.timeouts()) + " --pause "
-                                    + advice.stall().plusNanos(999_999).toMillis() + "ms.");
+                    reasons.add("To accept an election for the longest stalls, tune for the next one: " + command
+                            + " --pause " + advice.stall().plusNanos(999_999).toMillis() + "ms");
                 }
             }
         }

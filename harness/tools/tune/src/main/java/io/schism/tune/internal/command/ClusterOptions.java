@@ -1,5 +1,6 @@
 package io.schism.tune.internal.command;
 
+import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.Plugins;
@@ -7,8 +8,10 @@ import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.command.simulate.SimulateCommand;
 import io.schism.tune.internal.command.simulate.TopologyOptions;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -102,5 +105,32 @@ final class ClusterOptions {
     /** Returns the conditions with the latencies of the {@code --hosts}, if there are any. Contacts the hosts. */
     Conditions measured(Conditions local) throws IOException {
         return hosts.isEmpty() ? local : local.measuredOn(hosts);
+    }
+
+    /** Returns what to know about the machines of a measurement; may be empty. */
+    static String machineNote(Conditions conditions) {
+        return conditions.machines().isEmpty()
+                ? loadWarning()
+                : String.format(
+                        Locale.ROOT,
+                        "Measured on %s before the nodes started: mean round trip %.2f ms (slowest pair), fsync"
+                                + " %.2f ms (slowest disk). No latency was added.",
+                        conditions.location(),
+                        TuneJson.millis(conditions.meanRoundTrip()),
+                        TuneJson.millis(conditions.sync()));
+    }
+
+    /** Returns a warning if the load average may distort the measurement, otherwise an empty string. */
+    private static String loadWarning() {
+        double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
+        int processors = Runtime.getRuntime().availableProcessors();
+        return load < processors
+                ? ""
+                : String.format(
+                        Locale.ROOT,
+                        "This machine was already busy (load %.0f on %s), so failovers may take longer and"
+                                + " shorter pauses may cause elections.",
+                        load,
+                        Formats.count(processors, "processor"));
     }
 }

@@ -4,6 +4,7 @@ import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.spi.Formats;
 import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.StallProfile;
+import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.ClusterMetrics;
 import io.schism.tune.internal.observation.Finding;
 import io.schism.tune.internal.observation.Finding.Kind;
@@ -74,12 +75,23 @@ record Health(String status, String summary, List<Problem> problems) {
         List<Problem> serious =
                 problems.stream().filter(problem -> !problem.tolerable).toList();
         String data = " in " + Diagnosis.span(observed.span()) + " of data from "
-                + Formats.count(observed.membersCovering(Duration.ZERO), "member") + ".";
+                + Formats.count(observed.membersCovering(Duration.ZERO), "member") + "."
+                + observed.logs()
+                        .map(ClusterLogs::effects)
+                        .filter(count -> count > 0)
+                        .map(count ->
+                                " Not listed: " + Formats.count(count, "warning") + " that another event explains.")
+                        .orElse("");
         if (serious.stream().anyMatch(problem -> !problem.inconclusive)) {
             return new Health("unhealthy", Formats.count(serious.size(), "problem") + data, problems);
         }
         if (problems.stream().anyMatch(Problem::inconclusive)) {
             return new Health("unknown", "Some events are unexplained" + data, problems);
+        }
+        if (observed.membersWithGaps() > 0) {
+            String gaps = " The logs of " + Formats.count(observed.membersWithGaps(), "member")
+                    + " are missing or cut; add them, or state a smaller cluster with --nodes.";
+            return new Health("unknown", "No cause was identified" + data + gaps, problems);
         }
         return Objection.toInput(observed).isEmpty()
                 ? new Health(

@@ -4,12 +4,12 @@ import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.UsageException;
+import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.store.Json;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Advisor;
@@ -28,7 +28,6 @@ import io.schism.tune.internal.observation.ClusterMetrics;
 import io.schism.tune.internal.observation.Observations;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,16 +35,16 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** {@code schism tune}: decides whether the heartbeat interval and election timeout should change. */
@@ -77,7 +76,10 @@ public final class TuneCommand extends Subcommand {
     private static final DateTimeFormatter DIRECTORY_NAME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss");
 
     private static final String DEFAULT_SYSTEM = "etcd";
-    private static final int MAX_DETAILED_GROUPS = 3;
+
+    /** The options that a search for a stated pause replaces. */
+    private static final Pattern OF_STALLS =
+            Pattern.compile("--(?:from-.*|group|since|selector|fsync-spikes|pause|confirm|current|deployment|system)");
 
     @Mixin
     private InputOptions input = new InputOptions();
@@ -209,7 +211,7 @@ public final class TuneCommand extends Subcommand {
         Map<String, TimeoutModel> systems = Conditions.tunableSystems(plugins());
         List<ClusterLogs> groups = input.readLogs(systems);
         if (groups.size() > 1) {
-            return diagnoseEach(groups);
+            return print(HealthReport.ofGroups(groups, verbose));
         }
         Optional<ClusterLogs> log = groups.stream().findFirst();
         String name = Optional.ofNullable(system)
@@ -234,7 +236,8 @@ public final class TuneCommand extends Subcommand {
         }
         Observations observed = new Observations(
                 log,
-                Optional.ofNullable(model).filter(any -> input.hasMetrics()).map(input::readMetrics));
+                Optional.ofNullable(model).filter(any -> input.hasMetrics()).map(input::readMetrics),
+                cluster.nodes());
         Diagnosis diagnosis = new Diagnosis(observed);
         if (check == null && !observed.isEmpty()) {
             // The simulation takes seconds, so do not let this answer wait for it.
@@ -248,7 +251,7 @@ public final class TuneCommand extends Subcommand {
                         .or(observed::clusterSize)
                         .filter(List.of(1, 2)::contains)
                         .isPresent()) {
-            return adviseWithoutFailover(diagnosis);
+            return print(HealthReport.withoutFailover(diagnosis));
         }
         Conditions conditions = cluster.measured(cluster.conditions(
                 plugins(),
@@ -285,8 +288,8 @@ public final class TuneCommand extends Subcommand {
                 ? stalls.longest()
                 : Duration.ofMillis(stalls.longest().toMillis() + 1);
 
-        TuneCheck checks =
-                new TuneCheck(leaderFault(conditions), budget, seed, directory, machineNote(conditions), progress);
+        TuneCheck checks = new TuneCheck(
+                leaderFault(conditions), budget, seed, directory, ClusterOptions.machineNote(conditions), progress);
         try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
             return conditions.isPlugin()
                     ? compare(conditions, longest, objection, directory)
@@ -305,7 +308,7 @@ public final class TuneCommand extends Subcommand {
                 TuneComparison.settings(conditions, candidates),
                 budget,
                 directory,
-                machineNote(conditions));
+                ClusterOptions.machineNote(conditions));
         List<MeasuredComparison.Row> rows = comparison.run(progress());
         return print(MeasuredComparison.verdict(rows), json ? TuneComparison.json(rows) : comparison.text(rows));
     }
@@ -366,10 +369,11 @@ public final class TuneCommand extends Subcommand {
                 margin(),
                 Objects.requireNonNullElse(maxOutage, Goals.DEFAULT_MAX_OUTAGE),
                 objective,
-                choices(model, setting.deployment()),
+                TimeoutArguments.choices(candidates, model, setting.deployment()),
                 Optional.of(setting.deployment()));
         Way leaderFault = leaderFault(conditions);
         Path directory = newDirectory;
+        String command = commandWithoutStalls(conditions, setting);
         TuneReport report;
         if (Objects.requireNonNullElse(confirm, !input.isGiven() && spikes.isEmpty())) {
             Conditions real =
@@ -378,14 +382,15 @@ public final class TuneCommand extends Subcommand {
             Optional<Path> interrupted = plan.unfinished(runs.resolve("tune"));
             interrupted.ifPresent(before -> progress.println("resuming " + before + "; delete it to start again"));
             directory = interrupted.orElse(newDirectory);
-            String machine = machineNote(real);
+            String machine = ClusterOptions.machineNote(real);
             plan.save(directory);
             Tuning tuning = new Tuning(real, goals, leaderFault, budget, directory, seed, line -> {
                 progress.println(line);
                 progress.flush();
             });
             try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
-                report = new TuneReport(tuning.run(), diagnosis, setting, leaderFault, plan.software(), machine);
+                report = new TuneReport(
+                        tuning.run(), diagnosis, setting, leaderFault, plan.software(), machine, command);
             }
             progress.println();
         } else {
@@ -396,12 +401,37 @@ public final class TuneCommand extends Subcommand {
                     setting,
                     leaderFault,
                     model.displayName(),
-                    "");
+                    "",
+                    command);
         }
         Path page = Files.createDirectories(directory).resolve("tune.html");
         Files.writeString(page, report.page());
         Files.writeString(directory.resolve(RESULT), report.json());
         return print(report.verdict(), json ? report.json() : report.text(verbose) + "\npage    " + page);
+    }
+
+    /** Returns this command without its stalls. What else the data has shown becomes an option. */
+    private String commandWithoutStalls(Conditions conditions, CurrentSetting setting) {
+        List<String> words =
+                new ArrayList<>(List.of("schism", "tune", "--no-confirm", "--system", conditions.system()));
+        words.addAll(List.of("--deployment", setting.deployment().id()));
+        words.addAll(List.of("--current", TimeoutArguments.spell(setting.timeouts(), conditions.timeouts())));
+        for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
+            if (!OF_STALLS.matcher(option.longestName()).matches()) {
+                option.originalStringValues()
+                        .forEach(value -> words.addAll(
+                                option.typeInfo().isBoolean()
+                                        ? List.of(option.longestName())
+                                        : List.of(option.longestName(), value)));
+            }
+        }
+        if (Collections.disjoint(words, List.of("--nodes", "--zones", "--topology")) && conditions.nodes() != 3) {
+            words.addAll(List.of("--nodes", String.valueOf(conditions.nodes())));
+        }
+        if (input.hasMetrics() && Collections.disjoint(words, List.of("--rtt", "--topology", "--hosts"))) {
+            words.addAll(List.of("--rtt", conditions.meanRoundTrip().toMillis() + "ms"));
+        }
+        return CommandLine.of(words);
     }
 
     private Optional<DeploymentProfile> deployment(TimeoutModel model) {
@@ -411,75 +441,6 @@ public final class TuneCommand extends Subcommand {
             throw new UsageException("--deployment (" + format + ") must be one of " + String.join(", ", ids));
         }
         return Optional.ofNullable(format).map(id -> model.deployments().get(ids.indexOf(id)));
-    }
-
-    private List<Timeouts> choices(TimeoutModel model, DeploymentProfile deployment) {
-        List<Timeouts> choices = new ArrayList<>();
-        for (String text : candidates == null ? new String[0] : candidates.split(",(?=\\d)", -1)) {
-            Timeouts choice = TimeoutArguments.timeouts("--try", text, model);
-            if (!deployment.nearest(choice).equals(choice)) {
-                throw new UsageException("--try (" + text + ") cannot be configured in " + deployment.id() + "; use "
-                        + TimeoutArguments.spell(deployment.nearest(choice), model));
-            }
-            choices.add(choice);
-        }
-        return choices;
-    }
-
-    /** Prints the health of each Raft group, and asks which one to tune, because each has its own setting. */
-    private int diagnoseEach(List<ClusterLogs> logs) {
-        record Group(String group, List<String> members, Health health) {}
-        record Groups(Verdict verdict, String reason, List<Group> groups) {}
-        List<Group> groups = logs.stream()
-                .map(log -> new Group(
-                        log.group(),
-                        log.members().stream().map(ClusterLogs.Member::name).toList(),
-                        Health.of(new Observations(Optional.of(log), Optional.empty()))))
-                .sorted(Comparator.comparing(group -> group.health.worst().isEmpty()))
-                .toList();
-        String reason = "The logs have " + groups.size()
-                + " Raft groups, each with its own setting. For advice, select one, such as --group "
-                + groups.get(0).group + ".";
-        StringBuilder text = new StringBuilder();
-        for (Group group : groups) {
-            List<String> lines = group.health.lines();
-            text.append(group.group + " of " + Diagnosis.abbreviated(group.members) + "\n")
-                    .append(String.join(
-                                    "\n",
-                                    verbose || groups.indexOf(group) < MAX_DETAILED_GROUPS
-                                            ? lines
-                                            : lines.subList(0, 1))
-                            .indent(2));
-        }
-        return print(
-                Verdict.UNKNOWN,
-                json ? Json.line(new Groups(Verdict.UNKNOWN, reason, groups)) : text + "\nUNKNOWN  " + reason);
-    }
-
-    /** Advises a cluster of one or two members, which needs every member to commit a write. */
-    private int adviseWithoutFailover(Diagnosis diagnosis) {
-        StallProfile stalls = StallProfile.observed(diagnosis.observed(), 1, Optional.empty());
-        List<Objection> objections = Objection.toInput(diagnosis.observed());
-        boolean stalled = stalls.longest().compareTo(StallProfile.LONG) > 0;
-        boolean unknown = !stalled && !objections.isEmpty();
-        Verdict verdict = unknown ? Verdict.UNKNOWN : stalled ? Verdict.INVALID : Verdict.VALID;
-        String reason = unknown
-                ? "No setting can be approved: " + objections.get(0).text()
-                : "A single member, or a pair, cannot fail over, so no timeout helps"
-                        + (stalled ? ": fix the " + (stalls.disk() ? "disk." : "pauses.") : ".");
-        List<String> lines = Stream.concat(diagnosis.input().stream(), diagnosis.sentences().stream())
-                .toList();
-        record Decision(
-                Health health, @Nullable String decision, List<String> diagnosis, String reason, Verdict verdict) {}
-        Decision data = new Decision(
-                Health.of(diagnosis.observed()),
-                unknown ? null : stalled ? "fix-stalls" : "keep",
-                lines,
-                reason,
-                verdict);
-        String text =
-                (unknown ? "UNKNOWN  " : stalled ? "FIX  " : "KEEP  ") + reason + "\n  " + String.join("\n  ", lines);
-        return print(verdict, json ? Json.line(data) : text);
     }
 
     private List<Spike> spikes() {
@@ -506,34 +467,12 @@ public final class TuneCommand extends Subcommand {
         }
     }
 
-    private static String machineNote(Conditions conditions) {
-        return conditions.machines().isEmpty()
-                ? loadWarning()
-                : String.format(
-                        Locale.ROOT,
-                        "Measured on %s before the nodes started: mean round trip %.2f ms (slowest pair), fsync"
-                                + " %.2f ms (slowest disk). No latency was added.",
-                        conditions.location(),
-                        TuneJson.millis(conditions.meanRoundTrip()),
-                        TuneJson.millis(conditions.sync()));
-    }
-
-    /** Returns a warning if the load average may distort the measurement, otherwise an empty string. */
-    private static String loadWarning() {
-        double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
-        int processors = Runtime.getRuntime().availableProcessors();
-        return load < processors
-                ? ""
-                : String.format(
-                        Locale.ROOT,
-                        "This machine was already busy (load %.0f on %s), so failovers may take longer and"
-                                + " shorter pauses may cause elections.",
-                        load,
-                        Formats.count(processors, "processor"));
-    }
-
     private static TuneCheck.Report unmeasured(Verdict verdict, String reason) {
         return TuneCheck.Report.unmeasured(verdict, List.of(reason), null);
+    }
+
+    private int print(HealthReport report) {
+        return print(report.verdict(), json ? report.json() : report.text());
     }
 
     private int print(TuneCheck.Report report) {

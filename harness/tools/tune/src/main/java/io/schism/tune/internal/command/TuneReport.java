@@ -67,6 +67,7 @@ final class TuneReport {
      *
      * @param software the name of the system, with its version if it was measured
      * @param machine a note about the test machine, or empty
+     * @param command the command that tunes the same cluster if {@code --pause} is added
      */
     TuneReport(
             Recommendation recommendation,
@@ -74,7 +75,8 @@ final class TuneReport {
             CurrentSetting current,
             Way way,
             String software,
-            String machine) {
+            String machine,
+            String command) {
         this.recommendation = recommendation;
         this.way = way;
         this.software = software;
@@ -104,7 +106,8 @@ final class TuneReport {
                 && data.logs().orElseThrow().verbose();
         if (withheld.isEmpty()) {
             reasons.addAll(text.reasons(
-                    objections.stream().allMatch(objection -> objection.reach() == Objection.Reach.PRECISION)));
+                    objections.stream().allMatch(objection -> objection.reach() == Objection.Reach.PRECISION),
+                    command));
             health.flatMap(Health::worst)
                     .filter(any -> advice.decision() == Decision.KEEP)
                     .ifPresent(problem -> reasons.add("The cluster is unhealthy nonetheless. " + problem.message()));
@@ -148,7 +151,7 @@ final class TuneReport {
     }
 
     private List<String> commands() {
-        List<String> commands = new ArrayList<>(conditions.timeouts().logCommands());
+        List<String> commands = new ArrayList<>(current.deployment().logCommands());
         commands.add("schism tune --from-logs logs"
                 + (conditions.timeouts().metrics().isPresent() ? " --from-prometheus URL --since 7d" : ""));
         return commands;
@@ -264,7 +267,7 @@ final class TuneReport {
         if (measured.sample().equals(measured)) {
             return "The failovers on the virtual clock are fewer or disagree, so they do not count.";
         }
-        return "In real time, which includes processing and client retries, " + Formats.count(real, "failover")
+        return "They include the processing time of a new leader in real time, where " + Formats.count(real, "failover")
                 + " took about " + Timeouts.format(measured.outages().median())
                 + ". So few trials rule out only a gross difference between the clocks.";
     }

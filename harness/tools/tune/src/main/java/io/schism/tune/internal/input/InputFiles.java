@@ -38,6 +38,7 @@ public final class InputFiles {
     private static final String WRITE_TIMES = io.schism.results.logs.LogTimes.SUFFIX;
     private static final String GZIP = "1f8b";
     private static final int MAGIC_BYTES = 4;
+    private static final int MAX_ZIP_RATIO = 500;
 
     /** Unsupported binary formats, by magic number. Read as text, such a file would look like a log without events. */
     private static final Map<String, String> UNSUPPORTED =
@@ -96,7 +97,7 @@ public final class InputFiles {
                 return;
             }
             try (ArchiveInputStream<?> archive = name.endsWith("zip")
-                    ? new ZipArchiveInputStream(bytes)
+                    ? boundedZip(bytes, Files.size(file))
                     : new TarArchiveInputStream(name.endsWith("gz") ? new BoundedGzipStream(bytes, "it") : bytes)) {
                 for (ArchiveEntry entry = archive.getNextEntry(); entry != null; entry = archive.getNextEntry()) {
                     visitor.visit(
@@ -109,6 +110,23 @@ public final class InputFiles {
                 throw new IOException(name + " cannot be read (" + e.getMessage() + "); extract it first", e);
             }
         }
+    }
+
+    /** Guards against decompression bombs, also in the entries that are skipped. */
+    private static ZipArchiveInputStream boundedZip(InputStream bytes, long size) {
+        return new ZipArchiveInputStream(bytes) {
+            private long total;
+
+            @Override
+            public int read(byte[] buffer, int offset, int length) throws IOException {
+                int count = super.read(buffer, offset, length);
+                total += Math.max(0, count);
+                if (total > MAX_ZIP_RATIO * size) {
+                    throw new IOException("it decompresses to more than " + MAX_ZIP_RATIO + " times its size");
+                }
+                return count;
+            }
+        };
     }
 
     static void lines(Reader text, Consumer<String> consumer) throws IOException {

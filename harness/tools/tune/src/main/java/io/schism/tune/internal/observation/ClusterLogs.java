@@ -35,6 +35,7 @@ import java.util.TreeMap;
  * @param unparsed {@code FILE:LINE} of each line that may be about a stall or an election, but could not be parsed
  * @param others the files in which no line was recognized
  * @param findings the problems that the logs show
+ * @param effects the number of warnings that are no finding, because another event at that time explains them
  */
 public record ClusterLogs(
         String system,
@@ -50,7 +51,8 @@ public record ClusterLogs(
         boolean verbose,
         List<String> unparsed,
         OtherFiles others,
-        List<Finding> findings) {
+        List<Finding> findings,
+        int effects) {
     /** The cause of an election, as far as the logs show it. */
     public enum Cause {
         /** A logged stall that coincides with the election and is long enough to cause it. */

@@ -1,7 +1,7 @@
 package io.schism.tune.internal.observation;
 
-import static io.schism.api.system.timeouts.LogEvent.Symptom.Kind.PEER_ADDED;
 import static io.schism.api.system.timeouts.LogEvent.Symptom.Kind.PEER_REMOVED;
+import static io.schism.tune.internal.observation.Incidents.INCIDENT;
 import static io.schism.tune.internal.observation.LogTimeline.STARTUP;
 
 import io.schism.api.system.timeouts.LogEvent;
@@ -20,27 +20,26 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Names the problems in a timeline, and the members to blame. Every warning becomes a finding, unless it is the effect
- * of another event. Needs no simulation and no minimum period.
- *
- * @param name returns the name of the member with an ID
+ * of another event. Needs no simulation and no minimum period. Single use.
  */
-record LogFindings(
-        LogTimeline timeline, List<ClusterLogs.Member> members, List<Election> elections, UnaryOperator<String> name) {
+final class LogFindings {
+
     /** The symptoms that are a finding wherever they occur. */
     private static final Map<Symptom.Kind, Kind> CAUSES = new EnumMap<>(Map.of(
             Symptom.Kind.QUOTA,
@@ -70,16 +69,38 @@ record LogFindings(
 
     /** Failed campaigns and restarts also occur in healthy clusters, but not this often. */
     private static final int REPEATED = 3;
-    /** Lines belong to one incident if they are at most this far apart. */
-    private static final Duration INCIDENT = Duration.ofSeconds(10);
 
-    private static final Duration REBOOT = Duration.ofMinutes(15);
+    private final Incidents incidents;
+    private final LogTimeline timeline;
+    private final Set<Entry<?>> effects = new HashSet<>();
+
+    LogFindings(Incidents incidents) {
+        this.incidents = incidents;
+        timeline = incidents.timeline();
+    }
+
+    /** Returns how many warnings {@link #find} took for the effect of another event. */
+    int effects() {
+        return effects.size();
+    }
+
+    /** Returns a filter that drops and counts the effects of other events. */
+    private Predicate<Entry<?>> unless(Predicate<Entry<?>> isEffect) {
+        return line -> {
+            if (isEffect.test(line)) {
+                effects.add(line);
+            }
+            return !effects.contains(line);
+        };
+    }
 
     List<Finding> find(List<Entry<LogEvent.Leader>> reconnections) {
         List<Finding> found = new ArrayList<>();
-        members.forEach(member -> found.addAll(ofMember(member)));
+        incidents.members().forEach(member -> found.addAll(ofMember(member)));
         CAUSES.forEach((symptom, kind) -> found.addAll(count(
-                kind, symptoms(symptom).filter(line -> kind != Kind.MISMATCH || !isDuringChange(line)), this::blamed)));
+                kind,
+                symptoms(symptom).filter(unless(line -> kind == Kind.MISMATCH && incidents.isDuringChange(line))),
+                this::blamed)));
         found.addAll(ofElections());
         found.addAll(ofStalls());
         found.addAll(ofLinks(reconnections));
@@ -89,11 +110,12 @@ record LogFindings(
                 Kind.UNKNOWN_WARNINGS,
                 Stream.concat(
                         symptoms(Symptom.Kind.UNKNOWN_WARNING),
-                        symptoms(Symptom.Kind.AFTERMATH).filter(line -> !isInIncident(line)))));
+                        symptoms(Symptom.Kind.AFTERMATH).filter(unless(incidents::isInIncident)))));
         // Every member logs a membership change, and logs it again when it starts.
-        changes(Instant.MIN, Instant.MAX)
-                .filter(line -> !followsStart(line))
-                .forEach(line -> found.add(Finding.counted(effect(line), peer(line), 1, quote(line))));
+        incidents
+                .changes(Instant.MIN, Instant.MAX)
+                .filter(line -> !incidents.followsStart(line))
+                .forEach(line -> found.add(Finding.counted(effect(line), incidents.peer(line), 1, quote(line))));
         return found;
     }
 
@@ -107,20 +129,23 @@ record LogFindings(
         found.addAll(ofDeposed(
                 Kind.CRASH,
                 election -> election.cause() == Cause.CRASH
-                        && member(election.previous())
+                        && incidents
+                                .member(election.previous())
                                 .filter(member -> member.crashes() > 0)
                                 .isEmpty()));
         found.addAll(ofDeposed(Kind.UNEXPLAINED_ELECTIONS, election -> election.cause() == Cause.UNEXPLAINED));
-        var terms = timeline.all(LogEvent.HigherTerm.class).filter(line -> near(Cause.HIGHER_TERM, line));
+        var terms = timeline.all(LogEvent.HigherTerm.class).filter(line -> incidents.near(Cause.HIGHER_TERM, line));
         found.addAll(count(
-                Kind.DEPOSED_LEADER, terms, line -> name.apply(line.event().peer())));
+                Kind.DEPOSED_LEADER,
+                terms,
+                line -> incidents.name().apply(line.event().peer())));
         return found;
     }
 
     private List<Finding> ofDeposed(Kind kind, Predicate<Election> condition) {
         return count(
                 kind,
-                elections.stream()
+                incidents.elections().stream()
                         .filter(condition)
                         .flatMap(election -> timeline.around(LogEvent.Leader.class, election.time(), Duration.ZERO)
                                 .filter(line -> line.source().equals(election.source()))
@@ -130,7 +155,7 @@ record LogFindings(
 
     private List<Finding> ofStalls() {
         List<Finding> found = new ArrayList<>();
-        int voters = Math.max(2, timeline.voters().orElse(members.size()));
+        int voters = Math.max(2, timeline.voters().orElse(incidents.members().size()));
         var longStalls = timeline.all(Stall.class).filter(LogFindings::isLong).toList();
         var shared = longStalls.stream()
                 .filter(stall -> 2 * membersStalledAt(stall) > voters)
@@ -148,44 +173,48 @@ record LogFindings(
 
     private List<Finding> ofLinks(List<Entry<LogEvent.Leader>> reconnections) {
         List<Finding> found = new ArrayList<>();
-        var quorums = timeline.all(LogEvent.QuorumLost.class).filter(line -> !isExplained(line, ""));
+        var quorums = timeline.all(LogEvent.QuorumLost.class).filter(unless(line -> incidents.isExplained(line, "")));
         var leaders = reconnections.stream()
-                .filter(line -> !isExplained(line, name.apply(line.event().leader())));
+                .filter(line -> !incidents.isExplained(
+                        line, incidents.name().apply(line.event().leader())));
         found.addAll(count(Kind.FLAPPING_LINK, quorums, Entry::member, " lost its majority", 1));
         found.addAll(count(Kind.FLAPPING_LINK, leaders, Entry::member, " lost its leader", 1));
         symptoms(Symptom.Kind.PEER_LOST)
-                .filter(line -> !isExplained(line, peer(line)) && !isDuringTeardown(line))
+                .filter(unless(
+                        line -> incidents.isExplained(line, incidents.peer(line)) || incidents.isDuringTeardown(line)))
                 .collect(Collectors.groupingBy(this::causeOfLoss, TreeMap::new, Collectors.toList()))
                 .forEach((kind, lines) -> found.addAll(count(kind, lines.stream(), this::blamed)));
-        var silences =
-                symptoms(Symptom.Kind.SILENCE).filter(line -> !isExplained(line, "") && !near(Cause.NETWORK, line));
+        var silences = symptoms(Symptom.Kind.SILENCE)
+                .filter(unless(line -> incidents.isExplained(line, "") || incidents.near(Cause.NETWORK, line)));
         var late = symptoms(Symptom.Kind.PEER_SLOW)
-                .filter(line -> !isExplained(line, peer(line))
-                        && around(Symptom.Kind.PEER_LOST, line)
-                                .noneMatch(lost -> peer(lost).equals(peer(line))));
+                .filter(unless(line -> incidents.isExplained(line, incidents.peer(line))
+                        || incidents
+                                .around(Symptom.Kind.PEER_LOST, line)
+                                .anyMatch(lost -> incidents.peer(lost).equals(incidents.peer(line)))));
         found.addAll(count(Kind.MISSED_HEARTBEATS, silences, Entry::member));
-        found.addAll(count(Kind.SLOW_FOLLOWER, late, this::peer));
+        found.addAll(count(Kind.SLOW_FOLLOWER, late, incidents::peer));
         return found;
     }
 
     /** Returns the end of a link that has this symptom with more members; in a tie, the peer. */
     private String blamed(Entry<Symptom> line) {
-        if (peer(line).isEmpty()) {
+        if (incidents.peer(line).isEmpty()) {
             return line.member();
         }
-        List<Entry<Symptom>> links = around(line.event().kind(), line)
-                .filter(other -> !peer(other).isEmpty())
+        List<Entry<Symptom>> links = incidents
+                .around(line.event().kind(), line)
+                .filter(other -> !incidents.peer(other).isEmpty())
                 .toList();
         ToLongFunction<String> partners = member -> links.stream()
-                .map(link -> List.of(link.member(), peer(link)))
+                .map(link -> List.of(link.member(), incidents.peer(link)))
                 .filter(ends -> ends.contains(member))
                 .flatMap(List::stream)
                 .distinct()
                 .count();
         // "Connection refused" means that the network works and the peer's process is down.
-        return !isRefused(line) && partners.applyAsLong(line.member()) > partners.applyAsLong(peer(line))
+        return !isRefused(line) && partners.applyAsLong(line.member()) > partners.applyAsLong(incidents.peer(line))
                 ? line.member()
-                : peer(line);
+                : incidents.peer(line);
     }
 
     private static boolean isRefused(Entry<Symptom> line) {
@@ -196,16 +225,20 @@ record LogFindings(
     private Kind causeOfLoss(Entry<Symptom> line) {
         String blamed = blamed(line);
         Instant time = line.time();
-        Optional<Period> log = member(blamed).flatMap(ClusterLogs.Member::period);
+        Optional<Period> log = incidents.member(blamed).flatMap(ClusterLogs.Member::period);
         if (timeline.logged(blamed, LogEvent.Start.class, time.minus(INCIDENT), time.plus(STARTUP))
-                && member(blamed).filter(member -> member.restarts() > 0).isEmpty()) {
+                && incidents
+                        .member(blamed)
+                        .filter(member -> member.restarts() > 0)
+                        .isEmpty()) {
             return Kind.UNLOGGED_RESTART;
         }
-        List<Entry<Symptom>> complaints = around(Symptom.Kind.PEER_LOST, line)
-                .filter(lost -> peer(lost).equals(blamed))
+        List<Entry<Symptom>> complaints = incidents
+                .around(Symptom.Kind.PEER_LOST, line)
+                .filter(lost -> incidents.peer(lost).equals(blamed))
                 .toList();
         boolean closed = timeline.around(LogEvent.PeerClosed.class, time, INCIDENT)
-                .anyMatch(other -> name.apply(other.event().peer()).equals(blamed));
+                .anyMatch(other -> incidents.name().apply(other.event().peer()).equals(blamed));
         if (complaints.stream().anyMatch(LogFindings::isRefused)
                 || (closed
                         && log.filter(own -> own.to().isBefore(time.plus(LogTimeline.SKEW)))
@@ -214,7 +247,8 @@ record LogFindings(
         }
         boolean noticed = Stream.of(Campaign.class, LogEvent.Term.class, LogEvent.QuorumLost.class)
                 .anyMatch(type -> timeline.logged(blamed, type, time.minus(INCIDENT), time.plus(INCIDENT)));
-        boolean timedOut = around(Symptom.Kind.PEER_LOST, line)
+        boolean timedOut = incidents
+                .around(Symptom.Kind.PEER_LOST, line)
                 .anyMatch(lost ->
                         lost.member().equals(blamed) && lost.event().detail().contains("timeout"));
         return timedOut && !noticed && !complaints.isEmpty() ? Kind.UNRESPONSIVE : Kind.FLAPPING_LINK;
@@ -223,20 +257,21 @@ record LogFindings(
     private List<Finding> ofRequests() {
         // A stall, a restart or a defragmentation delays requests too, and is the better diagnosis if it is as long.
         var slow = symptoms(Symptom.Kind.SLOW_REQUEST)
-                .filter(line -> line.length().compareTo(Finding.OUTAGE) < 0
-                        ? !isInIncident(line)
+                .filter(unless(line -> line.length().compareTo(Finding.OUTAGE) < 0
+                        ? incidents.isInIncident(line)
                         : Stream.concat(
                                         timeline.around(Stall.class, line.time(), INCIDENT)
                                                 .map(Entry::length),
-                                        around(Symptom.Kind.MAINTENANCE, line).map(Entry::length))
-                                .noneMatch(
-                                        cause -> cause.compareTo(line.length().dividedBy(2)) > 0));
+                                        incidents
+                                                .around(Symptom.Kind.MAINTENANCE, line)
+                                                .map(Entry::length))
+                                .anyMatch(cause -> cause.compareTo(line.length().dividedBy(2)) > 0)));
         List<Finding> found = new ArrayList<>(count(Kind.SLOW_REQUESTS, slow, Entry::member));
         found.addAll(
                 count(Kind.MAINTENANCE, symptoms(Symptom.Kind.MAINTENANCE).filter(LogFindings::isLong), Entry::member));
         found.addAll(count(
                 Kind.FAILED_REQUESTS,
-                symptoms(Symptom.Kind.FAILED_REQUEST).filter(line -> !isInIncident(line)),
+                symptoms(Symptom.Kind.FAILED_REQUEST).filter(unless(incidents::isInIncident)),
                 Entry::member));
         return found;
     }
@@ -264,25 +299,13 @@ record LogFindings(
         return masked.substring(0, Math.min(masked.length(), MAX_QUOTE_LENGTH / 2));
     }
 
-    private Stream<Entry<Symptom>> changes(Instant from, Instant to) {
-        return Stream.of(PEER_ADDED, PEER_REMOVED).flatMap(kind -> timeline.symptoms(kind, from, to));
-    }
-
     private Kind effect(Entry<Symptom> change) {
         if (change.event().kind() == PEER_REMOVED) {
-            return near(Cause.REMOVAL, change) ? Kind.REMOVED_LEADER : Kind.MEMBERSHIP_CHANGE;
+            return incidents.near(Cause.REMOVAL, change) ? Kind.REMOVED_LEADER : Kind.MEMBERSHIP_CHANGE;
         }
         boolean unsafe = timeline.logged(
                 "", LogEvent.QuorumLost.class, change.time(), change.time().plus(STARTUP));
         return unsafe ? Kind.UNSAFE_CHANGE : Kind.MEMBERSHIP_CHANGE;
-    }
-
-    private boolean followsStart(Entry<?> line) {
-        return timeline.logged(
-                line.member(),
-                LogEvent.Start.class,
-                line.time().minus(INCIDENT),
-                line.time().plus(LogTimeline.SKEW));
     }
 
     private Stream<Entry<Symptom>> symptoms(Symptom.Kind kind) {
@@ -298,7 +321,7 @@ record LogFindings(
         }
         // A rollout restarts all members equally often.
         int graceful = member.restarts() - member.crashes();
-        int others = members.stream()
+        int others = incidents.members().stream()
                 .filter(other -> !other.equals(member))
                 .mapToInt(ClusterLogs.Member::restarts)
                 .min()
@@ -384,7 +407,7 @@ record LogFindings(
                                     .compareTo(kind == Kind.MISSED_HEARTBEATS ? Duration.ofMillis(1) : Finding.OUTAGE)
                             >= 0;
                     String partners = distinct(own.stream()
-                            .flatMap(line -> Stream.of(line.member(), peer(line)))
+                            .flatMap(line -> Stream.of(line.member(), incidents.peer(line)))
                             .filter(other -> kind != Kind.DEPOSED_LEADER && !other.equals(member)));
                     String facts = Stream.of(
                                     own.size() == 1 ? "" : own.size() + " times",
@@ -436,111 +459,6 @@ record LogFindings(
                 .map(Entry::member)
                 .distinct()
                 .count();
-    }
-
-    /**
-     * Returns whether a stall, a restart or a membership change accounts for lost contact with another member.
-     *
-     * @param other empty for any member
-     */
-    private boolean isExplained(Entry<?> line, String other) {
-        Instant time = line.time();
-        Predicate<Entry<?>> atEitherEnd = event -> event.mayBeOf(line.member()) || event.mayBeOf(other);
-        Duration shortest = Collections.max(List.of(timeline.shortestWait(time), line.length()))
-                .dividedBy(2);
-        // Reports of failed connections lag behind, unlike Raft's own events.
-        Duration lag = peer(line).isEmpty() ? INCIDENT.dividedBy(2) : INCIDENT;
-        return stallsAround(line)
-                        .filter(atEitherEnd)
-                        .anyMatch(stall -> stall.length().compareTo(shortest) >= 0)
-                || timeline.between(LogEvent.Start.class, time.minus(lag), time.plus(STARTUP))
-                        .filter(atEitherEnd)
-                        .filter(start -> !wasRunning(start.member(), line, start.time()))
-                        .anyMatch(start -> peer(line).isEmpty() || isAccountedFor(start, line.member()))
-                || timeline.between(LogEvent.Stop.class, time.minus(STARTUP), time.plus(lag))
-                        .anyMatch(atEitherEnd)
-                || isDuringChange(line)
-                || isDuringReboot(other, time)
-                || Stream.of(Cause.STALL, Cause.CRASH).anyMatch(cause -> near(cause, line));
-    }
-
-    /** Returns whether a member ran between a line and a later start, which then does not explain the line. */
-    private boolean wasRunning(String member, Entry<?> line, Instant start) {
-        Instant until = start.minus(LogTimeline.SKEW);
-        return (member.equals(line.member()) && line.time().isBefore(until))
-                || timeline.between(LogEvent.Leader.class, line.time().plus(LogTimeline.SKEW), until)
-                        .anyMatch(other -> other.member().equals(member));
-    }
-
-    private boolean isDuringChange(Entry<?> line) {
-        return changes(line.time().minus(STARTUP), line.time().plus(STARTUP)).anyMatch(change -> !followsStart(change));
-    }
-
-    /** Returns whether a member had stopped gracefully, and was back within {@link #REBOOT}. */
-    private boolean isDuringReboot(String member, Instant time) {
-        return timeline.between(LogEvent.Stop.class, time.minus(REBOOT), time)
-                .filter(stop -> stop.member().equals(member))
-                .anyMatch(stop -> !timeline.logged(member, LogEvent.Start.class, stop.time(), time)
-                        && timeline.logged(
-                                member, LogEvent.Start.class, time, stop.time().plus(REBOOT)));
-    }
-
-    /** Returns whether connections were closed in the last moment of all logs, as when a cluster is torn down. */
-    private boolean isDuringTeardown(Entry<?> line) {
-        return member(peer(line)).isPresent()
-                && members.stream()
-                        .flatMap(member -> member.period().stream())
-                        .allMatch(log -> log.to().isBefore(line.time().plusSeconds(2)))
-                && timeline.around(LogEvent.PeerClosed.class, line.time(), LogTimeline.SKEW)
-                        .findAny()
-                        .isPresent();
-    }
-
-    /** Returns whether the logs show how the previous process ended, or that the witness was starting too. */
-    private boolean isAccountedFor(Entry<LogEvent.Start> start, String witness) {
-        return member(start.member()).filter(member -> member.restarts() > 0).isPresent()
-                || timeline.around(LogEvent.Start.class, start.time(), STARTUP)
-                        .anyMatch(other -> other.mayBeOf(witness));
-    }
-
-    /** Returns whether a line is close to an event that disturbs requests, and that is reported or intended. */
-    private boolean isInIncident(Entry<?> line) {
-        return stallsAround(line).findAny().isPresent()
-                || Stream.of(
-                                LogEvent.Start.class,
-                                LogEvent.Stop.class,
-                                LogEvent.Leader.class,
-                                Campaign.class,
-                                LogEvent.QuorumLost.class)
-                        .anyMatch(type -> timeline.around(type, line.time(), INCIDENT)
-                                .findAny()
-                                .isPresent())
-                || Stream.of(Symptom.Kind.PEER_LOST, Symptom.Kind.MAINTENANCE, PEER_ADDED, PEER_REMOVED)
-                        .anyMatch(kind -> around(kind, line).findAny().isPresent());
-    }
-
-    private Stream<Entry<Stall>> stallsAround(Entry<?> line) {
-        return timeline.between(
-                        Stall.class, line.time().minus(INCIDENT), line.time().plus(STARTUP))
-                .filter(stall ->
-                        stall.time().minus(stall.length()).isBefore(line.time().plus(LogTimeline.SKEW)));
-    }
-
-    private Stream<Entry<Symptom>> around(Symptom.Kind kind, Entry<?> line) {
-        return timeline.symptoms(kind, line.time().minus(INCIDENT), line.time().plus(INCIDENT));
-    }
-
-    private boolean near(Cause cause, Entry<?> line) {
-        Period incident = new Period(line.time().minus(INCIDENT), line.time().plus(INCIDENT));
-        return elections.stream().anyMatch(election -> election.cause() == cause && incident.contains(election.time()));
-    }
-
-    private Optional<ClusterLogs.Member> member(String wanted) {
-        return members.stream().filter(member -> member.name().equals(wanted)).findFirst();
-    }
-
-    private String peer(Entry<?> line) {
-        return line.event() instanceof Symptom symptom ? name.apply(symptom.peer()) : "";
     }
 
     private static Optional<String> quote(Entry<?> line) {

@@ -51,6 +51,7 @@ final class LogObserver {
         requireOneCluster(timeline, members);
         Elections elections = new Elections(timeline, namesById);
         List<ClusterLogs.Election> explained = elections.explain();
+        LogFindings findings = new LogFindings(new Incidents(timeline, members, explained, this::name));
         return new ClusterLogs(
                 system,
                 group,
@@ -65,7 +66,8 @@ final class LogObserver {
                 sources.stream().anyMatch(source -> source.verbose),
                 sources.stream().flatMap(source -> source.unparsed.stream()).toList(),
                 others,
-                new LogFindings(timeline, members, explained, this::name).find(elections.reconnections()));
+                findings.find(elections.reconnections()),
+                findings.effects());
     }
 
     /** Returns the deployment that most lines name. */

@@ -8,6 +8,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.tune.internal.input.InputFiles;
 import io.schism.tune.internal.input.LogEnvelopes;
 import io.schism.tune.internal.observation.LogTimeline.Entry;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -127,9 +128,11 @@ final class LogSources {
     private final Map<String, TimeoutModel> systems;
     private final List<DeploymentProfile> deployments;
     private final List<Source> sources = new ArrayList<>();
+    private final Set<String> logShapes = new HashSet<>();
     private final Set<String> logDirectories = new HashSet<>();
     private final List<String> skipped = new ArrayList<>();
     private final List<String> damaged = new ArrayList<>();
+    private final List<String> unreadable = new ArrayList<>();
     private final List<IOException> failures = new ArrayList<>();
     private final Map<String, String> configurations = new TreeMap<>();
 
@@ -156,7 +159,14 @@ final class LogSources {
      */
     List<ClusterLogs> read(List<Path> files) throws IOException {
         for (Path file : files) {
-            InputFiles.visit(file, this::readFile);
+            try {
+                InputFiles.visit(file, this::readFile);
+            } catch (FileNotFoundException e) {
+                throw e;
+            } catch (IOException e) {
+                failures.add(e);
+                unreadable.add(file.toString());
+            }
         }
         if (sources.isEmpty()) {
             throw !failures.isEmpty()
@@ -176,12 +186,18 @@ final class LogSources {
         sources.forEach(source -> source.linesBySystem.forEach((name, count) -> lines.merge(name, count, Long::sum)));
         String system =
                 Collections.max(lines.entrySet(), Map.Entry.comparingByValue()).getKey();
-        // A support bundle is full of unreadable files. Only a log among the members' logs may hide something.
-        damaged.removeIf(file -> !logDirectories.contains(directory(file))
-                || !file.substring(directory(file).length()).contains(".log"));
-        skipped.removeAll(damaged);
-        ClusterLogs.OtherFiles others = new ClusterLogs.OtherFiles(skipped, damaged, configurations);
-
+        // A support bundle is full of unreadable files. Only one beside a member's log, or named like it, may hide
+        // something.
+        for (String file : damaged) {
+            if (logShapes.contains(shape(file))
+                    || (logDirectories.contains(directory(file))
+                            && file.substring(directory(file).length()).contains(".log"))) {
+                unreadable.add(file);
+            } else {
+                skipped.add(0, file + " (not understood)");
+            }
+        }
+        ClusterLogs.OtherFiles others = new ClusterLogs.OtherFiles(skipped, unreadable, configurations);
         Map<String, Set<String>> familiesByGroup = new TreeMap<>();
         sources.forEach(source -> familiesByGroup
                 .computeIfAbsent(source.key.group, group -> new HashSet<>())
@@ -220,12 +236,8 @@ final class LogSources {
         try {
             LogEnvelopes.read(file, content, this::mayBeOwn, message -> accept(found, file, stem, message));
         } catch (IOException e) {
-            if (!recognized(found.values()).isEmpty()) {
-                throw e;
-            }
             failures.add(e);
-            skipped.add(file);
-            damaged.add(file);
+            (recognized(found.values()).isEmpty() ? damaged : unreadable).add(file);
             return;
         }
         List<Source> own = recognized(found.values());
@@ -235,6 +247,7 @@ final class LogSources {
                 .toList();
         if (sources.addAll(own)) {
             logDirectories.add(directory(file));
+            logShapes.add(shape(file));
             own.get(0).unparsed.addAll(unparsed);
             // A deployment that the path names outweighs any that the lines name.
             deployments.stream()
@@ -242,10 +255,7 @@ final class LogSources {
                     .forEach(deployment ->
                             own.forEach(source -> source.linesByDeployment.put(deployment, (long) Integer.MAX_VALUE)));
         } else if (!file.endsWith("/")) { // an archive also has entries for its directories
-            skipped.add(file);
-            if (!unparsed.isEmpty()) {
-                damaged.add(file);
-            }
+            (unparsed.isEmpty() ? skipped : damaged).add(file);
         }
     }
 
@@ -275,6 +285,11 @@ final class LogSources {
                 .toList();
     }
 
+    /** Returns what the paths of numbered members and of their rotated logs have in common. */
+    private static String shape(String file) {
+        return ROTATION.matcher(file).replaceFirst("").replaceAll("\\d+", "#");
+    }
+
     private static String directory(String file) {
         return file.substring(0, file.lastIndexOf('/') + 1);
     }
@@ -294,14 +309,15 @@ final class LogSources {
         deployments.stream()
                 .filter(deployment -> deployment.isNamedIn(message.line()))
                 .forEach(deployment -> source.linesByDeployment.merge(deployment, 1L, Long::sum));
-        // The timestamp of another program's line says nothing about the period.
-        reading.system.ifPresent(system -> {
-            source.linesBySystem.merge(system, 1L, Long::sum);
+        reading.system.ifPresent(system -> source.linesBySystem.merge(system, 1L, Long::sum));
+        // A product that embeds the system shows that it runs. Another program in a journal does not.
+        if (reading.system.isPresent()
+                || (lastGroups.containsKey(family) && message.origin().isEmpty())) {
             message.time()
                     .map(own -> new Period(own, own))
                     .ifPresent(moment -> source.period =
                             Optional.of(source.period.orElse(moment).with(moment)));
-        });
+        }
         String writer = "";
         for (LogEvent event : reading.events) {
             if (event instanceof LogEvent.Identity identity) {

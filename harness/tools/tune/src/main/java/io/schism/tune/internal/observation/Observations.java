@@ -6,9 +6,33 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Everything that is known about the user's cluster. Immutable. */
-public record Observations(Optional<ClusterLogs> logs, Optional<ClusterMetrics> metrics) {
+/**
+ * Everything that is known about the user's cluster. Immutable.
+ *
+ * @param statedSize the number of members according to the user
+ */
+public record Observations(Optional<ClusterLogs> logs, Optional<ClusterMetrics> metrics, Optional<Integer> statedSize) {
     public static final Observations NONE = new Observations(Optional.empty(), Optional.empty());
+
+    public Observations(Optional<ClusterLogs> logs, Optional<ClusterMetrics> metrics) {
+        this(logs, metrics, Optional.empty());
+    }
+
+    /** Counts the members whose log is missing or cut, although they neither joined nor left. Assumes at least three. */
+    public long membersWithGaps() {
+        Duration most = span().multipliedBy(9).dividedBy(10);
+        List<String> changed = logs.stream()
+                .flatMap(log -> log.findings().stream())
+                .filter(found ->
+                        found.kind() == Finding.Kind.MEMBERSHIP_CHANGE || found.kind() == Finding.Kind.REMOVED_LEADER)
+                .map(Finding::member)
+                .toList();
+        long excused = logged().stream()
+                .filter(member -> member.span().compareTo(most) < 0 && changed.contains(member.name()))
+                .count();
+        int size = statedSize.or(this::clusterSize).orElse(Math.max(3, logged().size()));
+        return logs.isEmpty() ? 0 : Math.max(0, size - membersCovering(most) - excused);
+    }
 
     public boolean isEmpty() {
         return logs.isEmpty() && metrics.isEmpty();

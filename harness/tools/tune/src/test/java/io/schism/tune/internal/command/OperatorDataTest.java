@@ -245,6 +245,25 @@ class OperatorDataTest {
                 .doesNotContain("disk is full");
     }
 
+    @Test
+    void theCommandForTheNextStallKeepsTheOptions() {
+        String out = tune("--fsync-spikes=60s/10m,2s/1h", "--rtt=20ms", "--nodes=5", "--deployment=kubeadm")
+                .out();
+        String arguments =
+                out.split("next one: schism tune ", -1)[1].lines().findFirst().orElseThrow();
+
+        assertThat(CommandRun.of(("tune " + arguments).split(" ")).out())
+                .contains("CHANGE", "5 nodes", "round trip 20 ms", "extraArgs");
+    }
+
+    @Test
+    void advisesOnlyWholeSecondsForCeleborn() {
+        assertThat(tune("--system=ratis", "--deployment=celeborn", "--no-confirm", "--pause=200ms")
+                        .out())
+                .containsPattern("timeout.min=\\d+000ms")
+                .containsPattern("timeout.max=\\d+000ms");
+    }
+
     private String tuneLog(String... lines) throws IOException {
         Path log = Files.write(directory.resolve("n1.log"), List.of(lines));
         return tune("--from-logs", log.toString()).out();

@@ -174,7 +174,8 @@ class TuneReportTest {
                         goals.current(), conditions.timeouts().deployments().get(0), false, ""),
                 Way.KILL,
                 "the system 1.2.3",
-                "");
+                "",
+                "schism tune");
     }
 
     private static Measurement onBothClocks(int realFailovers) {

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Parses timeouts in Schism's spelling, in the system's own, or from a configuration file. */
 public final class TimeoutArguments {
@@ -206,5 +208,20 @@ public final class TimeoutArguments {
                 .collect(Collectors.joining(","));
         return new UsageException(option + " (" + text + ") must look like " + EXAMPLE + " or '" + own
                 + "', or be a file that sets the timeouts");
+    }
+
+    /** Parses the value of {@code --try}, whose settings the deployment must be able to express. */
+    public static List<Timeouts> choices(
+            @Nullable String candidates, TimeoutModel model, DeploymentProfile deployment) {
+        List<Timeouts> choices = new ArrayList<>();
+        for (String text : candidates == null ? new String[0] : candidates.split(",(?=\\d)", -1)) {
+            Timeouts choice = timeouts("--try", text, model);
+            if (!deployment.nearest(choice).equals(choice)) {
+                throw new UsageException("--try (" + text + ") cannot be configured in " + deployment.id() + "; use "
+                        + spell(deployment.nearest(choice), model));
+            }
+            choices.add(choice);
+        }
+        return choices;
     }
 }
