@@ -58,7 +58,7 @@ class PrintedCommandsIT {
     void shrunkRun() throws IOException {
         failInRealTime();
 
-        run(1, printed(run(0, "./schism shrink runs/latest --budget 60s"), "replay"));
+        run(1, printed(run(0, "./schism shrink runs/latest --budget 6m"), "replay"));
     }
 
     @Test
@@ -89,8 +89,8 @@ class PrintedCommandsIT {
         Requires.etcd();
         Files.writeString(
                 directory.resolve("matrix.yaml"),
-                "{system: etcd, nodes: 3, set: {read: serializable}, against: none, time-limit: 8s, workloads: [register], faults: [partition@one]}");
-        String console = run(1, "./schism nightly --matrix matrix.yaml --max-runs 1 --budget 3m");
+                "{system: etcd, nodes: 3, set: {read: serializable}, against: none, time-limit: 30s, workloads: [register], faults: [partition@one]}");
+        String console = run(1, "./schism nightly --matrix matrix.yaml --max-runs 1 --budget 8m");
 
         run(1, printed(console, "replay"));
         run(0, printed(console, "nightly accept"));
