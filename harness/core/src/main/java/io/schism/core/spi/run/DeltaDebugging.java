@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.campaign;
+package io.schism.core.spi.run;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * Removes the subset with the highest expected gain, and updates the probability that each element is needed after
  * every test. Needs fewer tests than bisection.
  */
-final class DeltaDebugging {
+public final class DeltaDebugging {
     /** The prior probability that an element is needed. */
     private static final double PRIOR = 0.2;
 
@@ -24,7 +24,7 @@ final class DeltaDebugging {
      *
      * @param reproduces tests whether a subset still reproduces the failure
      */
-    static <T> List<T> of(List<T> elements, Predicate<List<T>> reproduces) {
+    public static <T> List<T> of(List<T> elements, Predicate<List<T>> reproduces) {
         List<T> remaining = new ArrayList<>(elements);
         Map<T, Double> needed = new HashMap<>();
         remaining.forEach(element -> needed.put(element, PRIOR));

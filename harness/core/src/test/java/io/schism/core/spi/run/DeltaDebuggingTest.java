@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.campaign;
+package io.schism.core.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
