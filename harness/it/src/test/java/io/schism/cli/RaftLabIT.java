@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.linux.Requires;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -34,9 +37,9 @@ class RaftLabIT {
 
     @Test
     void passesACorrectNode() {
-        CommandRun run = lab(PYTHON, "--jobs=6");
+        CommandRun run = lab(PYTHON, "--episodes=2");
 
-        assertThat(run.out()).contains("11 passed, 0 failed, 0 unknown");
+        assertThat(run.out()).contains("18 passed, 0 failed, 0 unknown");
         assertThat(run.exit()).isZero();
     }
 
@@ -65,6 +68,52 @@ class RaftLabIT {
         assertThat(junit.getElementsByTagName("failure").item(0).getTextContent())
                 .contains(result.path("reason").asText());
         assertThat(run.exit()).isEqualTo(1);
+    }
+
+    @Test
+    void passesANodeThatMakesOtherChoices() {
+        CommandRun run = lab(
+                "--bin=src/test/resources/maelstrom/raft-dialects.py",
+                "--case=late-append,late-vote,search",
+                "--episodes=2",
+                "--",
+                "silent",
+                "single",
+                "nulls");
+
+        assertThat(run.out()).contains("3 passed", " 0 restarts");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            body["term"] == self.term and body["granted"] | body["granted"] | late-vote   | elected-by-quorum
+            body["term"] != self.term                     | False           | late-ack    | commit-by-quorum
+            index >= len(self.log)                        | True            | late-append | ack-kept
+            self.majority - 1                             | self.majority   | election    | never committed it
+            """)
+    void diagnosesAMutant(String code, String replacement, String labCase, String diagnosis) throws IOException {
+        CommandRun run = lab("--bin=" + mutant(code, replacement), "--case=" + labCase);
+
+        assertThat(run.out()).contains(diagnosis, "1 failed");
+        assertThat(runs.resolve("latest/report.html"))
+                .content(StandardCharsets.UTF_8)
+                .contains("prev_term");
+    }
+
+    @Test
+    void shrinksAndReplaysWhatTheSearchFinds() throws IOException {
+        Path node = mutant("send(client, self.leader, request)", "raise KeyError('cannot forward')");
+
+        CommandRun run = lab("--bin=" + node, "--case=search", "--episodes=1", "--seed=0");
+
+        assertThat(run.out()).contains("First exception", "cannot forward", ": read.");
+        String found = runs.resolve("latest").toRealPath().toString();
+        assertThat(CommandRun.of("replay", found, "--binary=" + node, "--runs=" + runs)
+                        .exit())
+                .isEqualTo(1);
+        assertThat(CommandRun.of("replay", found, "--binary=../../examples/raft.py", "--runs=" + runs)
+                        .exit())
+                .isZero();
     }
 
     @Test
@@ -98,6 +147,12 @@ class RaftLabIT {
 
         assertThat(run.out()).contains(summary);
         assertThat(run.exit()).as(run.out()).isEqualTo(exit);
+    }
+
+    private Path mutant(String code, String replacement) throws IOException {
+        Path copy = Files.copy(Path.of("../../examples/raft.py"), runs.resolve("mutant.py"));
+        assertThat(Files.readString(copy)).containsOnlyOnce(code);
+        return Files.writeString(copy, Files.readString(copy).replace(code, replacement));
     }
 
     private CommandRun lab(String... arguments) {

@@ -108,6 +108,11 @@ public record CrashReport(Severity severity, String message, String frame, List<
         return last < 0 ? Optional.empty() : Optional.of(at(last, Severity.NONE, lines));
     }
 
+    /** Returns whether a line of a log is the one in which a language runtime names an error or an exception. */
+    public static boolean namesError(String line) {
+        return REASON.matcher(truncate(line, MAX_LINE_LENGTH).stripTrailing()).matches();
+    }
+
     private static CrashReport at(int index, Severity severity, List<String> log) {
         String line = withContinuation(log.get(index).strip(), log, index);
         String fields =

@@ -25,6 +25,7 @@ import io.schism.maelstrom.internal.bus.Latency;
 import io.schism.maelstrom.internal.bus.MessageBus;
 import io.schism.maelstrom.internal.bus.NodeClient;
 import io.schism.maelstrom.internal.bus.NodeStreams;
+import io.schism.maelstrom.internal.bus.ProtocolViolations;
 import io.schism.maelstrom.internal.service.Services;
 import io.schism.maelstrom.internal.workload.MaelstromWorkloads;
 import io.schism.maelstrom.spi.raft.RaftNetwork;
@@ -61,6 +62,7 @@ final class MaelstromSystem
     private final SystemOptions options;
     private final MessageBus bus;
     private final RaftVocabulary vocabulary;
+    private final Set<Path> dataDirectories = ConcurrentHashMap.newKeySet();
     private final Map<Node, NodeStreams> running = new ConcurrentHashMap<>();
     /** Number of messages that each node had sent at the previous call to {@link #leader}. */
     private Map<Node, Long> previousSentCounts = Map.of();
@@ -142,6 +144,7 @@ final class MaelstromSystem
         }
         List<Node> nodes = all.stream().map(NodeConfig::node).toList();
         bus.nodes(nodes);
+        dataDirectories.add(Path.of(site.dataDirectory()));
         return new LaunchSpec(
                 command,
                 Map.of("SCHISM_DATA", site.dataDirectory()),
@@ -223,6 +226,13 @@ final class MaelstromSystem
     }
 
     @Override
+    public boolean storesData() {
+        return dataDirectories.stream()
+                .map(directory -> directory.toFile().list())
+                .anyMatch(files -> files != null && files.length > 0);
+    }
+
+    @Override
     public List<String> notes() {
         return raft.map(RaftTap::notes).orElse(List.of());
     }
@@ -273,13 +283,28 @@ final class MaelstromSystem
         Object key = Objects.requireNonNull(invocation.key());
         if (invocation.f().equals("write")) {
             return client.submit("write", Map.of("key", key, "value", Objects.requireNonNull(invocation.value())))
-                    .thenApply(response ->
-                            invocation.withType(response.is("write_ok") ? Operation.Type.OK : Operation.Type.INFO));
+                    .thenApply(response -> response.is("write_ok")
+                            ? invocation.withType(Operation.Type.OK)
+                            : unserved(invocation, Operation.Type.INFO, response));
         }
         return client.submit("read", Map.of("key", key))
                 .thenApply(response -> response.is("read_ok") || response.error() == ErrorCodes.KEY_DOES_NOT_EXIST
                         ? invocation.withType(Operation.Type.OK).withCall("read", response.value("value"))
-                        : invocation.withType(Operation.Type.FAIL));
+                        : unserved(invocation, Operation.Type.FAIL, response));
+    }
+
+    private static Operation unserved(Operation call, Operation.Type type, NodeClient.NodeResponse response) {
+        String error = ProtocolViolations.excerpt(response.body().toString());
+        return new Operation(
+                call.index(),
+                call.time(),
+                call.process(),
+                type,
+                call.f(),
+                call.key(),
+                call.value(),
+                error,
+                call.node());
     }
 
     @Override

@@ -33,6 +33,10 @@ final class OpenRequests {
     static final class Habits {
         private boolean respondsToHeartbeats;
         private boolean inexactMatchIndex;
+
+        /** Whether a response carries the term that its sender had before the request. */
+        private boolean sendsOldTerm;
+
         private final Set<MessageType> refusedWhenStale = EnumSet.noneOf(MessageType.class);
     }
 
@@ -65,28 +69,35 @@ final class OpenRequests {
     }
 
     /**
-     * Removes the request of an acceptance that names none. If its index does not identify one, that is the oldest one
-     * that fits, since most nodes handle their input in order.
+     * Removes the request of an acceptance that names none. If its term and index do not identify one, that is the
+     * oldest one that fits, since most nodes handle their input in order.
      *
      * @param match the index that the response acknowledges, if it says
      */
     Optional<Request> takeAccepted(Predicate<MessageType> kind, long term, Optional<Long> match) {
-        Predicate<Request> matches = request -> match.equals(Optional.of(request.end()));
-        List<Request> inTerm =
-                prefer(prefer(ofKind(kind), request -> request.term() >= term), request -> request.term() == term);
-        if (match.isPresent()
-                && kind.test(MessageType.APPEND)
-                && inTerm.stream().noneMatch(matches)) {
-            // The responses of a node with several threads overtake each other.
-            Optional<Request> overtaken = taken.stream()
-                    .filter(matches.and(request -> request.type() == MessageType.APPEND && request.term() == term))
-                    .findFirst();
-            habits.inexactMatchIndex |= overtaken.isEmpty() && match.get() > 0;
-            if (overtaken.isPresent() && !habits.inexactMatchIndex) {
+
+        Predicate<Request> inTerm = request -> request.term() == term;
+        Predicate<Request> matches = request -> match.isEmpty() || match.get() == request.end();
+        if (ofKind(kind).stream().noneMatch(inTerm.and(matches))) {
+            // Another response may have taken its request: those of a node with several threads overtake each other.
+            Optional<Request> overtaken = lastTaken(kind, inTerm.and(matches));
+            habits.sendsOldTerm |= ofKind(kind).stream().noneMatch(inTerm)
+                    && lastTaken(kind, inTerm).isEmpty()
+                    && ofKind(kind).stream()
+                            .anyMatch(request -> request.term() > term && request.type() != MessageType.PRE_VOTE);
+            habits.inexactMatchIndex |=
+                    ofKind(kind).stream().anyMatch(inTerm) && overtaken.isEmpty() && match.orElse(0L) > 0;
+
+            boolean preVote = ofKind(kind).stream().anyMatch(request -> request.type() == MessageType.PRE_VOTE);
+            if (overtaken.isPresent()
+                    && !preVote
+                    && !habits.sendsOldTerm
+                    && !(match.isPresent() && habits.inexactMatchIndex)) {
                 return overtaken;
             }
         }
-        List<Request> fitting = prefer(prefer(inTerm, matches), request -> !perhapsRefused.contains(request));
+        List<Request> current = prefer(prefer(ofKind(kind), request -> request.term() >= term), inTerm);
+        List<Request> fitting = prefer(prefer(current, matches), request -> !perhapsRefused.contains(request));
         if (fitting.isEmpty()) {
             return Optional.empty();
         }
@@ -111,7 +122,22 @@ final class OpenRequests {
                         .filter(request -> request.term() >= term && !perhapsRefused.contains(request))
                         .findFirst()
                         .ifPresentOrElse(perhapsRefused::add, () -> habits.refusedWhenStale.add(stale.type())));
-        return found;
+        return found.or(() -> lastTaken(kind, request -> true));
+    }
+
+    /** Returns the index at which the open appends end, if they agree. */
+    Optional<Long> commonEnd() {
+        List<Long> ends = ofKind(MessageType.APPEND::equals).stream()
+                .map(Request::end)
+                .distinct()
+                .toList();
+        return ends.size() == 1 ? Optional.of(ends.get(0)) : Optional.empty();
+    }
+
+    private Optional<Request> lastTaken(Predicate<MessageType> kind, Predicate<Request> test) {
+        return taken.stream()
+                .filter(test.and(request -> kind.test(request.type())))
+                .reduce((earlier, later) -> later);
     }
 
     private void take(Request request) {

@@ -88,6 +88,19 @@ final class PeerBody {
         return find(vocabulary.names(key), JsonNode::isNumber).map(JsonNode::asLong);
     }
 
+    /** Returns the numbers besides terms and addresses, by their normalized names. */
+    Map<String, Long> otherNumbers() {
+        Map<String, Long> numbers = new LinkedHashMap<>();
+        fields.forEach((name, value) -> {
+            boolean term =
+                    name.contains("term") || vocabulary.names(MappingKey.TERM).contains(name);
+            if (value.isNumber() && !term && !ADDRESSING.matcher(name).matches()) {
+                numbers.put(name, value.asLong());
+            }
+        });
+        return numbers;
+    }
+
     /** Returns whether a field is present, but null. */
     boolean isNull(MappingKey key) {
         return number(key).isEmpty() && vocabulary.names(key).stream().anyMatch(nulls::contains);

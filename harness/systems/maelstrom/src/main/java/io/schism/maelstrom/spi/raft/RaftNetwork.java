@@ -24,12 +24,16 @@ public interface RaftNetwork {
     /**
      * Sends a {@code read} or {@code write} to the invocation's node, as a new client.
      *
-     * @return the completion, with the invocation's index and time; never completed if the node does not respond
+     * @return the completion, with the invocation's index and time; never completed if the node does not respond.
+     *     Its error is the body of a response that is not ok.
      */
     CompletableFuture<Operation> request(Operation invocation);
 
     /** Returns whether a node is running and has responded to {@code init}. */
     boolean isReady(Node node);
+
+    /** Returns whether any node has created a file in {@code $SCHISM_DATA}. */
+    boolean storesData();
 
     /** Returns a sentence for each way in which the indexes of the trace differ from those that the nodes sent. */
     List<String> notes();

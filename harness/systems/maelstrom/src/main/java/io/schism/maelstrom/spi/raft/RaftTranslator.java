@@ -38,8 +38,12 @@ final class RaftTranslator {
     private final Map<Rpc, NotUnderstoodException> doubts = new EnumMap<>(Rpc.class);
 
     private final OpenRequests.Habits habits = new OpenRequests.Habits();
+    private final MatchField matchField = new MatchField();
     private @Nullable LogNumbering numbering;
     private Optional<String> outOfRange = Optional.empty();
+
+    /** Whether the response to a pre-vote differs from that to a vote request. */
+    private boolean marksPreVotes;
 
     private record Route(String from, String to) {}
 
@@ -84,9 +88,11 @@ final class RaftTranslator {
             Stream.of(Rpc.values()).forEach(any -> doubts.putIfAbsent(any, unknown));
             return Optional.empty();
         } else if (body.isResponse().orElse(false)) {
+            marksPreVotes |= body.isPreVote();
             Predicate<MessageType> kind = type -> rpcOf(type) == rpc.get() && fits(type, body);
             return (body.accepts(rpc.get()).orElse(false)
-                            ? requests.takeAccepted(kind, term, match(body))
+                            ? requests.takeAccepted(
+                                    kind, term, rpc.get() == Rpc.APPEND ? claimedEnd(body, requests) : Optional.empty())
                             : requests.takeRefused(kind, term))
                     .map(request -> response(from, to, body, request));
         }
@@ -126,9 +132,10 @@ final class RaftTranslator {
         return request == MessageType.VOTE || request == MessageType.PRE_VOTE ? Rpc.VOTE : Rpc.APPEND;
     }
 
-    private static boolean fits(MessageType request, PeerBody response) {
+    private boolean fits(MessageType request, PeerBody response) {
         return switch (request) {
             case VOTE -> !response.isPreVote();
+            case PRE_VOTE -> response.isPreVote() || !marksPreVotes;
             case HEARTBEAT ->
                 response.typeContains("heartbeat")
                         || response.accepts(Rpc.APPEND).isPresent();
@@ -248,6 +255,13 @@ final class RaftTranslator {
             numbering.endsAt(response.from(), furthest.index());
         }
         return response.at(0, Math.max(request.end(), Math.min(claim.orElse(0L), furthest.index())));
+    }
+
+    /** Returns where the append ends that an acknowledgement belongs to, if it says. */
+    private Optional<Long> claimedEnd(PeerBody ack, OpenRequests requests) {
+        Map<String, Long> numbers = ack.otherNumbers();
+        requests.commonEnd().ifPresent(end -> matchField.learn(numbers, end));
+        return match(ack).or(() -> matchField.in(numbers));
     }
 
     private Optional<Long> match(PeerBody response) {

@@ -145,6 +145,28 @@ class RaftTranslatorTest {
     }
 
     @Test
+    void pairsVotesThatOvertakeEachOtherByTheirTerm() throws IOException {
+        assertThat(translate(ELECTION + """
+                        > {type:'request_vote', term:2, last_log_index:0, last_log_term:0}
+                        > {type:'request_vote', term:3, last_log_index:0, last_log_term:0}
+                        < {type:'request_vote_res', term:3, vote_granted:false}
+                        < {type:'request_vote_res', term:2, vote_granted:true}
+                        """)).endsWith("vote-response 3 at 0/0 rejected", "vote-response 2 at 0/0");
+    }
+
+    @Test
+    void learnsWhichFieldIdentifiesTheAppend() throws IOException {
+        assertThat(translate(ELECTION + """
+                        > {type:'append_entries', term:1, prev_log_index:0, prev_log_term:0, entries:[{term:1}]}
+                        < {type:'append_entries_res', term:1, success:true, wanted:2}
+                        > {type:'append_entries', term:1, prev_log_index:1, prev_log_term:1, entries:[{term:1}]}
+                        > {type:'append_entries', term:1, prev_log_index:2, prev_log_term:1, entries:[{term:1}]}
+                        < {type:'append_entries_res', term:1, success:true, wanted:4}
+                        < {type:'append_entries_res', term:1, success:true, wanted:3}
+                        """)).endsWith("append-response 1 at 3/0", "append-response 1 at 2/0");
+    }
+
+    @Test
     void saysWhichIndexesItHasChanged() throws IOException {
         RaftTranslator translator = new RaftTranslator(RaftVocabulary.COMMON);
         for (String body : List.of(

@@ -76,8 +76,9 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
 
     @Override
     public Optional<Recording> read(Path path, Options options) throws IOException {
-        Optional<InputValue> stepped =
-                Replayer.testAt(path).filter(input -> TestFile.read(input).has(TestKey.STEPS));
+        Optional<InputValue> stepped = Replayer.testAt(path)
+                .filter(input -> TestFile.read(input).has(TestKey.STEPS))
+                .filter(input -> !TestFile.read(input).has(TestKey.CASE));
         if (stepped.isPresent()) {
             TestSpec test = TestNames.read(stepped.get(), TestSpec.EMPTY, options.plugins())
                     .untrusted();

@@ -2,10 +2,12 @@ package io.schism.maelstromcli.internal.lab;
 
 import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftRule;
+import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.report.JunitXml;
-import java.nio.file.Path;
+import io.schism.results.spi.store.RunDirectory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,7 +18,7 @@ import java.util.stream.Stream;
  * @param reason the violation, or why the verdict is unknown
  * @param anomaly the id of the broken rule, or of another violation; empty unless the verdict is invalid
  * @param untranslated whether the lab could not understand a message of the node
- * @param report the case's {@code report.html}, which opens at the violation
+ * @param notes further sentences, such as the first exception in the nodes' logs
  */
 public record CaseOutcome(
         LabCase labCase,
@@ -24,9 +26,41 @@ public record CaseOutcome(
         String reason,
         Optional<String> anomaly,
         boolean untranslated,
-        Path report,
+        List<String> notes,
+        Effort effort,
+        RunDirectory directory,
         Instant started,
         Duration time) {
+    /** What the nodes went through. {@code redelivered} counts late and duplicated messages. */
+    public record Effort(long leaders, long redelivered, long restarts) {
+        Effort plus(Effort other) {
+            return new Effort(leaders + other.leaders, redelivered + other.redelivered, restarts + other.restarts);
+        }
+
+        String describe() {
+            return String.join(
+                    ", ",
+                    Formats.count(leaders, "leader"),
+                    Formats.count(redelivered, "late or duplicated message"),
+                    Formats.count(restarts, "restart"));
+        }
+    }
+
+    /** Returns a copy that stands for all runs since a time. */
+    CaseOutcome summarizing(Instant since, Effort total, String note) {
+        return new CaseOutcome(
+                labCase,
+                verdict,
+                reason,
+                anomaly,
+                untranslated,
+                Stream.concat(notes.stream(), Stream.of(note)).toList(),
+                total,
+                directory,
+                since,
+                Duration.between(since, Instant.now()));
+    }
+
     /** Returns {@code pass}, {@code fail} or {@code unknown}. */
     public String status() {
         return switch (verdict) {
@@ -36,16 +70,25 @@ public record CaseOutcome(
         };
     }
 
-    /** Returns the rule of Raft that was broken, if the violation is one. */
-    public Optional<RaftRule> rule() {
-        return Stream.of(RaftRule.values())
-                .filter(rule -> anomaly.equals(Optional.of(rule.id())))
-                .findFirst();
+    /** Returns the rule that was broken and its source, if the violation is of a rule. */
+    public Optional<String> statement() {
+        return anomaly.flatMap(id -> Stream.concat(
+                        Stream.of(RaftRule.values())
+                                .filter(rule -> rule.id().equals(id))
+                                .map(RaftRule::describe),
+                        Stream.of(ProgressRule.values())
+                                .filter(rule -> rule.anomaly().id().equals(id))
+                                .map(ProgressRule::describe))
+                .findFirst());
     }
 
-    /** Returns the reason, the rule with its source, and the link, one per line. */
+    /** Returns the reason, the rule, the notes and the link, one per line. */
     public List<String> details() {
-        return rule().map(rule -> List.of(reason, rule.describe(), link())).orElseGet(() -> List.of(reason, link()));
+        List<String> lines = new ArrayList<>(List.of(reason));
+        statement().ifPresent(lines::add);
+        lines.addAll(notes);
+        lines.add(link());
+        return lines;
     }
 
     /** Returns it for JUnit XML. An unknown case is an error, because graders count a skipped test as passed. */
@@ -62,6 +105,6 @@ public record CaseOutcome(
 
     /** Returns the URL of the viewer. */
     public String link() {
-        return report.toUri().toString();
+        return directory.reportFile().toUri().toString();
     }
 }

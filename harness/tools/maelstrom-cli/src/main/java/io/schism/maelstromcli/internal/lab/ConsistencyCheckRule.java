@@ -1,13 +1,10 @@
 package io.schism.maelstromcli.internal.lab;
 
-import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.raft.RaftRule;
-import io.schism.checkers.spi.Formats;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +19,6 @@ import java.util.function.Consumer;
  * snapshots. Not thread-safe.
  */
 final class ConsistencyCheckRule implements Consumer<RaftEvent> {
-    private static final RaftRule RULE = RaftRule.STORED_LOG_MATCHES;
 
     /** For the leader of each term: the lowest index at which its log is known to have each term. */
     private final Map<Long, Map<Long, Long>> leaderLogs = new HashMap<>();
@@ -48,33 +44,24 @@ final class ConsistencyCheckRule implements Consumer<RaftEvent> {
                     termsOf(message.from()).add(message.logTerm()); // it may have led that term without being heard
                 }
             } else if (message.type() == MessageType.APPEND_RESPONSE && !message.rejected() && violation.isEmpty()) {
-                check(message, sent.time());
+                check(sent);
             }
         }
     }
 
-    private void check(RaftMessage ack, long time) {
+    private void check(RaftEvent.Sent sent) {
+        RaftMessage ack = sent.message();
         Set<Long> terms = termsOf(ack.from());
         violation = logOf(ack.term()).entrySet().stream()
                 .filter(first -> first.getValue() <= ack.index() && !terms.contains(first.getKey()))
                 .filter(first -> !terms.contains(0L))
                 .findFirst()
-                .map(first -> result(ack, first.getKey(), first.getValue(), time));
-    }
-
-    private static CheckResult result(RaftMessage ack, long term, long index, long time) {
-        String message = "Raft rule %s broken: %s accepted an append from %s that follows entry %s of term %s"
-                        .formatted(RULE.id(), ack.from(), ack.to(), index, term)
-                + ", although it has no entry of that term, at " + Formats.timestamp(time) + ".";
-        Evidence evidence = new Evidence(
-                Anomaly.of(RULE.id()),
-                message,
-                RULE.describe(),
-                List.of(),
-                new Evidence.Label("Raft rule " + RULE.id() + " broken"),
-                null);
-        return CheckResult.invalid("consistency-check", message, Map.of(), List.of(evidence))
-                .withDetails(new CheckResult.FirstViolation(time));
+                .map(first -> LabViolation.of(
+                        RaftRule.STORED_LOG_MATCHES,
+                        "%s accepted an append from %s that follows entry %s of term %s"
+                                        .formatted(ack.from(), ack.to(), first.getValue(), first.getKey())
+                                + ", although it has no entry of that term",
+                        List.of(sent)));
     }
 
     private Set<Long> termsOf(String node) {

@@ -8,8 +8,14 @@ import java.util.stream.Stream;
 /** A situation that Raft must handle. All rules are checked in every case, so it can fail by any of them. */
 public enum LabCase {
     ELECTION(3, "§5.2", "A new leader replaces an isolated one", LabScripts::election),
+    STABLE_LEADER(3, "§5.2", "Heartbeats keep an idle leader in office", LabScripts::stableLeader),
+    LATE_VOTE(3, "§5.1", "A vote of an earlier term does not count", LabScripts::lateVote),
+    LATE_APPEND(3, "§5.3", "An old append removes no entries", LabScripts::lateAppend),
+    LATE_ACK(5, "§5.1", "An acknowledgement of an earlier term does not count", LabScripts::lateAck),
+    DUPLICATE_RESPONSES(5, "§5.1", "A vote or an acknowledgement counts once", LabScripts::duplicateResponses),
     MINORITY_ELECTION(5, "§5.2", "Two of five nodes elect no leader", LabScripts::minorityElection),
     SPLIT_VOTE(3, "§5.2", "A node votes once per term", scripts -> scripts.splitVote(false)),
+    VOTE_AFTER_APPEND(3, "§5.2", "A vote still holds once the term has a leader", LabScripts::voteAfterAppend),
     ELECTION_RESTRICTION(
             3, "§5.4.1", "A candidate that lacks an entry gets no vote", scripts -> scripts.electionRestriction(false)),
     LONGER_LOG(3, "§5.4.1", "A longer log of an earlier term gets no vote", LabScripts::longerLog),
@@ -19,7 +25,11 @@ public enum LabCase {
     VOTE_AFTER_RESTART(3, "figure 2", "A vote survives a restart, in $SCHISM_DATA", scripts -> scripts.splitVote(true)),
     LOG_AFTER_RESTART(
             3, "figure 2", "The log survives a restart, in $SCHISM_DATA", scripts -> scripts.electionRestriction(true)),
-    STALE_READ(3, "§8", "A deposed leader serves no stale read", LabScripts::staleRead);
+    STALE_READ(3, "§8", "A deposed leader serves no stale read", LabScripts::staleRead),
+    /** Has no script of its own: {@link LabSearch} draws one for each episode. */
+    SEARCH(0, "§5.1", "Random orders of messages break no rule", scripts -> {
+        throw new IllegalStateException("the search has no fixed script");
+    });
 
     private final int nodes;
     private final String section;
@@ -61,6 +71,11 @@ public enum LabCase {
     /** Returns what a correct node does. */
     public String summary() {
         return summary;
+    }
+
+    /** Returns whether only a node with persistent state can pass. */
+    public boolean needsPersistence() {
+        return this == VOTE_AFTER_RESTART || this == LOG_AFTER_RESTART;
     }
 
     int nodes() {

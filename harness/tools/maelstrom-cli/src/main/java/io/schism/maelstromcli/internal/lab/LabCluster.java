@@ -6,9 +6,12 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.spi.Formats;
 import io.schism.maelstrom.spi.raft.RaftNetwork;
+import io.schism.maelstromcli.internal.lab.LabNetwork.Copy;
 import io.schism.maelstromcli.internal.lab.LabNetwork.Fate;
 import io.schism.maelstromcli.internal.lab.LabNetwork.Rule;
+import io.schism.maelstromcli.internal.lab.ProgressRule.Stall;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.results.RoleChange;
@@ -20,9 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +35,18 @@ import org.jspecify.annotations.Nullable;
  * router's methods.
  */
 final class LabCluster implements RaftNetwork.Router {
+    /** The keys below this one are never {@linkplain #newKey new}. */
+    static final long SHARED_KEYS = 3;
+
     /** Allows for about ten elections with the timeouts of Maelstrom's tutorial. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final long POLL_MILLIS = 10;
+    /** Allows the {@link ProgressWatch} to reach a verdict with those timeouts. */
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(60);
+
+    /** The time that a node gets to handle one late message before the next. */
+    private static final Duration PACE = Duration.ofMillis(20);
+
     private static final int POLLS_PER_CHECK = 20;
 
     private final long origin = System.nanoTime();
@@ -45,8 +58,13 @@ final class LabCluster implements RaftNetwork.Router {
     private final List<String> nodes;
     private final ProcessControl processes;
     private final BooleanSupplier cancelled;
+    private final ProgressWatch progress;
     private long deadline = Long.MAX_VALUE;
+    private List<String> connected = List.of();
+    private Optional<CheckResult> stall = Optional.empty();
     private long polls;
+    private int redelivered;
+    private int restarts;
     private int requests;
 
     /** Ends one attempt at a case: timing did not allow its situation, which is nobody's fault. */
@@ -76,13 +94,15 @@ final class LabCluster implements RaftNetwork.Router {
             History history,
             List<FaultPeriod> faults,
             List<RoleChange> roles,
-            List<CheckResult> results) {}
+            List<CheckResult> results,
+            CaseOutcome.Effort effort) {}
 
     LabCluster(RaftNetwork system, List<String> nodes, ProcessControl processes, BooleanSupplier cancelled) {
         this.system = system;
         this.nodes = nodes;
         this.processes = processes;
         this.cancelled = cancelled;
+        this.progress = new ProgressWatch(nodes);
     }
 
     long nanos() {
@@ -101,10 +121,12 @@ final class LabCluster implements RaftNetwork.Router {
     @Override
     public synchronized void observe(RaftEvent event) {
         trace.accept(event);
+        progress.accept(event);
     }
 
     @Override
     public synchronized void route(RaftNetwork.InTransit message) {
+        progress.active(message.from());
         network.route(message);
     }
 
@@ -121,11 +143,13 @@ final class LabCluster implements RaftNetwork.Router {
     }
 
     synchronized void heal() {
+        connected = nodes;
         network.apply(Optional.empty());
     }
 
     synchronized void partition(Collection<String> minority) {
         List<String> majority = except(minority.toArray(String[]::new));
+        connected = majority;
         List<List<String>> cut = new ArrayList<>();
         minority.forEach(one ->
                 majority.forEach(other -> cut.addAll(List.of(List.of(one, other), List.of(other, one)))));
@@ -137,6 +161,7 @@ final class LabCluster implements RaftNetwork.Router {
 
     /** Decides the fate of each Raft message from now on, and drops all others. */
     synchronized void filter(String name, Function<RaftMessage, Fate> fate) {
+        connected = List.of();
         network.apply(Optional.of(
                 new Rule(name, List.of(), message -> message.raft().map(fate).orElse(Fate.DROP))));
     }
@@ -145,12 +170,43 @@ final class LabCluster implements RaftNetwork.Router {
         network.release(message);
     }
 
+    /** Delivers some of the earlier messages to a node that pass a test, one by one, and returns how many. */
+    synchronized int redeliver(Copy copy, String node, Predicate<RaftMessage> test) {
+        long begun = nanos();
+        int count = 0;
+        try {
+            for (RaftNetwork.InTransit message : network.select(copy, test.and(m -> m.to().equals(node)))) {
+                count += network.redeliver(message) ? 1 : 0;
+                pause(PACE);
+            }
+        } finally {
+            redelivered += count;
+            if (count > 0) {
+                String what = Formats.count(count, copy == Copy.LATE ? "late message" : "duplicate");
+                network.record(
+                        FaultPeriod.Family.MESSAGE,
+                        "deliver " + what + " to " + node,
+                        List.of(),
+                        List.of(),
+                        begun,
+                        what);
+            }
+        }
+        return count;
+    }
+
+    boolean storesData() {
+        return system.storesData();
+    }
+
     /** Kills a node and starts it again. Messages to it wait until it has responded to {@code init}. */
     void restart(String node) {
         long begun = nanos();
         processes.kill(new Node(node));
         processes.start(new Node(node));
         synchronized (this) {
+            restarts++;
+            network.restarted(node);
             network.record(FaultPeriod.Family.KILL, "kill " + node, List.of(node), List.of(), begun, "it exited");
         }
     }
@@ -166,7 +222,7 @@ final class LabCluster implements RaftNetwork.Router {
 
     /** Returns a key that no request has used. */
     synchronized long newKey() {
-        return requests;
+        return SHARED_KEYS + requests;
     }
 
     private CompletableFuture<Operation> request(String node, String f, long key, @Nullable Long value) {
@@ -213,21 +269,74 @@ final class LabCluster implements RaftNetwork.Router {
      * @throws CaseOverException if a rule is broken, a node has exited, or a message was not understood
      */
     synchronized void await(String what, BooleanSupplier condition) {
-        long end = Math.min(deadline, nanos() + STEP_TIMEOUT.toNanos());
+        await(what, STEP_TIMEOUT, condition);
+    }
+
+    /** Waits for a condition, but only for a while, which must be short. */
+    synchronized void pause(Duration time, BooleanSupplier until) {
+        long end = nanos() + time.toNanos();
+        await("the nodes to react", () -> until.getAsBoolean() || nanos() > end);
+    }
+
+    void pause(Duration time) {
+        pause(time, () -> false);
+    }
+
+    /**
+     * Waits for something that a correct cluster achieves, unless a {@linkplain #filter filter} is in its way.
+     *
+     * @param obstacle says what is missing, given the nodes that are connected
+     */
+    synchronized void awaitProgress(
+            String what,
+            BiFunction<ReplicationProgress, List<String>, Optional<ReplicationProgress.Obstacle>> obstacle,
+            BooleanSupplier condition) {
+        progress.expect(connected, replication -> obstacle.apply(replication, connected));
+        try {
+            await(what, connected.isEmpty() ? STEP_TIMEOUT : PROGRESS_TIMEOUT, condition);
+        } finally {
+            progress.rest();
+        }
+    }
+
+    private synchronized void await(String what, Duration timeout, BooleanSupplier condition) {
+        long end = Math.min(deadline, nanos() + timeout.toNanos());
         while (!condition.getAsBoolean()) {
             if (polls++ % POLLS_PER_CHECK == 0) {
                 requireUndecided();
             }
             if (nanos() >= end) {
-                throw new NotSetUpException("timed out waiting for " + what);
+                throw new NotSetUpException("timed out waiting for " + what
+                        + progress.suspicion()
+                                .map(diagnosis -> "; so far, " + diagnosis)
+                                .orElse(""));
             }
+            long before = nanos();
             try {
-                wait(POLL_MILLIS);
+                wait(ProgressWatch.TICK.toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new CaseOverException("the lab was stopped");
             }
+            if (allReady()) {
+                progress.tick(nanos() - before).ifPresent(this::stalled);
+            }
         }
+    }
+
+    boolean allReady() {
+        return nodes.stream().map(Node::new).allMatch(system::isReady);
+    }
+
+    private void stalled(Stall found) {
+        requireUndecided();
+        stall = Optional.of(found.result(nanos()));
+        throw new CaseOverException("the case ended at its first violation");
+    }
+
+    /** Records the dropped messages as lost. Call this after the script, while the nodes run. */
+    synchronized void loseDropped() {
+        network.lose(message -> true);
     }
 
     private void requireUndecided() {
@@ -253,6 +362,16 @@ final class LabCluster implements RaftNetwork.Router {
         network.apply(Optional.of(new Rule("", List.of(), message -> Fate.HOLD)));
         List.copyOf(pending.values()).forEach(open -> complete(open.withType(Operation.Type.INFO)));
         return new Recorded(
-                trace.gap().isPresent(), History.of(operations), network.faults(), trace.roles(), trace.results());
+                trace.gap().isPresent(),
+                History.of(operations),
+                network.faults(),
+                trace.roles(),
+                Stream.concat(trace.results().stream(), stall.stream()).toList(),
+                new CaseOutcome.Effort(
+                        trace.roles().stream()
+                                .filter(change -> change.role() == RoleChange.Role.LEADER)
+                                .count(),
+                        redelivered,
+                        restarts));
     }
 }

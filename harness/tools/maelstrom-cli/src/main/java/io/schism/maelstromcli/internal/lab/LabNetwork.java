@@ -1,20 +1,34 @@
 package io.schism.maelstromcli.internal.lab;
 
+import static io.schism.maelstromcli.internal.lab.LabMessages.isRequest;
+
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.maelstrom.spi.raft.RaftNetwork.InTransit;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Delivers, holds or drops each message by one rule at a time, and records the rules as faults. Not thread-safe. */
 final class LabNetwork {
+    /** The most messages of one type that {@link #select} returns. */
+    private static final int SELECTED_PER_TYPE = 8;
+
     private final LongSupplier clock;
+    private final List<InTransit> dropped = new ArrayList<>();
+    private final List<InTransit> delivered = new ArrayList<>();
+    private final Set<String> restarted = new HashSet<>();
     private final List<InTransit> held = new ArrayList<>();
     private final Set<RaftMessage> released = new HashSet<>();
     private final List<FaultPeriod> faults = new ArrayList<>();
@@ -31,6 +45,14 @@ final class LabNetwork {
         static Fate deliverIf(boolean condition) {
             return condition ? DELIVER : DROP;
         }
+    }
+
+    /** How an earlier message can arrive now. */
+    enum Copy {
+        /** It seemed to be dropped, and arrives for the first time. */
+        LATE,
+        /** It has arrived before. */
+        DUPLICATE
     }
 
     /** A fault of the network. {@code cut} lists the links, as {@code [sender, receiver]}, that drop everything. */
@@ -69,15 +91,78 @@ final class LabNetwork {
     }
 
     void route(InTransit message) {
+        if (message.raft().filter(LabMessages::isRequest).isPresent() && restarted.remove(message.from())) {
+            forgetCallsOf(message.from());
+        }
         Fate fate = message.raft().filter(released::remove).isPresent()
                 ? Fate.DELIVER
                 : rule.map(current -> current.fate().apply(message)).orElse(Fate.DELIVER);
         stopped += fate == Fate.DELIVER ? 0 : 1;
         switch (fate) {
-            case DELIVER -> message.deliver().run();
+            case DELIVER -> deliver(message);
             case HOLD -> held.add(message);
-            case DROP -> message.drop().run();
+            case DROP -> dropped.add(message);
         }
+    }
+
+    private void deliver(InTransit message) {
+        delivered.add(message);
+        message.deliver().run();
+    }
+
+    /** Notes that a node has a new process. */
+    void restarted(String node) {
+        restarted.add(node);
+    }
+
+    /** A new process may use the same {@code msg_id} again, so it could not tell old responses from new ones. */
+    private void forgetCallsOf(String node) {
+        Predicate<InTransit> call = message -> message.raft()
+                .filter(raft -> node.equals(isRequest(raft) ? raft.from() : raft.to()))
+                .isPresent();
+        lose(call);
+        delivered.removeIf(call);
+    }
+
+    /** Gives up dropped messages for good. */
+    void lose(Predicate<InTransit> test) {
+        dropped.stream().filter(test).forEach(message -> message.drop().run());
+        dropped.removeIf(test);
+    }
+
+    /**
+     * Returns a few different Raft messages from all over the past, in the most confusing order: an older request
+     * follows a newer one, and an older response takes the place of a newer one.
+     */
+    List<InTransit> select(Copy copy, Predicate<RaftMessage> test) {
+        Map<MessageType, Map<RaftMessage, InTransit>> byType = new EnumMap<>(MessageType.class);
+        for (InTransit message : copy == Copy.LATE ? dropped : delivered) {
+            message.raft()
+                    .filter(test)
+                    .ifPresent(raft -> byType.computeIfAbsent(raft.type(), first -> new LinkedHashMap<>())
+                            .put(raft, message));
+        }
+        List<InTransit> selected = new ArrayList<>();
+        for (Map<RaftMessage, InTransit> ofType : byType.values()) {
+            List<InTransit> all = new ArrayList<>(ofType.values());
+            if (isRequest(ofType.keySet().iterator().next())) {
+                Collections.reverse(all);
+            }
+            IntStream.range(0, SELECTED_PER_TYPE)
+                    .map(i -> i * (all.size() - 1) / (SELECTED_PER_TYPE - 1))
+                    .distinct()
+                    .forEach(i -> selected.add(all.get(i)));
+        }
+        return selected;
+    }
+
+    /** Delivers a selected message despite the rule, and returns whether that was still possible. */
+    boolean redeliver(InTransit message) {
+        boolean known = dropped.remove(message) || delivered.remove(message);
+        if (known) {
+            deliver(message);
+        }
+        return known;
     }
 
     /** Records a fault that ends now. It counts as verified if there is evidence. */

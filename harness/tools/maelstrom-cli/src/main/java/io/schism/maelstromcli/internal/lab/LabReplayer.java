@@ -24,6 +24,7 @@ public final class LabReplayer implements Replayer {
     private static final class RecordedCase implements Recording {
         private final TestSpec test;
         private final LabCase labCase;
+        private final Optional<SearchPlan> plan;
         private final Options options;
         private volatile Optional<RaftLab> playing = Optional.empty();
 
@@ -31,7 +32,9 @@ public final class LabReplayer implements Replayer {
             this.test = recorded.overriddenBy(options.overrides());
             this.labCase = LabCase.named(test.get(TestKey.CASE));
             this.options = options;
-            test.requireOnly("in the Raft lab", TestKey.CASE, TestKey.SET, TestKey.TIME_LIMIT, TestKey.NEEDS);
+            this.plan = labCase == LabCase.SEARCH ? Optional.of(SearchPlan.of(test)) : Optional.empty();
+            (plan.isPresent() ? test.without(TestKey.NODES, TestKey.SEED, TestKey.STEPS) : test)
+                    .requireOnly("in the Raft lab", TestKey.CASE, TestKey.SET, TestKey.TIME_LIMIT, TestKey.NEEDS);
             recorded.get(TestKey.SET).forEach((name, value) -> {
                 if (!options.settings().containsKey(name)) {
                     throw new IllegalArgumentException(
@@ -64,7 +67,8 @@ public final class LabReplayer implements Replayer {
                             options.runs(),
                             options.commandLine()));
             playing = Optional.of(lab);
-            CaseOutcome outcome = lab.run(labCase);
+            CaseOutcome outcome = plan.map(steps -> lab.run(new StepPlayer(steps, lab.timeLimit()), () -> false))
+                    .orElseGet(() -> lab.run(labCase));
             Finding finding =
                     switch (outcome.verdict()) {
                         case INVALID -> Finding.FAILED;
@@ -73,12 +77,13 @@ public final class LabReplayer implements Replayer {
                     };
             List<String> summary = new ArrayList<>(List.of(outcome.verdict().name() + "  " + labCase.id(), ""));
             summary.addAll(outcome.details());
+            summary.addAll(lab.warnings());
             return new Trial(
                     finding,
                     outcome.verdict(),
                     outcome.reason(),
                     Optional.empty(),
-                    Optional.ofNullable(outcome.report().getParent()),
+                    Optional.of(outcome.directory().path()),
                     summary,
                     Map.of());
         }

@@ -2,11 +2,16 @@ package io.schism.maelstromcli.internal.lab;
 
 import static io.schism.checkers.raft.RaftMessage.MessageType.APPEND;
 import static io.schism.checkers.raft.RaftMessage.MessageType.APPEND_RESPONSE;
-import static io.schism.checkers.raft.RaftMessage.MessageType.HEARTBEAT;
 import static io.schism.checkers.raft.RaftMessage.MessageType.PRE_VOTE;
 import static io.schism.checkers.raft.RaftMessage.MessageType.PRE_VOTE_RESPONSE;
 import static io.schism.checkers.raft.RaftMessage.MessageType.VOTE;
 import static io.schism.checkers.raft.RaftMessage.MessageType.VOTE_RESPONSE;
+import static io.schism.maelstromcli.internal.lab.LabMessages.between;
+import static io.schism.maelstromcli.internal.lab.LabMessages.campaigns;
+import static io.schism.maelstromcli.internal.lab.LabMessages.involves;
+import static io.schism.maelstromcli.internal.lab.LabMessages.isPreVote;
+import static io.schism.maelstromcli.internal.lab.LabMessages.isRequest;
+import static io.schism.maelstromcli.internal.lab.LabMessages.leads;
 import static io.schism.maelstromcli.internal.lab.LabNetwork.Fate.deliverIf;
 
 import io.schism.checkers.history.Operation;
@@ -14,13 +19,15 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.maelstromcli.internal.lab.LabCluster.CaseOverException;
 import io.schism.maelstromcli.internal.lab.LabCluster.NotSetUpException;
 import io.schism.maelstromcli.internal.lab.LabCluster.Seen;
+import io.schism.maelstromcli.internal.lab.LabNetwork.Copy;
 import io.schism.maelstromcli.internal.lab.LabNetwork.Fate;
 import io.schism.maelstromcli.internal.lab.LabTrace.Leader;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The scripts of the {@linkplain LabCase cases}. The nodes' timers run freely, so a script waits for what it needs,
@@ -45,33 +52,37 @@ final class LabScripts {
     /** The time in which a node that serves reads locally is expected to respond. */
     private static final Duration LOCAL_READ = Duration.ofSeconds(2);
 
+    /** The least number of election timeouts for which an idle leader must last. */
+    private static final int STABLE_TIMEOUTS = 2;
+
     private final LabCluster cluster;
+    private final LabClient client;
 
     LabScripts(LabCluster cluster) {
         this.cluster = cluster;
+        this.client = new LabClient(cluster);
     }
 
     void election() {
         Leader old = settle();
         cluster.partition(List.of(old.name()));
-        write(KEY, old.term());
+        client.write(KEY, old.term());
         var unused = cluster.write(old.name(), cluster.newKey());
         cluster.heal();
-        read(KEY);
+        client.read(KEY);
         settle();
     }
 
     void minorityElection() {
         List<String> minority = cluster.except(settle().name()).subList(0, 2);
         cluster.partition(minority);
-        Seen vote = cluster.awaitSent(
+        cluster.awaitSent(
                 "a vote between " + String.join(" and ", minority),
                 cluster.mark(),
                 m -> (m.type() == VOTE_RESPONSE || m.type() == PRE_VOTE_RESPONSE)
                         && !m.rejected()
                         && minority.containsAll(List.of(m.from(), m.to())));
-        long later = vote.time() + REACTION.toNanos();
-        cluster.await("the vote to be counted", () -> cluster.nanos() > later);
+        cluster.pause(REACTION);
         cluster.awaitSent(
                 "the minority to campaign again", cluster.mark(), m -> campaigns(m) && minority.contains(m.from()));
     }
@@ -92,6 +103,41 @@ final class LabScripts {
                 require(
                         response.type() != VOTE_RESPONSE || response.term() <= second.term(),
                         voter + " timed out before the second vote request");
+                redeliver(Copy.DUPLICATE, voter, second::equals);
+                cluster.pause(REACTION);
+                return;
+            }
+            require(!cluster.outOfTime(), voter + " granted none of the vote requests");
+        }
+    }
+
+    void voteAfterAppend() {
+        // The voter misses an entry. It will reject the winner's first append, so the loser's log stays good enough.
+        Leader old = settle();
+        String voter = old.name();
+        cluster.partition(List.of(voter));
+        String next = client.write(KEY, old.term()).name();
+        String other = cluster.except(voter, next).get(0);
+        int start = holdVotes();
+        RaftMessage deposing = request(other, next, leader().term() + 1, start);
+        cluster.release(deposing);
+        for (long term = deposing.term() + 1; ; term++) {
+            RaftMessage one = request(next, voter, term, start);
+            RaftMessage another = request(other, voter, term, start);
+            boolean oneCanWin = cluster.query(trace -> trace.term(next)) == term;
+            RaftMessage winner = oneCanWin ? one : another;
+            if (one.term() == another.term() && grants(deliver(winner), winner)) {
+                int mark = cluster.mark();
+                redeliver(Copy.LATE, winner.from(), m -> grants(m, winner));
+                RaftMessage append = cluster.awaitSent(
+                                winner.from() + " to lead", mark, m -> isRequest(m) && between(m, winner.from(), voter))
+                        .message();
+                require(leads(append), winner.from() + " timed out before it had the vote");
+                redeliver(Copy.LATE, voter, append::equals);
+                RaftMessage response = deliver(oneCanWin ? another : one);
+                require(
+                        response.type() != VOTE_RESPONSE || response.term() <= term,
+                        voter + " timed out before the second vote request");
                 return;
             }
             require(!cluster.outOfTime(), voter + " granted none of the vote requests");
@@ -102,7 +148,7 @@ final class LabScripts {
         String behind = cluster.except(settle().name()).get(0);
         cluster.partition(List.of(behind));
         int start = cluster.mark();
-        Leader leader = write(KEY, 0);
+        Leader leader = client.write(KEY, 0);
         require(!leader.name().equals(behind), behind + " became the leader too early");
         awaitCampaign(behind, start);
         String voter = cluster.except(behind, leader.name()).get(0);
@@ -120,8 +166,8 @@ final class LabScripts {
                 "isolate " + stale + ", except for vote requests to it",
                 m -> deliverIf(!involves(m, stale) || (m.type() == VOTE && m.to().equals(stale))));
         int start = cluster.mark();
-        submit(stale, LONGER_LOG);
-        Leader leader = write(KEY, old.term());
+        client.submit(stale, LONGER_LOG);
+        Leader leader = client.write(KEY, old.term());
         require(
                 awaitCampaign(stale, start).index() >= leader.end(),
                 stale + " did not append the requests that it received");
@@ -132,18 +178,14 @@ final class LabScripts {
         Leader old = settle();
         String stale = old.name();
         cluster.partition(List.of(stale));
-        submit(stale, LONGER_LOG);
-        Leader second = write(KEY, old.term());
+        client.submit(stale, LONGER_LOG);
+        Leader second = client.write(KEY, old.term());
         // Only a new leader starts from the end of its log, which is past the conflict.
         cluster.filter("isolate " + stale + ", and drop appends", m -> deliverIf(!involves(m, stale) && !leads(m)));
         cluster.await("another election", () -> leader().term() > second.term());
-        cluster.filter(
-                "drop the vote requests of " + stale,
-                m -> deliverIf(!(campaigns(m) && m.from().equals(stale))));
-        write(cluster.newKey(), second.term());
-        awaitCaughtUp();
+        client.settle(cluster.newKey());
         elect(stale);
-        read(KEY);
+        client.read(KEY);
     }
 
     void commitQuorum() {
@@ -153,16 +195,21 @@ final class LabScripts {
         int start = cluster.mark();
         var unused = cluster.write(old.name(), KEY);
         awaitReaction(old, awaitAck(old, follower, old.end(), start));
-        cluster.await("a leader in the majority", () -> leader().term() > old.term());
-        read(KEY);
+        cluster.awaitProgress(
+                "a leader in the majority", (progress, group) -> Optional.empty(), () -> leader().term() > old.term());
+        client.read(KEY);
     }
 
     void figure8() {
         Leader old = settle();
+        // A leader that begins its term with an entry sends it with the old ones, unless they fill a whole append.
+        figure8(old, old.end() > 1 && cluster.query(LabTrace::hasEntryWithoutKey) ? BACKLOG : 2);
+    }
+
+    private void figure8(Leader old, int oldEntries) {
         String name = old.name();
         int start = holdVotes();
-        // A leader that begins its term with an entry sends it with the old ones, unless they fill a whole append.
-        submit(name, old.end() > 1 ? BACKLOG : 2);
+        client.submit(name, oldEntries);
         cluster.filter("isolate " + name + " until it steps down", m -> switch (m.type()) {
             case PRE_VOTE, PRE_VOTE_RESPONSE -> Fate.DELIVER;
             case VOTE ->
@@ -185,7 +232,10 @@ final class LabScripts {
         Leader again = leader();
         require(again.name().equals(name), again.name() + " was elected in place of " + name);
         Seen ack = awaitAck(again, cluster.except(name).get(0), old.end(), start);
-        if (ack.message().index() > last) {
+        if (ack.message().index() > last && oldEntries < BACKLOG) {
+            figure8(settle(), BACKLOG);
+            return;
+        } else if (ack.message().index() > last) {
             require(last - old.end() >= BACKLOG, name + " had too few old entries to fill an append");
             throw new CaseOverException("could not be set up: " + name + " sent all " + (last - old.end())
                     + " old entries together with a new one; send at most 100 entries per append, or use --skip"
@@ -203,60 +253,135 @@ final class LabScripts {
     void staleRead() {
         Leader old = settle();
         cluster.partition(List.of(old.name()));
-        write(KEY, old.term());
+        client.write(KEY, old.term());
         CompletableFuture<Operation> read = cluster.read(old.name(), KEY);
-        long end = cluster.nanos() + LOCAL_READ.toNanos();
-        cluster.await("the read", () -> read.isDone() || cluster.nanos() > end);
+        cluster.pause(LOCAL_READ, read::isDone);
     }
 
-    /** Heals the network, and returns a leader whose write has reached every node. */
+    void stableLeader() {
+        String name = settle().name();
+        String follower = cluster.except(name).get(0);
+        Predicate<RaftMessage> campaign = m -> campaigns(m) && between(m, follower, name);
+        cluster.partition(List.of(follower));
+        long begun = cluster.nanos();
+        // The time until the second campaign holds a whole timeout, even if heartbeats never reset the timer.
+        Seen first = cluster.awaitSent(follower + " to campaign", cluster.mark(), campaign);
+        Seen second = cluster.awaitSent(follower + " to campaign again", first.next(), campaign);
+        long span = STABLE_TIMEOUTS * (second.time() - begun);
+        settle();
+        cluster.awaitProgress(
+                "a leader that lasts",
+                (progress, group) -> Optional.empty(),
+                () -> cluster.query(LabTrace::uncontested) > span);
+    }
+
+    void lateVote() {
+        settle();
+        cluster.filter("delay votes, and drop appends", m -> deliverIf(isPreVote(m) || m.type() == VOTE));
+        RaftMessage vote = cluster.awaitSent("a vote", cluster.mark(), m -> m.type() == VOTE_RESPONSE && !m.rejected())
+                .message();
+        String candidate = vote.to();
+        long term =
+                request(candidate, vote.from(), vote.term() + 1, holdVotes()).term();
+        redeliver(Copy.LATE, candidate, m -> m.type() == VOTE_RESPONSE && !m.rejected() && m.term() < term);
+        awaitRequest(candidate);
+    }
+
+    void lateAppend() {
+        Leader old = settle();
+        cluster.partition(List.of(old.name()));
+        client.submit(old.name(), 2);
+        client.write(KEY, old.term());
+        client.write(KEY, old.term());
+        Leader leader = client.write(KEY, old.term());
+        String follower = cluster.except(old.name(), leader.name()).get(0);
+        // No new append may repair what the old ones do.
+        holdVotes();
+        redeliver(Copy.DUPLICATE, follower, m -> leads(m) && m.term() == leader.term());
+        require(cluster.query(trace -> trace.term(follower)) == leader.term(), follower + " timed out too early");
+        cluster.redeliver(Copy.LATE, follower, m -> leads(m) && m.term() < leader.term());
+        awaitRequest(follower);
+        awaitRequest(follower);
+    }
+
+    void lateAck() {
+        Leader old = settle();
+        String name = old.name();
+        String first = cluster.except(name).get(0);
+        String second = cluster.except(name).get(1);
+        long last = old.end() + LONGER_LOG;
+        Predicate<RaftMessage> late = m -> m.type() == APPEND_RESPONSE && m.term() == old.term() && m.index() >= last;
+        cluster.filter(
+                "let " + name + " reach only " + first + ", and delay its last acknowledgement",
+                m -> deliverIf(involves(m, name) == involves(m, first) && !late.test(m)));
+        int start = cluster.mark();
+        client.submit(name, LONGER_LOG);
+        awaitAck(old, first, last - 1, start);
+        client.write(KEY, old.term());
+        settle();
+        elect(name);
+        Leader again = settle();
+        require(again.name().equals(name) && again.end() < last, name + " was not elected again with a shorter log");
+        cluster.partition(List.of(name, second));
+        client.submit(name, LONGER_LOG);
+        awaitAck(again, second, last - 1, start);
+        redeliver(Copy.LATE, name, late);
+        awaitCommitIndex(again, second);
+    }
+
+    void duplicateResponses() {
+        Leader old = settle();
+        String follower = cluster.except(old.name()).get(0);
+
+        List<String> pair = cluster.except(old.name(), follower).subList(0, 2);
+        cluster.filter(
+                "connect only %s with %s, and %s".formatted(old.name(), follower, String.join(" with ", pair)),
+                m -> deliverIf(isPreVote(m)
+                        || (involves(m, old.name()) && involves(m, follower))
+                        || pair.containsAll(List.of(m.from(), m.to()))));
+        int start = cluster.mark();
+        client.submit(old.name(), 1);
+        redeliver(
+                Copy.DUPLICATE,
+                old.name(),
+                awaitAck(old, follower, old.end(), start).message()::equals);
+        awaitCommitIndex(old, follower);
+        RaftMessage vote = cluster.awaitSent(
+                        "a vote between " + String.join(" and ", pair),
+                        cluster.mark(),
+                        m -> m.type() == VOTE_RESPONSE && !m.rejected() && pair.contains(m.to()))
+                .message();
+        redeliver(Copy.DUPLICATE, vote.to(), vote::equals);
+        awaitRequest(vote.to());
+    }
+
+    private void redeliver(Copy copy, String node, Predicate<RaftMessage> test) {
+        require(cluster.redeliver(copy, node, test) > 0, "there was no earlier message to deliver to " + node);
+    }
+
+    /** Waits for a message that shows whether a node leads, and where its log ends. */
+    private void awaitRequest(String node) {
+        cluster.pause(REACTION);
+        cluster.awaitSent(
+                node + " to campaign",
+                cluster.mark(),
+                m -> isRequest(m) && m.from().equals(node));
+    }
+
+    /** Has a leader send its commit index, which some heartbeats lack. */
+    private void awaitCommitIndex(Leader leader, String follower) {
+        int start = cluster.mark();
+
+        client.submit(leader.name(), 1);
+        awaitReaction(leader, awaitAck(leader, follower, leader.end(), start));
+    }
+
     private Leader settle() {
-        cluster.heal();
-        write(KEY, 0);
-        return awaitCaughtUp();
-    }
-
-    private Leader awaitCaughtUp() {
-        cluster.await(
-                "all nodes to acknowledge the leader's log",
-                () -> cluster.query(trace -> cluster.nodes().stream().allMatch(trace::caughtUp)));
-        return leader();
+        return client.settle(KEY);
     }
 
     private Leader leader() {
         return cluster.query(LabTrace::leader);
-    }
-
-    private Leader write(long key, long afterTerm) {
-        return serve("write", afterTerm, node -> cluster.write(node, key));
-    }
-
-    private void read(long key) {
-        serve("read", 0, node -> cluster.read(node, key));
-    }
-
-    /** Repeats a request until the leader of a term after the given one has served it, and returns that leader. */
-    private Leader serve(String what, long afterTerm, Function<String, CompletableFuture<Operation>> request) {
-        cluster.await(afterTerm == 0 ? "a leader" : "a new leader", () -> leader().term() > afterTerm);
-        while (true) {
-            Leader leader = leader();
-            CompletableFuture<Operation> response = request.apply(leader.name());
-            cluster.await(
-                    "the leader " + leader.name() + " to respond to a " + what,
-                    () -> response.isDone() || leader().term() > leader.term());
-            if (response.isDone() && response.join().type() == Operation.Type.OK && leader().term() == leader.term()) {
-                return leader();
-            }
-            long retry = cluster.nanos() + REACTION.toNanos();
-            cluster.await("a leader that serves a " + what, () -> cluster.nanos() > retry);
-        }
-    }
-
-    /** Sends writes that cannot be committed. */
-    private void submit(String node, int count) {
-        for (int i = 0; i < count; i++) {
-            var unused = cluster.write(node, cluster.newKey());
-        }
     }
 
     /** Makes a node time out first, and lets nobody else campaign. */
@@ -377,22 +502,6 @@ final class LabScripts {
 
     private static boolean grants(RaftMessage response, RaftMessage request) {
         return response.type() == VOTE_RESPONSE && !response.rejected() && response.term() == request.term();
-    }
-
-    private static boolean campaigns(RaftMessage message) {
-        return message.type() == VOTE || message.type() == PRE_VOTE;
-    }
-
-    private static boolean leads(RaftMessage message) {
-        return message.type() == APPEND || message.type() == HEARTBEAT;
-    }
-
-    private static boolean between(RaftMessage message, String from, String to) {
-        return message.from().equals(from) && message.to().equals(to);
-    }
-
-    private static boolean involves(RaftMessage message, String node) {
-        return message.from().equals(node) || message.to().equals(node);
     }
 
     private static void require(boolean condition, String otherwise) {

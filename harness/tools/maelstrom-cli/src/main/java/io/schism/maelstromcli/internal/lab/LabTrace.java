@@ -1,5 +1,7 @@
 package io.schism.maelstromcli.internal.lab;
 
+import static io.schism.maelstromcli.internal.lab.LabMessages.isPreVote;
+
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
@@ -10,6 +12,7 @@ import io.schism.checkers.spi.raft.RaftChecker;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +23,15 @@ import java.util.function.Consumer;
 final class LabTrace implements Consumer<RaftEvent> {
     private final RaftChecker checker = new RaftChecker();
     private final ConsistencyCheckRule consistencyCheck = new ConsistencyCheckRule();
+    private final TruncationRule truncation = new TruncationRule();
     private final List<RaftEvent.Sent> sent = new ArrayList<>();
     private final List<RoleChange> roles = new ArrayList<>();
     private final Map<String, RoleChange> latestRoles = new HashMap<>();
     private final Map<String, Long> terms = new HashMap<>();
     private final Map<String, RaftMessage> acknowledged = new HashMap<>();
     private Leader leader = new Leader("", 0, 0);
+    private long lastCampaign;
+    private long lastAppend;
     private Optional<String> gap = Optional.empty();
 
     /** A node that has sent an append, and the index of the last entry that it has sent in its term. */
@@ -35,8 +41,11 @@ final class LabTrace implements Consumer<RaftEvent> {
     public void accept(RaftEvent event) {
         checker.accept(event);
         consistencyCheck.accept(event);
+        truncation.accept(event);
         if (event instanceof RaftEvent.Gap missing) {
             gap = Optional.of(missing.reason());
+        } else if (event instanceof RaftEvent.Started start) {
+            latestRoles.remove(start.member());
         } else if (event instanceof RaftEvent.Sent message) {
             sent.add(message);
             learn(message.message(), event.time());
@@ -44,13 +53,15 @@ final class LabTrace implements Consumer<RaftEvent> {
     }
 
     private void learn(RaftMessage message, long time) {
-        if (message.type() == MessageType.PRE_VOTE || message.type() == MessageType.PRE_VOTE_RESPONSE) {
+        if (isPreVote(message)) {
             return;
         }
         terms.merge(message.from(), message.term(), Math::max);
         if (message.type() == MessageType.VOTE) {
+            lastCampaign = time;
             assume(Role.CANDIDATE, message, time);
         } else if (message.type() == MessageType.APPEND || message.type() == MessageType.HEARTBEAT) {
+            lastAppend = time;
             assume(Role.LEADER, message, time);
             long end = message.index() + message.entries().size();
             if (message.term() > leader.term() || (message.term() == leader.term() && end > leader.end())) {
@@ -95,6 +106,24 @@ final class LabTrace implements Consumer<RaftEvent> {
         return terms.getOrDefault(node, 0L);
     }
 
+    /** Returns whether a node has acted as a leader, and shown no sign of stepping down. */
+    boolean actsAsLeader(String node) {
+        RoleChange latest = latestRoles.get(node);
+        return latest != null && latest.role() == Role.LEADER && latest.term() == term(node);
+    }
+
+    /** Returns the nanoseconds from the latest vote request to the latest append. */
+    long uncontested() {
+        return lastAppend - lastCampaign;
+    }
+
+    /** Returns whether an entry was sent that may be a no-op. */
+    boolean hasEntryWithoutKey() {
+        return sent.stream()
+                .flatMap(append -> append.message().entries().stream())
+                .anyMatch(entry -> entry.digest() == 0);
+    }
+
     boolean campaigned(String node, long term) {
         return roles.stream()
                 .anyMatch(change ->
@@ -115,6 +144,7 @@ final class LabTrace implements Consumer<RaftEvent> {
 
     boolean brokeRule() {
         return !checker.report().findings().isEmpty()
+                || truncation.violation().isPresent()
                 || consistencyCheck.violation().isPresent();
     }
 
@@ -123,7 +153,13 @@ final class LabTrace implements Consumer<RaftEvent> {
         ProtocolReport report = checker.report();
         List<CheckResult> results = new ArrayList<>();
         consistencyCheck.violation().ifPresent(results::add);
+        truncation.violation().ifPresent(results::add);
         results.add(report.result(ProtocolMode.AUTO).withUnchecked(report.notChecked()));
+        // The earliest violation is the likeliest cause of the others.
+        results.sort(Comparator.comparingLong(result -> result.allEvidence()
+                .flatMapToLong(evidence -> evidence.time().stream())
+                .min()
+                .orElse(Long.MAX_VALUE)));
         return results;
     }
 }

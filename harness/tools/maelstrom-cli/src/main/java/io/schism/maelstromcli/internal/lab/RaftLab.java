@@ -28,6 +28,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
@@ -43,6 +44,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Runs each case on a new cluster, and stores it as a run of its own. Thread-safe. */
@@ -54,9 +59,12 @@ public final class RaftLab {
 
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
     private static final int CRASH_LOG_LINES = 50;
+    private static final String NO_PERSISTENCE = "The nodes stored nothing in $SCHISM_DATA. If they need not survive a"
+            + " restart, add --skip vote-after-restart,log-after-restart.";
 
     private final Plugins plugins;
     private final Setup setup;
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
     private volatile boolean stopped;
 
     /**
@@ -68,6 +76,15 @@ public final class RaftLab {
     public record Setup(
             String program, Map<String, String> settings, Duration timeLimit, Path runs, List<String> commandLine) {}
 
+    /**
+     * What one run plays.
+     *
+     * @param test what a replay needs besides the name of the case
+     * @param notes says afterwards what was played
+     */
+    private record Script(
+            LabCase labCase, int nodes, TestSpec test, Consumer<LabCluster> play, Supplier<List<String>> notes) {}
+
     public RaftLab(Plugins plugins, Setup setup) {
         this.plugins = plugins;
         this.setup = setup;
@@ -78,12 +95,39 @@ public final class RaftLab {
         stopped = true;
     }
 
+    /** Returns whether {@link #stop} was called. */
+    public boolean stopped() {
+        return stopped;
+    }
+
+    Duration timeLimit() {
+        return setup.timeLimit();
+    }
+
+    /** Deletes the run of an outcome. No other run may be starting. */
+    void discard(CaseOutcome outcome) {
+        RunStore.at(setup.runs()).discard(outcome.directory());
+    }
+
     /**
      * Runs one case.
      *
      * @throws IllegalArgumentException if the program cannot be executed, or the mapping cannot be read
      */
     public CaseOutcome run(LabCase labCase) {
+        return run(new Script(labCase, labCase.nodes(), TestSpec.EMPTY, labCase::play, List::of), () -> false);
+    }
+
+    /** Runs one episode of a search. */
+    CaseOutcome run(StepPlayer player, BooleanSupplier cancelled) {
+        SearchPlan plan = player.plan();
+        return run(
+                new Script(LabCase.SEARCH, plan.nodes(), plan.toTest(), player::play, () -> List.of(player.describe())),
+                cancelled);
+    }
+
+    private CaseOutcome run(Script script, BooleanSupplier cancelled) {
+        LabCase labCase = script.labCase();
         Database system = plugins.system(SYSTEM)
                 .create(new SystemOptions(
                         setup.settings(),
@@ -94,40 +138,69 @@ public final class RaftLab {
                         false,
                         line -> {}));
         List<String> nodes =
-                IntStream.range(0, labCase.nodes()).mapToObj(i -> "n" + i).toList();
-        RunInfo info = describe(labCase, nodes, system);
+                IntStream.range(0, script.nodes()).mapToObj(i -> "n" + i).toList();
+        RunInfo info = describe(script, nodes, system);
         RunStore store = RunStore.at(setup.runs());
         RunDirectory directory = store.create(info);
         directory.writeTest(info.test()
+                .overriddenBy(script.test())
                 .with(TestKey.CASE, labCase.id())
                 .with(TestKey.TIME_LIMIT, setup.timeLimit())
                 .resolvedAgainst(Path.of("")));
         LabCluster cluster;
-        CheckResult script;
+        CheckResult played;
+        List<String> hints = new ArrayList<>();
+
         List<Checker> systemCheckers;
-        try (Environment environment = environment(system, nodes, directory)) {
-            cluster = new LabCluster((RaftNetwork) system, nodes, environment.processes(), () -> stopped);
+
+        Environment environment = environment(system, nodes, directory);
+        try {
+            cluster = new LabCluster(
+                    (RaftNetwork) system, nodes, environment.processes(), () -> stopped || cancelled.getAsBoolean());
             ((RaftNetwork) system).steer(cluster::nanos, cluster);
             environment.prepare(Set.of());
             Lifecycle.of(system).prepare(environment, directory.path());
-            script = startAndPlay(labCase, system, environment, cluster);
+            played = startAndPlay(script, system, environment, cluster);
+            cluster.loseDropped();
+            if (labCase.needsPersistence() && !cluster.storesData()) {
+                hints.add(NO_PERSISTENCE);
+            }
         } catch (IllegalArgumentException e) {
+            close(environment);
             store.discard(directory);
             throw e;
         } finally {
+            close(environment);
             systemCheckers = Lifecycle.of(system).finish();
         }
-        return conclude(labCase, info.endedAt(Instant.now()), directory, cluster.finish(), script, systemCheckers);
+        hints.addAll(((RaftNetwork) system).notes());
+        hints.addAll(script.notes().get());
+        return conclude(
+                labCase, info.endedAt(Instant.now()), directory, cluster.finish(), played, systemCheckers, hints);
     }
 
-    private RunInfo describe(LabCase labCase, List<String> nodes, Database system) {
+    /** A failed teardown must not cost the verdict. */
+    private void close(Environment environment) {
+        try {
+            environment.close();
+        } catch (EnvironmentException e) {
+            warnings.add(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns what has gone wrong in the harness without affecting a verdict. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    private RunInfo describe(Script script, List<String> nodes, Database system) {
         return new RunInfo(
-                "raft-" + labCase.id(),
+                "raft-" + script.labCase().id(),
                 SYSTEM,
                 plugins.defaultEnvironment().name(),
                 nodes,
                 0,
-                0,
+                script.test().find(TestKey.SEED).orElse(0L),
                 Instant.now(),
                 null,
                 null,
@@ -151,7 +224,7 @@ public final class RaftLab {
                         line -> {}));
     }
 
-    private CheckResult startAndPlay(LabCase labCase, Database system, Environment environment, LabCluster cluster) {
+    private CheckResult startAndPlay(Script script, Database system, Environment environment, LabCluster cluster) {
         try {
             environment.start(system);
             var unused = Readiness.await(environment, system, READY_TIMEOUT);
@@ -159,18 +232,18 @@ public final class RaftLab {
             return CheckResult.unknown(
                     SCRIPT, String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
         }
-        CheckResult result = play(labCase, cluster);
+        CheckResult result = play(script, cluster);
         return cluster.exited().map(node -> crash(node, environment)).orElse(result);
     }
 
     /** Plays the script until it reaches its end, starting over on the same cluster if it must. */
-    private CheckResult play(LabCase labCase, LabCluster cluster) {
+    private CheckResult play(Script script, LabCluster cluster) {
         cluster.limit(setup.timeLimit());
         Optional<String> obstacle = Optional.empty();
         while (true) {
             try {
-                labCase.play(cluster);
-                return CheckResult.valid(SCRIPT, labCase.summary());
+                script.play().accept(cluster);
+                return CheckResult.valid(SCRIPT, script.labCase().summary());
             } catch (CaseOverException e) {
                 return CheckResult.unknown(SCRIPT, String.valueOf(e.getMessage()));
             } catch (NotSetUpException e) {
@@ -203,7 +276,8 @@ public final class RaftLab {
             RunDirectory directory,
             LabCluster.Recorded recorded,
             CheckResult script,
-            List<Checker> systemCheckers) {
+            List<Checker> systemCheckers,
+            List<String> hints) {
         Checker linearizable = CheckerCatalog.named(MODEL, CheckerOptions.ofDefaults());
         List<CheckResult> parts = new ArrayList<>(recorded.results());
         parts.add(linearizable.check(recorded.history(), Budget.ofDefaults()));
@@ -230,7 +304,15 @@ public final class RaftLab {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        List<String> notes = List.of(labCase.summary() + " (Raft paper " + labCase.section() + ")");
+        List<String> explanations = new ArrayList<>();
+        if (result.verdict() != Verdict.VALID) {
+            firstException(info.nodes(), directory).ifPresent(explanations::add);
+        }
+        if (result.verdict() == Verdict.INVALID) {
+            explanations.addAll(hints);
+        }
+        List<String> notes = new ArrayList<>(List.of(labCase.summary() + " (Raft paper " + labCase.section() + ")"));
+        notes.addAll(explanations);
         var unused = new CheckedRun(
                         new RunRecord(info, recorded.history(), recorded.faults(), result, notes, recorded.roles()),
                         HistoryArchive.of(recorded.history()),
@@ -247,8 +329,18 @@ public final class RaftLab {
                         .findFirst()
                         .map(evidence -> evidence.anomaly().id()),
                 recorded.untranslated(),
-                directory.reportFile(),
+                explanations,
+                recorded.effort(),
+                directory,
                 info.started(),
                 Duration.between(info.started(), Instant.now()));
+    }
+
+    private static Optional<String> firstException(List<String> nodes, RunDirectory directory) {
+        return nodes.stream()
+                .flatMap(node ->
+                        FirstException.in(node, directory.path().resolve(Path.of("nodes", node, "output.log")))
+                                .stream())
+                .findFirst();
     }
 }

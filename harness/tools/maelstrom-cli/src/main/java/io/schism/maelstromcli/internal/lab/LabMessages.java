@@ -1,0 +1,38 @@
+package io.schism.maelstromcli.internal.lab;
+
+import static io.schism.checkers.raft.RaftMessage.MessageType.APPEND;
+import static io.schism.checkers.raft.RaftMessage.MessageType.HEARTBEAT;
+import static io.schism.checkers.raft.RaftMessage.MessageType.PRE_VOTE;
+import static io.schism.checkers.raft.RaftMessage.MessageType.PRE_VOTE_RESPONSE;
+import static io.schism.checkers.raft.RaftMessage.MessageType.VOTE;
+
+import io.schism.checkers.raft.RaftMessage;
+
+/** Predicates on Raft messages. */
+final class LabMessages {
+    private LabMessages() {}
+
+    static boolean campaigns(RaftMessage message) {
+        return message.type() == VOTE || message.type() == PRE_VOTE;
+    }
+
+    static boolean leads(RaftMessage message) {
+        return message.type() == APPEND || message.type() == HEARTBEAT;
+    }
+
+    static boolean between(RaftMessage message, String from, String to) {
+        return message.from().equals(from) && message.to().equals(to);
+    }
+
+    static boolean involves(RaftMessage message, String node) {
+        return message.from().equals(node) || message.to().equals(node);
+    }
+
+    static boolean isRequest(RaftMessage message) {
+        return campaigns(message) || leads(message);
+    }
+
+    static boolean isPreVote(RaftMessage message) {
+        return message.type() == PRE_VOTE || message.type() == PRE_VOTE_RESPONSE;
+    }
+}
