@@ -457,7 +457,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
             instrumentation
                     .disks()
                     .orElseThrow()
-                    .ifEmpty(node, () -> request.progress().accept(warning));
+                    .ifEmpty(node, () -> request.progress().andThen(notes).accept(warning));
         }
     }
 

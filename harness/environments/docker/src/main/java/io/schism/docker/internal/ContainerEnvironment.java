@@ -71,6 +71,9 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
 
     final Instrumentation instrumentation;
 
+    /** Adds a note to the verdict and the report. */
+    volatile Consumer<String> notes = note -> {};
+
     /** Reaches the nodes, unless the proxy of the clients has a route to them. */
     private final Optional<PortForwarder> tunnel;
 
@@ -163,7 +166,8 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
     /** Puts what the run lacks into its verdict and report. */
     @Override
     public void attach(Run run) {
-        instrumentation.missing().forEach(run.events()::note);
+        notes = run.events()::note;
+        instrumentation.missing().forEach(notes);
     }
 
     @Override
