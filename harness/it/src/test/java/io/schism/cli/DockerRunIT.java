@@ -68,6 +68,23 @@ class DockerRunIT {
     }
 
     @Test
+    void endsAsUnknownAndCleansUpWhenAgentIsKilled() throws Exception {
+        Process run = startAndAwaitLine("running ");
+        String name = name();
+
+        DockerEngine.connect()
+                .client()
+                .killContainerCmd("schism-" + name + "-1-agent")
+                .exec();
+
+        assertThat(run.waitFor(180, TimeUnit.SECONDS)).isTrue();
+        assertThat(run.exitValue()).isEqualTo(ExitCode.UNKNOWN.number());
+        assertThat(Files.readString(directory().resolve("verdict.json"))).contains("agent exited during the run");
+        assertThat(leftovers(name)).isEmpty();
+        assertThat(Path.of("/proc/mounts")).content(StandardCharsets.UTF_8).doesNotContain(name);
+    }
+
+    @Test
     void removesRunDirectoryWhenStoppedDuringStartup() throws Exception {
         Process run = startAndAwaitLine("starting ");
         String name = name();

@@ -1,6 +1,7 @@
 package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.model.AccessMode;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Capability;
@@ -9,6 +10,7 @@ import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.PropagationMode;
 import com.github.dockerjava.api.model.SELContext;
 import com.github.dockerjava.api.model.Volume;
+import com.github.dockerjava.api.model.WaitResponse;
 import io.schism.api.environment.InternalFailure;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.docker.internal.agent.AgentChannel;
@@ -62,6 +64,18 @@ final class AgentContainer implements AutoCloseable {
         channel = new AgentChannel(streams.stdout(), streams.stdin(), "Schism's agent on the container engine");
         control = channel.remote(AgentControl.class, CALL_TIMEOUT);
         trace = new TraceReceiver(channel::post, this::catchUp);
+        // If a container in the host's PID namespace is killed, the engine may leave the streams of its execs open.
+        client.waitContainerCmd(container).exec(new ResultCallback.Adapter<WaitResponse>() {
+            @Override
+            public void onNext(WaitResponse exit) {
+                streams.close();
+            }
+
+            @Override
+            public void onError(Throwable error) {
+                // If the engine is gone, the streams end too.
+            }
+        });
         var unused = DaemonThread.start("schism-agent", () -> {
             try {
                 channel.serve(AgentControl.Listeners.class, this::dispatch, trace);

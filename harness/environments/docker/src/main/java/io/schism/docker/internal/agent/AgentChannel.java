@@ -83,6 +83,7 @@ public final class AgentChannel {
     /**
      * Returns the interface that the other end serves. A call ignores interrupts, so that its caller always learns of
      * a fault that it has injected. It throws {@link FaultException} if it fails or times out, or if the channel ends.
+     * A timeout ends the channel.
      */
     public <T> T remote(Class<T> type, Duration timeout) {
         return type.cast(Proxy.newProxyInstance(
@@ -102,7 +103,7 @@ public final class AgentChannel {
         throw result.kind == Kind.SKIPPED ? new FaultSkippedException(message) : new FaultException(message);
     }
 
-    private Frame exchange(byte[] request, Duration timeout) {
+    private Frame exchange(byte[] request, Duration timeout) throws IOException {
         long call = calls.incrementAndGet();
         CompletableFuture<Frame> result = new CompletableFuture<>();
         pending.put(call, result);
@@ -113,6 +114,7 @@ public final class AgentChannel {
         try {
             return result.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).join();
         } catch (CompletionException e) {
+            in.close(); // the call may still take effect, so the state of the other end is unknown
             throw new FaultException(peer + " did not respond within " + timeout.toSeconds() + " s", e);
         } finally {
             pending.remove(call);

@@ -81,7 +81,7 @@ final class SidecarImage {
         Map<String, byte[]> own = ownFiles();
         own.put(JARS + "/Dockerfile", base.getBytes(StandardCharsets.UTF_8));
         // The tag derives from these files, and must change with the runtime.
-        own.put(JARS + "/modules", MODULES.getBytes(StandardCharsets.UTF_8));
+        own.put(JARS + "/modules", (MODULES + " " + UTF8_LOCALE).getBytes(StandardCharsets.UTF_8));
         return new ImageSpec(
                 LocalImages.REPOSITORY_PREFIX + "pod:" + ImageSpec.digest(List.of(), own),
                 "network tools " + origin,
