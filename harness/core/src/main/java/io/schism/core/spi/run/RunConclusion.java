@@ -3,6 +3,7 @@ package io.schism.core.spi.run;
 import io.schism.api.event.RunEvent;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.stats.Statistics;
@@ -46,7 +47,7 @@ final class RunConclusion {
     private final LogFormat logFormat;
     private final List<String> notes = new ArrayList<>();
     private RunInfo info;
-    private volatile List<CheckResult> testResult = List.of();
+    private volatile List<CheckResult> failedTest = List.of();
     private final ReplicaCheck replicas;
 
     /**
@@ -77,7 +78,7 @@ final class RunConclusion {
                         .toList(),
                 () -> List.of(recording.coverage.finish()),
                 recording.incidents,
-                () -> testResult)); // last, because a failure of the system may explain that of the test
+                () -> failedTest)); // last, because a failure of the system may explain that of the test
     }
 
     /** Stores an interactive run, whose workload has just ended, as the run that replays it. */
@@ -92,9 +93,13 @@ final class RunConclusion {
         directory.writeTest(run.configuration().test().overriddenBy(changes));
     }
 
-    /** Adds the result of the user's own code. */
+    /** Adds the result of the user's own code. Without a workload, it is the reason for a valid verdict. */
     void addTestResult(CheckResult result) {
-        testResult = List.of(result);
+        if (result.verdict() == Verdict.INVALID) {
+            failedTest = List.of(result);
+        } else {
+            run.problems().add(result);
+        }
     }
 
     /** Makes {@link #check} compare the replicas, whose final states have been recorded. */
