@@ -2,6 +2,7 @@ package io.schism.learn.internal.play;
 
 import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.core.spi.engine.OperationCounts;
@@ -17,6 +18,7 @@ import io.schism.nemesis.Polling;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
 import io.schism.results.spi.cluster.Diagram;
 import io.schism.results.spi.report.CommandLine;
@@ -167,7 +169,12 @@ final class RunView {
                         report,
                         outcome.directory().toString(),
                         CommandLine.of(record.info().commandLine())),
-                Frame.of(record.info().nodes(), record.roles(), record.faults(), end, sample()),
+                Frame.of(
+                        record.info().nodes(),
+                        orFromMessages(record.roles(), record.faults(), end),
+                        record.faults(),
+                        end,
+                        sample()),
                 ViewerRecording.of(record, end, raft.trace(), List.of()));
     }
 
@@ -188,7 +195,37 @@ final class RunView {
     }
 
     private Frame frame(LiveCluster cluster) {
-        return Frame.of(cluster.info().nodes(), cluster.roles(), cluster.faults(), cluster.nanos(), sample());
+        long now = cluster.nanos();
+        return Frame.of(
+                cluster.info().nodes(),
+                orFromMessages(cluster.roles(), cluster.faults(), now),
+                cluster.faults(),
+                now,
+                sample());
+    }
+
+    /** Returns the roles that the nodes report or, if they report nothing, the latest that their messages show. */
+    private List<RoleChange> orFromMessages(List<RoleChange> reported, List<FaultPeriod> faults, long time) {
+        if (!reported.isEmpty() || !sample().readings().isEmpty()) {
+            return reported;
+        }
+        List<String> down = faults.stream()
+                .filter(fault -> fault.healed() == null && !fault.pauses())
+                .flatMap(fault -> fault.down().stream())
+                .toList();
+        return raft.members().stream()
+                .filter(member -> !down.contains(member.name()))
+                .map(member -> new RoleChange(
+                        member.name(),
+                        time,
+                        time,
+                        switch (member.role()) {
+                            case "leader" -> RoleChange.Role.LEADER;
+                            case "follower" -> RoleChange.Role.FOLLOWER;
+                            default -> RoleChange.Role.CANDIDATE;
+                        },
+                        member.term()))
+                .toList();
     }
 
     List<Failover> failovers() {
