@@ -102,9 +102,9 @@ class RaftLabIT {
 
     @Test
     void shrinksAndReplaysWhatTheSearchFinds() throws IOException {
-        Path node = mutant("send(client, self.leader, request)", "raise KeyError('cannot forward')");
+        Path node = mutant("send(client, self.leader, request)", "assert request['type'] != 'read', 'cannot forward'");
 
-        CommandRun run = lab("--bin=" + node, "--case=search", "--episodes=1", "--seed=0");
+        CommandRun run = lab("--bin=" + node, "--case=search", "--episodes=1", "--seed=0", "--shrink-time=240");
 
         assertThat(run.out()).contains("First exception", "cannot forward", ": read.");
         String found = runs.resolve("latest").toRealPath().toString();
