@@ -1,5 +1,6 @@
 package io.schism.explore.internal.engine;
 
+import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.spi.Formats;
@@ -36,6 +37,17 @@ final class GracefulRestart {
                     Incident.StallKind.SHUTDOWN.signature(),
                     List.of(node.name().name()),
                     node.name() + " did not finish its shutdown in " + Formats.count(MAX_TICKS, "heartbeat interval"),
+                    Incident.NodeFacts.NONE,
+                    List.of()));
+        } else if (node.running() && !shutdown.succeeded()) {
+            cluster.failures.add(new Incident.Failed(
+                    cluster.log.now(),
+                    SystemFailure.FAILED_RESTART,
+                    "shutdown",
+                    List.of(node.name().name()),
+                    "the shutdown of " + node.name() + " failed with "
+                            + CrashReport.printable(
+                                    shutdown.response.get().error().orElseThrow()),
                     Incident.NodeFacts.NONE,
                     List.of()));
         } else if (node.running()) {

@@ -43,6 +43,7 @@ class SettlingTest {
         "mute-follower, settle, no-progress (unanswered read)",
         "mute-admin, compact n1; settle, no-progress (unanswered administration)",
         "mute-admin, restart n2, no-progress (shutdown)",
+        "failing-admin, restart n2, failed-restart (shutdown)",
         "unready, settle, no-progress (no read)",
         "idle-admin, remove n1 n3; settle, impossible-response (removal without effect)",
         "idle-admin, transfer n1 n2; heal, impossible-response (transfer without effect)",
@@ -210,7 +211,7 @@ class SettlingTest {
                 members.remove(remove.member().name());
             } else if (flaw.equals("greedy")) {
                 members.remove("n3");
-            } else if (request instanceof Request.Transfer) {
+            } else if (request instanceof Request.Transfer || flaw.equals("failing-admin")) {
                 throw new UnsupportedOperationException();
             }
             return flaw.equals("mute-admin") ? new CompletableFuture<>() : CompletableFuture.completedFuture(true);
