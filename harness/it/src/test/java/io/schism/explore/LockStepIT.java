@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.cli.CommandRun;
 import io.schism.cli.Main;
 import io.schism.etcd.internal.NeedsEtcd;
+import io.schism.etcd.internal.raft.EtcdDriver;
 import io.schism.linux.Requires;
 import io.schism.nemesis.Polling;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -209,6 +211,16 @@ class LockStepIT {
 
         run(1, replay);
         run(0, replay + " --set snapshot-threshold=100");
+    }
+
+    @Test
+    void keepsItsDataThroughMaintenance() throws IOException {
+        NeedsEtcd.version("3.7");
+        String requests = EtcdDriver.maintenance().stream()
+                .map("maintain n1 %1$s -> the request %1$s succeeds\n"::formatted)
+                .collect(Collectors.joining());
+
+        run(0, "replay " + schedule("voters=1", "write n1\n" + requests + "heal") + " --binary 3.7");
     }
 
     @Test
