@@ -52,7 +52,7 @@ record ClientCall(
         // The list has no preconditions.
         Ending ending = call.ending() == Ending.PRECONDITION_FAILED ? Ending.UNAVAILABLE : call.ending();
         return access.get(2) instanceof List<?> list
-                ? of(client, call, Ending.OK, request, list.toString(), Map.of("list", Facts.join(list)))
+                ? of(client, call, Ending.OK, request, list.toString(), Map.of("list", RecordedFacts.join(list)))
                 : of(client, call, ending, request, "", Map.of());
     }
 
@@ -103,7 +103,7 @@ record ClientCall(
 
     /** Returns the value of a key as a lesson shows it. */
     static String valueOf(Entry entry) {
-        return entry.deleted() ? Facts.NONE : shown(String.valueOf(entry.value()));
+        return entry.deleted() ? RecordedFacts.NONE : shown(String.valueOf(entry.value()));
     }
 
     /** The checker needs unique values, so a schedule repeats one with a suffix such as {@code ~2}. */
@@ -115,10 +115,10 @@ record ClientCall(
         if (request instanceof Put put) {
             values.put(put.key(), shown(put.value()));
         } else if (request instanceof Delete delete && delete.keys().end() == null) {
-            values.put(delete.keys().first(), Facts.NONE);
+            values.put(delete.keys().first(), RecordedFacts.NONE);
         } else if (request instanceof Get get && response instanceof GetResult found) {
             if (get.keys().end() == null) {
-                values.put(get.keys().first(), Facts.NONE);
+                values.put(get.keys().first(), RecordedFacts.NONE);
             }
             found.entries().forEach(entry -> values.put(entry.key(), valueOf(entry)));
         } else if (response instanceof WatchResponse events) {

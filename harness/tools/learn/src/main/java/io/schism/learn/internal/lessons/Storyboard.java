@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param skipped the steps at which the viewer stops only for a remark
  * @param keys how to draw each key, such as {@code lock}
  * @param entryNames the names of log entries, by {@code INDEX/TERM}
- * @param facts the {@link Facts} before the first step, and after each
+ * @param facts the {@link RecordedFacts} before the first step, and after each
  * @param breaches the requirements that the recording does not meet
  */
 record Storyboard(
@@ -41,7 +41,7 @@ record Storyboard(
      * @throws IllegalArgumentException if a mark contradicts the recording; the message names its line
      */
     static Storyboard of(Commentary commentary, Recorded recorded) {
-        Facts follower = new Facts(commentary, recorded);
+        RecordedFacts follower = new RecordedFacts(commentary, recorded);
         List<Map<String, String>> facts = new ArrayList<>();
         for (int step = 0; step <= commentary.steps().size(); step++) {
             facts.add(follower.after(step));

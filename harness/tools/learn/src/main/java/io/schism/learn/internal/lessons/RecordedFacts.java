@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * Follows the recording of a schedule, and names what is true after each step, such as {@code n1.role=leader}. A lesson
  * draws these facts, and its claims are checked against them. Not thread-safe.
  */
-final class Facts {
+final class RecordedFacts {
     /** The value of a missing key or an empty list. */
     static final String NONE = "none";
 
@@ -60,7 +60,7 @@ final class Facts {
     /** The part of a recording's JSON that has the members. */
     private record Traced(Trace trace) {}
 
-    Facts(Commentary commentary, Recorded recorded) {
+    RecordedFacts(Commentary commentary, Recorded recorded) {
         this.commentary = commentary;
         this.recorded = recorded;
         trace = Json.read(Json.line(recorded.run()), Traced.class).orElseThrow().trace();
