@@ -18,7 +18,7 @@ final class Variants {
     private static final int MAX_SKIP = ClusterShape.MAX_VOTERS - 1;
 
     /** Bounds the effort for a schedule that there was no time to shrink. */
-    private static final int MAX_VARIANTS = 24;
+    private static final int MAX_TOTAL_STEPS = 1_000;
 
     private Variants() {}
 
@@ -29,7 +29,7 @@ final class Variants {
                 withOtherFollowers(steps, hit.episode().shape().voters()));
         variants.addAll(withOtherArrivals(steps));
         variants.remove(steps);
-        return variants.stream().limit(MAX_VARIANTS).toList();
+        return variants.stream().limit(MAX_TOTAL_STEPS / steps.size()).toList();
     }
 
     /** The initial followers are interchangeable, so this rotates and mirrors them. */
