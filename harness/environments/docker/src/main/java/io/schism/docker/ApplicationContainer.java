@@ -46,8 +46,8 @@ public final class ApplicationContainer implements ApplicationProcess {
     }
 
     /**
-     * Returns a container that is running already, and is left running. It cannot be isolated, because it has its own way
-     * to the nodes.
+     * Returns a container that is running already, and is left running. It cannot be isolated, because it connects to
+     * the nodes directly.
      */
     public static ApplicationContainer running(GenericContainer<?> container) {
         return new ApplicationContainer(addresses -> container, true);

@@ -99,7 +99,6 @@ public final class DockerEnvironment extends ContainerEnvironment {
 
     @Override
     public void start(Launcher launcher) {
-
         containers.launcher(launcher);
         forEachInParallel(nodes(), node -> {
             changed(node, NodeChange.STARTING);

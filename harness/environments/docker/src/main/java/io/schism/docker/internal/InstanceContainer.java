@@ -96,7 +96,7 @@ public final class InstanceContainer implements AutoCloseable {
         return Objects.requireNonNull(networks.values().iterator().next().getIpAddress());
     }
 
-    /** Takes over a running container, and sees to it that its faults are healed if this process is killed. */
+    /** Takes over a running container, and ensures that its faults are healed if this process is killed. */
     public void borrow() {
         requireRunning();
         String id = id();

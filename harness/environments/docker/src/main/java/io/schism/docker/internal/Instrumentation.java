@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * What a run has of the proxy and the disks, and why it lacks the rest. Both are found out by trying them on the engine.
+ * Sets up the proxy and the disks of a run, and records why either is unavailable on this engine.
  * Thread-safe.
  */
 final class Instrumentation {
