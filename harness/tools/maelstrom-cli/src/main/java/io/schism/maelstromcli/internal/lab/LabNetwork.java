@@ -91,7 +91,8 @@ final class LabNetwork {
     }
 
     void route(InTransit message) {
-        if (message.raft().filter(LabMessages::isRequest).isPresent() && restarted.remove(message.from())) {
+        // A message that is not part of Raft, such as a forwarded request, may await a response too.
+        if (message.raft().map(LabMessages::isRequest).orElse(true) && restarted.remove(message.from())) {
             forgetCallsOf(message.from());
         }
         Fate fate = message.raft().filter(released::remove).isPresent()
