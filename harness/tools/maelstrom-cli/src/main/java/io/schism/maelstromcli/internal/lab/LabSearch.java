@@ -33,7 +33,12 @@ public final class LabSearch {
      */
     public record Options(int episodes, long seed, boolean restarts, Duration shrinkTime) {}
 
-    private record Played(StepPlayer player, CaseOutcome outcome) {}
+    private record Played(StepPlayer player, CaseOutcome outcome) {
+        boolean failsLike(Played failure) {
+            return outcome.verdict() == Verdict.INVALID
+                    && outcome.anomaly().equals(failure.outcome().anomaly());
+        }
+    }
 
     /** Creates a search that plays its episodes on an executor, and reports its progress in single lines. */
     public LabSearch(RaftLab lab, Executor executor, Consumer<String> progress) {
@@ -120,14 +125,14 @@ public final class LabSearch {
             }
             Played trial = play(rest.plan().keeping(kept), over);
             best[0] = keepShorter(best[0], trial);
-            return trial.outcome().anomaly().equals(failure.outcome().anomaly());
+            return trial.failsLike(failure);
         });
         return best[0].outcome();
     }
 
     /** Returns the trial if it fails alike in no more steps, and otherwise the failure. Deletes the other run. */
     private Played keepShorter(Played failure, Played trial) {
-        boolean better = trial.outcome().anomaly().equals(failure.outcome().anomaly())
+        boolean better = trial.failsLike(failure)
                 && trial.player().played() <= failure.player().played();
         lab.discard((better ? failure : trial).outcome());
         return better ? trial : failure;
