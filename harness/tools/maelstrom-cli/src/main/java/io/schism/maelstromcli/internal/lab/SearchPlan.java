@@ -41,20 +41,23 @@ record SearchPlan(int nodes, long seed, List<SearchStep> steps) {
                 steps.add(SearchStep.of(Kind.DELAY, LEADER));
             }
             steps.addAll(Collections.nCopies(random.nextInt(4), SearchStep.of(Kind.WRITE)));
-            steps.addAll(prompt(random, node, restarts));
+            steps.addAll(prompt(random, node));
             if (random.nextBoolean()) {
                 steps.add(SearchStep.of(Kind.READ));
             }
         }
+        if (!restarts) {
+            steps.removeIf(step -> step.kind() == Kind.RESTART);
+        }
         return new SearchPlan(nodes, seed, steps);
     }
 
-    private static List<SearchStep> prompt(RandomGenerator random, String node, boolean restarts) {
+    private static List<SearchStep> prompt(RandomGenerator random, String node) {
         Kind requests = random.nextBoolean() ? Kind.LATE_REQUESTS : Kind.DUPLICATE_REQUESTS;
         Kind responses = random.nextInt(3) > 0 ? Kind.LATE_RESPONSES : Kind.DUPLICATE_RESPONSES;
         SearchStep timeout = SearchStep.of(Kind.TIMEOUT, node);
         SearchStep write = SearchStep.of(Kind.WRITE);
-        return switch (random.nextInt(restarts ? 6 : 5)) {
+        return switch (random.nextInt(6)) {
             case 0, 1 ->
                 List.of(
                         SearchStep.of(Kind.ELECT),

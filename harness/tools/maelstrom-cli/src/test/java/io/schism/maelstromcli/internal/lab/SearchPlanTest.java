@@ -11,7 +11,10 @@ class SearchPlanTest {
     @Test
     void drawsEveryKindOfStepAndRestartsOnlyOnRequest() {
         assertThat(kinds(true)).containsOnly(SearchStep.Kind.values());
-        assertThat(kinds(false)).doesNotContain(SearchStep.Kind.RESTART);
+        assertThat(kinds(false))
+                .isEqualTo(kinds(true).stream()
+                        .filter(kind -> kind != SearchStep.Kind.RESTART)
+                        .toList());
     }
 
     @Test
