@@ -143,7 +143,7 @@ public final class Classifier {
                 passed.add(seed);
             }
         }
-        for (List<ScheduleStep> variant : Variants.of(hit)) {
+        for (List<ScheduleStep> variant : Variants.of(steps, shape.voters())) {
             if (reference.play(shape, ReplayScript.lenient(variant, 0)).has(anomaly)) {
                 return new Attribution(Kind.OLD, hit);
             }

@@ -3,7 +3,6 @@ package io.schism.explore.internal.compare;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
-import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,14 +21,14 @@ final class Variants {
 
     private Variants() {}
 
-    /** Returns the variants of an episode, without its own steps. */
-    static List<List<ScheduleStep>> of(Hit hit) {
-        List<ScheduleStep> steps = hit.episode().steps();
-        Set<List<ScheduleStep>> variants = new LinkedHashSet<>(
-                withOtherFollowers(steps, hit.episode().shape().voters()));
+    /** Returns the variants of a schedule, excluding the schedule itself. */
+    static List<List<ScheduleStep>> of(List<ScheduleStep> steps, int voters) {
+        Set<List<ScheduleStep>> variants = new LinkedHashSet<>(withOtherFollowers(steps, voters));
         variants.addAll(withOtherArrivals(steps));
         variants.remove(steps);
-        return variants.stream().limit(MAX_TOTAL_STEPS / steps.size()).toList();
+        return variants.stream()
+                .limit(MAX_TOTAL_STEPS / Math.max(1, steps.size()))
+                .toList();
     }
 
     /** The initial followers are interchangeable, so this rotates and mirrors them. */

@@ -27,4 +27,9 @@ class VariantsTest {
                         steps("park n1 Log.append:lock skip=0", "write n1"),
                         steps("park n1 Log.append:lock skip=2", "write n1"));
     }
+
+    @Test
+    void aFailureBeforeTheFirstStepHasNoVariants() {
+        assertThat(Variants.of(List.of(), 3)).isEmpty();
+    }
 }
