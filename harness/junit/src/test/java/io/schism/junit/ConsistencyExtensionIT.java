@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import io.schism.api.cluster.ApplicationProcess;
 import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Killable;
 import io.schism.api.process.ProcessCluster;
 import io.schism.api.process.ProcessNode;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.core.ClusterTest;
 import io.schism.core.RunningCluster;
+import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +31,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -191,6 +197,39 @@ class ConsistencyExtensionIT {
         void besideWorkload(RunningCluster running) {
             assertThat(running.hasTimeLeft()).isTrue();
         }
+    }
+
+    @Test
+    void aFailureIsUnknownIfTheHarnessLostTheApplication(@TempDir Path runs) {
+        RunningCluster running = ClusterTest.of(new Mortal())
+                .workload("none")
+                .faults()
+                .runs(runs)
+                .start();
+        var unused = running.instance("a", new ApplicationProcess() {
+            @Override
+            public void start(Context context) {}
+
+            @Override
+            public ActiveFault pause() {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public ActiveFault kill() {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public void close() {
+                throw new IllegalStateException("its gateway exited");
+            }
+        });
+
+        CheckResult result = running.fail(new AssertionError("no response")).result();
+
+        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.reason()).contains("its gateway exited", "no response");
     }
 
     static class FailingCode {

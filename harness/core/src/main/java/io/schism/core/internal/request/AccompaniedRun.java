@@ -169,13 +169,15 @@ public final class AccompaniedRun {
                 .withDetails(new CheckResult.FirstViolation(time));
     }
 
-    /** Records that the application could not be healed or removed, which prevents a valid verdict. */
+    /**
+     * Records that the application lost its route to the nodes, or could not be healed or removed. The test's own result
+     * becomes unknown, because the harness may have made it fail.
+     */
     public void cleanupFailed(RuntimeException failure) {
         String message = "cannot clean up the application: " + failure.getMessage();
         run.events().note(message);
-        if (result.verdict() == Verdict.VALID) {
-            result = CheckResult.unknown(RESULT, message);
-        }
+        result = CheckResult.unknown(
+                RESULT, result.verdict() == Verdict.VALID ? message : message + "; before that: " + result.reason());
     }
 
     /** Lets the run end, and waits for its outcome. Idempotent. */
