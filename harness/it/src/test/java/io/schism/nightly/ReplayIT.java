@@ -22,8 +22,9 @@ class ReplayIT {
     @Test
     void failsAgainWithTheBugAndPassesWithoutIt() throws IOException {
         Requires.etcd();
+        // Keeps the leader: linearizable reads block at an isolated one, so the control would miss stale-leader-read.
         Path plan = Files.writeString(directory.resolve("plan.jsonl"), """
-                {"event":"planned","id":1,"at":"1s","hold":"4s","fault":"partition","variant":"one","seed":1}
+                {"event":"planned","id":1,"at":"1s","hold":"4s","fault":"partition","variant":"one-link","seed":1}
                 """);
         JsonNode original = run(
                 1, "test --system etcd --nodes 3 --set read=serializable --rate 100 --time-limit 5s --plan " + plan);
