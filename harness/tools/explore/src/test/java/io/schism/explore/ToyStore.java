@@ -146,10 +146,10 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
 
         @Override
         public synchronized CompletableFuture<byte[]> read(byte[] query) {
-            if (flaw.contains("hesitant") && reads++ == 0) {
+            if (reads++ == 0 && flaw.contains("hesitant")) {
                 return CompletableFuture.failedFuture(new IllegalStateException("try again"));
             }
-            boolean stale = flaw.contains("stale") && index == 3;
+            boolean stale = (flaw.contains("stale") && index == 3) || (flaw.contains("second") && reads == 2);
             return CompletableFuture.completedFuture((stale ? new KeyValueStateMachine() : store).read(query));
         }
 

@@ -2,6 +2,7 @@ package io.schism.explore.internal.compare;
 
 import io.schism.checkers.Anomaly;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -85,9 +86,12 @@ public final class Classifier {
                 continue;
             }
             Attribution attribution = examine(Hit.of(episode, violation), outcome);
-            if (attribution.kind() == Kind.NEW && !isAmbiguous(attribution.shrunk())) {
+            if (attribution.kind() == Kind.NEW && settlesDifferently(attribution.shrunk())) {
+                attribution = examineUnrolled(attribution.shrunk());
+            }
+            if (attribution.kind() == Kind.NEW) {
                 return Optional.of(attribution.shrunk());
-            } else if (attribution.kind() != Kind.OLD) {
+            } else if (attribution.kind() == Kind.UNDECIDED) {
                 doubtful = Optional.of(attribution.shrunk());
             }
         }
@@ -143,7 +147,8 @@ public final class Classifier {
                 passed.add(seed);
             }
         }
-        for (List<ScheduleStep> variant : Variants.of(steps, shape.voters())) {
+        Episode passing = reference.replay(hit.episode()).episode();
+        for (List<ScheduleStep> variant : Variants.of(hit.episode().lines(), passing.lines(), shape.voters())) {
             if (reference.play(shape, ReplayScript.lenient(variant, 0)).has(anomaly)) {
                 return new Attribution(Kind.OLD, hit);
             }
@@ -164,18 +169,34 @@ public final class Classifier {
     }
 
     /**
-     * Returns whether the reference, which has the anomaly elsewhere, may have passed only because it took other steps
-     * within {@code settle} or {@code heal}. A crash or a stall is comparable nonetheless, since both go on until the cluster
-     * has recovered.
+     * Returns whether the reference may have passed only because it took other steps within {@code settle} or {@code heal}.
+     * A crash or a stall is comparable nonetheless, since both go on until the cluster has recovered.
      */
-    private boolean isAmbiguous(Hit hit) throws IOException {
-        return reference.hasShown(hit.failure().anomaly())
-                && hit.failure().systemFailure().isEmpty()
+    private boolean settlesDifferently(Hit hit) throws IOException {
+        return hit.failure().systemFailure().isEmpty()
                 && !reference
                         .replay(hit.episode())
                         .episode()
                         .counts()
                         .equals(hit.episode().counts());
+    }
+
+    /** Gives the reference the very steps that the tested build took within those two. */
+    private Attribution examineUnrolled(Hit hit) throws IOException {
+        ClusterShape shape = hit.episode().shape();
+        List<ScheduleStep> unrolled = new ArrayList<>();
+        Stepper.Script recorder = cluster -> {
+            Stepper.Script.of(hit.steps()).play(cluster);
+            unrolled.addAll(cluster.unrolled());
+        };
+        var unused = tested.run(shape, recorder, () -> true);
+        Optional<Hit> explicit =
+                tested.run(shape, Stepper.Script.of(unrolled), () -> true).flatMap(hit::in);
+        if (explicit.isPresent()) {
+            return examine(explicit.get(), reference.replay(explicit.get().episode()));
+        }
+        // Only their own checks show this failure.
+        return new Attribution(reference.hasShown(hit.failure().anomaly()) ? Kind.UNDECIDED : Kind.NEW, hit);
     }
 
     private void countOld(Episode episode, List<Occurrence> violations) {

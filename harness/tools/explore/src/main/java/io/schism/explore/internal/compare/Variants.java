@@ -1,6 +1,7 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
@@ -11,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** Schedules that tell the same story as a failing one to a build whose threads run in another order. */
+/** Schedules that tell the same story as a failing one to a build whose threads or messages come in another order. */
 final class Variants {
     /** Covers a thread for each follower. */
     private static final int MAX_SKIP = ClusterShape.MAX_VOTERS - 1;
@@ -21,9 +22,11 @@ final class Variants {
 
     private Variants() {}
 
-    /** Returns the variants of a schedule, excluding the schedule itself. */
-    static List<List<ScheduleStep>> of(List<ScheduleStep> steps, int voters) {
+    /** Returns the variants of a schedule that both builds have played, excluding the schedule itself. */
+    static List<List<ScheduleStep>> of(List<Line> tested, List<Line> reference, int voters) {
+        List<ScheduleStep> steps = tested.stream().map(Line::step).toList();
         Set<List<ScheduleStep>> variants = new LinkedHashSet<>(withOtherFollowers(steps, voters));
+        variants.addAll(withLaterMessages(tested, reference));
         variants.addAll(withOtherArrivals(steps));
         variants.remove(steps);
         return variants.stream()
@@ -61,6 +64,29 @@ final class Variants {
                         variants.add(variant);
                     }
                 }
+            }
+        }
+        return variants;
+    }
+
+    /**
+     * A message that only the tested build sends can reveal a state that both have, such as a commit index. This lets the
+     * reference send its next heartbeat after a step in which it reacted differently, starting from the last.
+     */
+    static List<List<ScheduleStep>> withLaterMessages(List<Line> tested, List<Line> reference) {
+        List<List<ScheduleStep>> variants = new ArrayList<>();
+        for (int i = Math.min(tested.size(), reference.size()) - 1; i >= 0; i--) {
+            ScheduleStep step = tested.get(i).step();
+            if (!tested.get(i).equals(reference.get(i))
+                    && step.equals(reference.get(i).step())
+                    && !step.nodes().isEmpty()) {
+                List<ScheduleStep> variant =
+                        new ArrayList<>(tested.stream().map(Line::step).toList());
+                variant.add(
+                        i + 1,
+                        ScheduleStep.of(
+                                StepKind.TICK, step.nodes().get(step.kind().namesMessage() ? 1 : 0)));
+                variants.add(variant);
             }
         }
         return variants;

@@ -50,10 +50,7 @@ final class FairRounds {
         this.cluster = cluster;
         cluster.log.milestone("the network healed");
         cluster.messages.clear();
-        stepper.outages.endAll();
-        for (SteppedNode node : stepper.running()) {
-            cluster.threads.release(node);
-        }
+        stepper.endFaults();
         cluster.nodes().forEach(node -> logOffsets.put(node.name(), cluster.outputSize(node)));
         for (SteppedNode node : stepper.running()) {
             stepper.perform(ScheduleStep.of(StepKind.SYNC, node.name()));

@@ -2,6 +2,7 @@ package io.schism.explore.internal.engine;
 
 import io.schism.api.system.LockStep.Request;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Incident.StallKind;
 import java.io.IOException;
@@ -72,8 +73,7 @@ final class FinalHeal {
                     .filter(node -> node.leads() && number % 2 == 0)
                     .findFirst()
                     .orElse(running.get(number / 2 % running.size()));
-            writes.add(cluster.invoke(target, cluster.clients.nextAppend(false)));
-            stepper.drain();
+            writes.add(stepper.call(StepKind.WRITE, target));
         }
         Optional<Invocation> write = acknowledgedWrite();
         if (write.isEmpty()) {
@@ -94,8 +94,8 @@ final class FinalHeal {
         for (SteppedNode node : stepper.running()) {
             if (node.running() && behind.contains(node.name())) {
                 // Learners serve only local reads. One linearizable read shows whether a write was lost.
-                reads.add(cluster.invoke(node, new Request.Read(!node.equals(writer) || node.removalRequested)));
-                stepper.drain();
+                reads.add(stepper.call(
+                        node.equals(writer) && !node.removalRequested ? StepKind.READ : StepKind.READ_LOCAL, node));
             }
         }
     }

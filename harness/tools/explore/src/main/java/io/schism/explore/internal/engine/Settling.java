@@ -5,6 +5,7 @@ import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Incident.StallKind;
 import java.io.IOException;
@@ -185,9 +186,7 @@ final class Settling {
         if (!node.running()) {
             return Optional.empty();
         }
-        Invocation call = cluster.invoke(node, new Request.Read(local));
-        stepper.drain();
-        return Optional.of(call);
+        return Optional.of(stepper.call(local ? StepKind.READ_LOCAL : StepKind.READ, node));
     }
 
     /** Any system owes a response to a write that its current leader accepted. Other requests may have been dropped. */

@@ -10,6 +10,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftChecker;
+import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.process.Preemption;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
@@ -53,6 +54,8 @@ public final class Stepper {
     private final long electionTicks;
     private final boolean skipsMissedTicks;
     private final Map<StepKind, Long> counts = new EnumMap<>(StepKind.class);
+
+    private final List<ScheduleStep> unrolled = new ArrayList<>();
 
     /** Chooses the steps of an episode. */
     public interface Script {
@@ -158,6 +161,7 @@ public final class Stepper {
             cluster.shareClock();
         }
         counts.clear();
+        unrolled.clear();
         return running().size() == shape.size()
                 && (shape.size() == 1 || running().get(0).leads());
     }
@@ -297,6 +301,7 @@ public final class Stepper {
     /** Applies a step as a part of the current one, and returns whether it applied. */
     boolean perform(ScheduleStep step) throws IOException {
         requireWanted();
+        int before = unrolled.size();
         boolean applied = !ended()
                 && StoreLimits.problem(cluster.servers, shape.kind(), step).isEmpty()
                 && dispatch(step);
@@ -304,7 +309,36 @@ public final class Stepper {
         if (applied) {
             counts.merge(step.kind(), 1L, Long::sum);
         }
+        if (applied && step.kind() != StepKind.SETTLE && step.kind() != StepKind.HEAL) {
+            unrolled.subList(before, unrolled.size()).clear();
+            unrolled.add(step);
+        }
         return applied;
+    }
+
+    /** Sends a write or a read as a part of the current step, and delivers all messages. */
+    Invocation call(StepKind kind, SteppedNode node) throws IOException {
+        ScheduleStep step = ScheduleStep.of(kind, node.name());
+        unrolled.add(step);
+        Invocation call = cluster.invoke(node, request(step));
+        drain();
+        return call;
+    }
+
+    /** Ends the outages and resumes all threads, as a part of the current step. */
+    void endFaults() throws IOException {
+        cluster.messages.cutLinks().forEach(link -> unrolled.add(new ScheduleStep(StepKind.HEAL_LINK, link, "", 0)));
+        stopped().forEach(node -> unrolled.add(ScheduleStep.of(StepKind.START, node)));
+        outages.endAll();
+        for (SteppedNode node : running()) {
+            unrolled.add(ScheduleStep.of(StepKind.UNPARK, node.name()));
+            cluster.threads.release(node);
+        }
+    }
+
+    /** Returns the steps so far, with each {@code settle} and {@code heal} replaced by its steps, but not its checks. */
+    public List<ScheduleStep> unrolled() {
+        return List.copyOf(unrolled);
     }
 
     /** Throws a {@link CancellationException} if the episode has been abandoned. */

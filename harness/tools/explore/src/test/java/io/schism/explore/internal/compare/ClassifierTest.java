@@ -83,13 +83,18 @@ class ClassifierTest {
     }
 
     @Test
-    void aViolationWithinSettleIsUndecidedOnlyIfTheBuildsSettleDifferentlyAndShareItsAnomaly() throws IOException {
-        String kinds = "write write write settle write crash read read";
+    void comparesTheStepsWithinSettleIfTheBuildsSettleDifferently() throws IOException {
+        assertThat(classify("amnesia_stale_hesitant", "amnesia", "write write write settle write crash read read")
+                        .orElseThrow()
+                        .steps())
+                .map(ScheduleStep::toString)
+                .containsExactly("write n1", "write n1", "write n1", "read n1", "read n1");
+    }
 
-        assertThat(classify("stale_hesitant", "none", kinds)).isPresent();
-        assertThat(classify("amnesia_stale", "amnesia", kinds)).isPresent();
-        assertThat(classify("amnesia_stale_hesitant", "amnesia", kinds)).isEmpty();
-        assertThat(classifiers.get(2).undecided()).hasSize(1);
+    @Test
+    void anOldBugThatOnlyALongerSettleReachesStaysOld() throws IOException {
+        assertThat(classify("second_hesitant", "second", "write settle")).isEmpty();
+        assertThat(classifiers).extracting(Classifier::oldEpisodes).containsExactly(1L);
     }
 
     @Test

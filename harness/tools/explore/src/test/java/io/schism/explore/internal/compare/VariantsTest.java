@@ -2,8 +2,10 @@ package io.schism.explore.internal.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +32,17 @@ class VariantsTest {
 
     @Test
     void aFailureBeforeTheFirstStepHasNoVariants() {
-        assertThat(Variants.of(List.of(), 3)).isEmpty();
+        assertThat(Variants.of(List.of(), List.of(), 3)).isEmpty();
+    }
+
+    @Test
+    void ticksOnlyTheNodeThatReactedDifferently() {
+        ScheduleStep commit = ScheduleStep.parse("deliver append-response n2>n1");
+        Line read = new Line(ScheduleStep.parse("read n3"), Optional.of("read-index to n1"));
+
+        assertThat(Variants.withLaterMessages(
+                        List.of(new Line(commit, Optional.of("heartbeat to n2")), read),
+                        List.of(new Line(commit, Optional.of("nothing")), read)))
+                .containsExactly(steps("deliver append-response n2>n1", "tick n1", "read n3"));
     }
 }
