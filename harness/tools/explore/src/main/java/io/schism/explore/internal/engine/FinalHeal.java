@@ -33,7 +33,7 @@ final class FinalHeal {
         this.cluster = cluster;
     }
 
-    void run() throws IOException {
+    void run(boolean campaigns) throws IOException {
         AdminEffects effects = new AdminEffects(cluster);
         FairRounds rounds = new FairRounds(stepper, cluster);
         while (rounds.next()) {
@@ -51,7 +51,9 @@ final class FinalHeal {
                     new StoreAudit(stepper, cluster, cluster.store.get()).conclude();
                 }
                 // Last, because it can depose the leader.
-                effects.checkCampaigns(stepper);
+                if (campaigns) {
+                    effects.checkCampaigns(stepper);
+                }
                 return;
             }
         }

@@ -351,7 +351,7 @@ public final class Stepper {
     private boolean dispatch(ScheduleStep step) throws IOException {
         if (step.kind() == StepKind.HEAL) {
 
-            new FinalHeal(this, cluster).run();
+            new FinalHeal(this, cluster).run(!step.argument().isEmpty());
 
             return true;
         } else if (step.kind() == StepKind.SETTLE) {

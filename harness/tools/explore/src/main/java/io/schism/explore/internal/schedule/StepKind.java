@@ -90,8 +90,11 @@ public enum StepKind {
     RESTORE(0),
     /** Like {@link #HEAL}, but without a write: runs until all members have caught up and responded. */
     SETTLE(0),
-    /** Drops all waiting messages, then runs all nodes fairly until each has served a new write. */
-    HEAL(0);
+    /**
+     * Drops all waiting messages, then runs all nodes fairly until each has served a new write. With {@code campaign}, each
+     * new voter must then start an election.
+     */
+    HEAL(0, "(campaign)?", "campaign");
 
     private final int nodes;
 

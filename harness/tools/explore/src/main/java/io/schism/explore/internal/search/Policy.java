@@ -96,7 +96,8 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
             }
             restartAll();
         }
-        cluster.apply(ScheduleStep.of(StepKind.HEAL));
+        boolean grown = cluster.nodeCount() > cluster.shape().voters();
+        cluster.apply(ScheduleStep.of(StepKind.HEAL).with(grown ? "campaign" : ""));
     }
 
     /** Restarts every node before any can help another, and reads before the next write. */

@@ -67,8 +67,10 @@ class SettlingTest {
 
     @Test
     void aNewVoterMustCampaign() throws IOException {
-        assertThat(failures("all-vote", "add-voter n1 n4; heal")).containsOnly("impossible-response (passive voter)");
-        assertThat(failures("all-vote-and-campaign", "add-voter n1 n4; heal")).isEmpty();
+        assertThat(failures("all-vote", "add-voter n1 n4; heal campaign"))
+                .containsOnly("impossible-response (passive voter)");
+        assertThat(failures("all-vote-and-campaign", "add-voter n1 n4; heal campaign"))
+                .isEmpty();
     }
 
     @Test

@@ -45,7 +45,7 @@ class ScheduleFileTest {
     @CsvSource({
         "timout n1, line 3: unknown step",
         "timeout, line 3: timeout takes one node",
-        "heal n1, line 3: heal takes no node",
+        "settle n1, line 3: settle takes no node",
         "crash ../n1, line 3: nodes are named n1 to n9",
         "deliver vote n1 n2, line 3: deliver has the form",
         "deliver vote n1>n2 newer=-1, line 3: deliver has the form",
