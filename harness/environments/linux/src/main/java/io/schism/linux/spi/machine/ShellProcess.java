@@ -35,8 +35,10 @@ public abstract class ShellProcess implements TargetProcess {
 
     @Override
     public AddressRange vdso() throws IOException {
-        String line = run("while read -r line; do case $line in *'[vdso]') echo \"$line\";; esac; done <"
-                + procDirectory + "/maps");
+        // Given the file itself, read seeks back after each line, and lands within a line once the mappings have
+        // changed.
+        String line = run("(set -o pipefail; dd if=" + procDirectory + "/maps bs=64k status=none |"
+                + " while read -r line; do case $line in *'[vdso]') echo \"$line\";; esac; done)");
         if (!line.endsWith("[vdso]")) {
             throw new IOException(this + " has no vDSO; the kernel was booted with vdso=0");
         }
