@@ -22,12 +22,15 @@ class ReplayIT {
     @Test
     void failsAgainWithTheBugAndPassesWithoutIt() throws IOException {
         Requires.etcd();
-        // Keeps the leader: linearizable reads block at an isolated one, so the control would miss stale-leader-read.
+        // A follower: linearizable reads block at an isolated leader, so the control would miss stale-leader-read.
         Path plan = Files.writeString(directory.resolve("plan.jsonl"), """
-                {"event":"planned","id":1,"at":"1s","hold":"4s","fault":"partition","variant":"one-link","seed":1}
+                {"event":"planned","id":1,"at":"1s","hold":"4s","fault":"partition","variant":"one","seed":1,\
+                "parameters":{"nodes":"n3","leader":"n1"}}
                 """);
         JsonNode original = run(
-                1, "test --system etcd --nodes 3 --set read=serializable --rate 100 --time-limit 5s --plan " + plan);
+                1,
+                "test --system etcd --nodes 3 --set read=serializable --set pre-vote=on --rate 100 --time-limit 5s --plan "
+                        + plan);
         String replay = "replay " + original.get("directory").asText();
 
         JsonNode again = run(1, replay);
