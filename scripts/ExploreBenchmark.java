@@ -6,7 +6,9 @@ import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -45,7 +47,8 @@ final class ExploreBenchmark {
                 return;
             }
             AtomicInteger recorded = new AtomicInteger();
-            RandomSearch.Examiner recorder = episode -> {
+            InvocationHandler handler = (proxy, examine, parameters) -> {
+                Episode episode = (Episode) parameters[0];
                 if (episode.shape().disks() || arguments[6].equals("any")) {
                     ScheduleFile schedule = new ScheduleFile(arguments[1], episode.shape(), episode.lines());
                     Files.writeString(
@@ -56,6 +59,8 @@ final class ExploreBenchmark {
             };
             BooleanSupplier proceed = () -> recorded.get() < episodes;
             RandomSearch search = new RandomSearch(pool, Long.parseLong(arguments[5]));
+            Class<?> examiner = method(search, "explore").getParameterTypes()[2];
+            Object recorder = Proxy.newProxyInstance(Episode.class.getClassLoader(), new Class<?>[] {examiner}, handler);
             call(search, "explore", OptionalInt.of(3), call(system, "lockStepSettings", Map.of()), recorder, proceed);
         }
     }
