@@ -1,5 +1,7 @@
 system: etcd
 nodes: 3
+set: {snapshot-threshold: 20, catch-up-entries: 20}
+time-limit: 15s
 plan:
   - {at: 2s, fault: partition@one, hold: 6s, parameters: {nodes: n3}}
   - {at: 7500ms, fault: reset@all, hold: 0s, seed: 1}
