@@ -8,7 +8,6 @@ import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
-import io.schism.results.Incident;
 import io.schism.results.RoleChange;
 import java.io.IOException;
 import java.util.List;
@@ -152,7 +151,6 @@ final class AdminEffects {
     }
 
     private void fail(SystemFailure kind, String signature, Node node, String message) {
-        cluster.failures.add(new Incident.Failed(
-                cluster.log.now(), kind, signature, List.of(node.name()), message, Incident.NodeFacts.NONE, List.of()));
+        cluster.failures.add(cluster.log.failure(kind, signature, node, message, List.of()));
     }
 }

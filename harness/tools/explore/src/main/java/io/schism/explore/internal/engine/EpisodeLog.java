@@ -1,12 +1,15 @@
 package io.schism.explore.internal.engine;
 
 import io.schism.api.system.LockStep.Message;
+import io.schism.checkers.SystemFailure;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import io.schism.results.Incident;
 import io.schism.results.RoleChange;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -168,5 +171,11 @@ final class EpisodeLog {
         if (value != 0) {
             fields.add(name + "=" + value);
         }
+    }
+
+    /** Returns a failure of one node at the current time, with the log lines that show it. */
+    Incident.Failed failure(SystemFailure kind, String signature, Node node, String message, List<String> output) {
+        return new Incident.Failed(
+                now(), kind, signature, List.of(node.name()), message, Incident.NodeFacts.NONE, output);
     }
 }

@@ -31,24 +31,20 @@ final class GracefulRestart {
             }
         }
         if (shutdown.response.isEmpty()) {
-            cluster.failures.add(new Incident.Failed(
-                    cluster.log.now(),
+            cluster.failures.add(cluster.log.failure(
                     SystemFailure.NO_PROGRESS,
                     Incident.StallKind.SHUTDOWN.signature(),
-                    List.of(node.name().name()),
+                    node.name(),
                     node.name() + " did not finish its shutdown in " + Formats.count(MAX_TICKS, "heartbeat interval"),
-                    Incident.NodeFacts.NONE,
                     List.of()));
         } else if (node.running() && !shutdown.succeeded()) {
-            cluster.failures.add(new Incident.Failed(
-                    cluster.log.now(),
+            cluster.failures.add(cluster.log.failure(
                     SystemFailure.FAILED_RESTART,
                     "shutdown",
-                    List.of(node.name().name()),
+                    node.name(),
                     "the shutdown of " + node.name() + " failed with "
                             + CrashReport.printable(
                                     shutdown.response.get().error().orElseThrow()),
-                    Incident.NodeFacts.NONE,
                     List.of()));
         } else if (node.running()) {
             cluster.log.milestone(node.name() + " restarted");

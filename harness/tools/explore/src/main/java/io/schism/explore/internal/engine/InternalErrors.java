@@ -2,7 +2,6 @@ package io.schism.explore.internal.engine;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
-import io.schism.results.Incident;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,13 +34,11 @@ final class InternalErrors {
         for (SteppedNode node : cluster.nodes()) {
             in(node.started ? cluster.output(node, 0) : "").forEach((signature, report) -> {
                 if (seen.add(signature)) {
-                    cluster.failures.add(new Incident.Failed(
-                            cluster.log.now(),
+                    cluster.failures.add(cluster.log.failure(
                             SystemFailure.INTERNAL_ERROR,
                             signature,
-                            List.of(node.name().name()),
+                            node.name(),
                             node.name() + " logged " + report.message() + " in " + report.frame(),
-                            Incident.NodeFacts.NONE,
                             report.lines()));
                 }
             });

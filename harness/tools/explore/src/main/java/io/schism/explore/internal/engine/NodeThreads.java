@@ -7,7 +7,6 @@ import io.schism.explore.internal.process.Preemption;
 import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
-import io.schism.results.Incident;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,13 +85,11 @@ final class NodeThreads {
                     .sorted()
                     .collect(Collectors.joining(" and "));
             cluster.log.reacted("deadlocks");
-            cluster.failures.add(new Incident.Failed(
-                    cluster.log.now(),
+            cluster.failures.add(cluster.log.failure(
                     SystemFailure.DEADLOCK,
                     methods,
-                    List.of(node.name().name()),
+                    node.name(),
                     "threads of " + node.name() + " wait for each other's locks in " + methods,
-                    Incident.NodeFacts.NONE,
                     stacks(cycle)));
         }
     }
