@@ -12,6 +12,8 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -261,5 +263,25 @@ final class SteppedClients {
         return divergence
                 .map(found -> Episode.invalid(REPLICAS, List.of(found)))
                 .orElseGet(() -> CheckResult.valid(REPLICAS, comparisons + " reads agree on the order of writes"));
+    }
+
+    /** Returns the request that a step sends. */
+    Request request(ScheduleStep step) {
+        StepKind kind = step.kind();
+        Node last = step.nodes().get(step.nodes().size() - 1);
+        return switch (kind) {
+            case WRITE, WRITE_LARGE -> nextAppend(kind == StepKind.WRITE_LARGE);
+            case READ, READ_LOCAL -> new Request.Read(kind == StepKind.READ_LOCAL);
+            case TRANSFER -> new Request.Transfer(last);
+            case ADD_VOTER, ADD_LEARNER -> new Request.Add(last, kind == StepKind.ADD_LEARNER);
+            case PROMOTE -> new Request.Promote(last);
+            case REMOVE -> new Request.Remove(last);
+            case REPLACE -> new Request.Replace(step.nodes().get(1), last);
+            case PREFER -> new Request.Prefer(last);
+            case STEP_DOWN -> new Request.StepDown();
+            case COMPACT -> new Request.Compact();
+            case MAINTAIN -> new Request.Maintain(step.argument());
+            default -> throw new IllegalArgumentException(step + " is no request");
+        };
     }
 }

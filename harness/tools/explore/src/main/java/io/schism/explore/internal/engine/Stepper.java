@@ -2,14 +2,7 @@ package io.schism.explore.internal.engine;
 
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
-import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
-import io.schism.checkers.history.History;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.raft.ProtocolMode;
-import io.schism.checkers.spi.raft.ProtocolReport;
-import io.schism.checkers.spi.raft.RaftChecker;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.process.Preemption;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -17,13 +10,11 @@ import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
-import io.schism.results.Incident;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +37,7 @@ public final class Stepper {
     private static final int TIMEOUTS_TO_CAMPAIGN = 4;
 
     final SteppedCluster cluster;
-    final OutageSteps outages;
+    private final OutageSteps outages;
     private final BackupSteps backups;
     private final ClusterShape shape;
     private final BooleanSupplier proceed;
@@ -320,7 +311,7 @@ public final class Stepper {
     Invocation call(StepKind kind, SteppedNode node) throws IOException {
         ScheduleStep step = ScheduleStep.of(kind, node.name());
         unrolled.add(step);
-        Invocation call = cluster.invoke(node, request(step));
+        Invocation call = cluster.invoke(node, cluster.clients.request(step));
         drain();
         return call;
     }
@@ -462,7 +453,7 @@ public final class Stepper {
 
     /** Sends a request that is supported, names the right kinds of node, and finds room at its receiver. */
     private boolean invoke(SteppedNode node, ScheduleStep step) throws IOException {
-        Request request = request(step);
+        Request request = cluster.clients.request(step);
         Optional<Node> newcomer = step.newcomer();
         List<Node> members = step.nodes().subList(0, step.nodes().size() - (newcomer.isPresent() ? 1 : 0));
         if (!cluster.supports(request)
@@ -492,70 +483,8 @@ public final class Stepper {
                 .isPresent();
     }
 
-    private Request request(ScheduleStep step) {
-        StepKind kind = step.kind();
-        Node last = step.nodes().get(step.nodes().size() - 1);
-        return switch (kind) {
-            case WRITE, WRITE_LARGE -> cluster.clients.nextAppend(kind == StepKind.WRITE_LARGE);
-            case READ, READ_LOCAL -> new Request.Read(kind == StepKind.READ_LOCAL);
-            case TRANSFER -> new Request.Transfer(last);
-            case ADD_VOTER, ADD_LEARNER -> new Request.Add(last, kind == StepKind.ADD_LEARNER);
-            case PROMOTE -> new Request.Promote(last);
-            case REMOVE -> new Request.Remove(last);
-            case REPLACE -> new Request.Replace(step.nodes().get(1), last);
-            case PREFER -> new Request.Prefer(last);
-            case STEP_DOWN -> new Request.StepDown();
-            case COMPACT -> new Request.Compact();
-            case MAINTAIN -> new Request.Maintain(step.argument());
-            default -> throw new IllegalArgumentException(step + " is no request");
-        };
-    }
-
     /** Checks the episode so far. */
     public Episode check() throws IOException {
-        EpisodeLog log = cluster.log;
-        RaftChecker rules = new RaftChecker();
-        log.trace.forEach(rules);
-        ProtocolReport protocol = rules.report();
-        Optional<StoreHistory> ofStore = store().map(all -> all.history);
-        History history = ofStore.map(StoreHistory::history).orElseGet(cluster.clients::history);
-        List<CheckResult> parts = new ArrayList<>(List.of(protocol.result(ProtocolMode.AUTO)));
-        parts.addAll(ofStore.map(StoreHistory::results).orElseGet(() -> List.of(cluster.clients.consistency())));
-        parts.addAll(List.of(cluster.clients.replicas(), systemHealth()));
-        CheckResult result = CheckResult.compose("explore", parts);
-        Map<Node, String> output = new LinkedHashMap<>();
-        for (SteppedNode node : cluster.nodes()) {
-            if (node.started) {
-                output.put(node.name(), cluster.output(node, 0));
-            }
-        }
-        return new Episode(
-                shape,
-                log.lines,
-                log.causes,
-                log.parks,
-                counts,
-                log.elections(),
-                log.shutdowns,
-                log.unsettled,
-                log.milestones,
-                history,
-                ofStore.map(StoreHistory::checker).orElse(Episode.HISTORY_CHECKER),
-                log.trace,
-                log.roles,
-                output,
-                protocol,
-                result);
-    }
-
-    private CheckResult systemHealth() {
-        List<Evidence> evidence =
-                cluster.failures.stream().map(Incident.Failed::evidence).toList();
-        int shutdowns = cluster.log.shutdowns;
-        String excused =
-                shutdowns == 0 ? "" : ", apart from " + Formats.count(shutdowns, "shutdown") + " of added nodes";
-        return evidence.isEmpty()
-                ? CheckResult.valid(Episode.SYSTEM_CHECKER, "no crash or stall was observed" + excused)
-                : Episode.invalid(Episode.SYSTEM_CHECKER, evidence);
+        return EpisodeCheck.of(cluster, shape, counts);
     }
 }

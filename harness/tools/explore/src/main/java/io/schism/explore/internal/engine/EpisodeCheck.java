@@ -1,0 +1,71 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.history.History;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.RaftChecker;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import io.schism.results.Incident;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Runs the checkers on what a cluster has recorded. */
+final class EpisodeCheck {
+    private EpisodeCheck() {}
+
+    static Episode of(SteppedCluster cluster, ClusterShape shape, Map<StepKind, Long> counts) throws IOException {
+        EpisodeLog log = cluster.log;
+        RaftChecker rules = new RaftChecker();
+        log.trace.forEach(rules);
+        ProtocolReport protocol = rules.report();
+        Optional<StoreHistory> ofStore = cluster.store.map(all -> all.history);
+        History history = ofStore.map(StoreHistory::history).orElseGet(cluster.clients::history);
+        List<CheckResult> parts = new ArrayList<>(List.of(protocol.result(ProtocolMode.AUTO)));
+        parts.addAll(ofStore.map(StoreHistory::results).orElseGet(() -> List.of(cluster.clients.consistency())));
+        parts.addAll(List.of(cluster.clients.replicas(), systemHealth(cluster)));
+        CheckResult result = CheckResult.compose("explore", parts);
+        Map<Node, String> output = new LinkedHashMap<>();
+        for (SteppedNode node : cluster.nodes()) {
+            if (node.started) {
+                output.put(node.name(), cluster.output(node, 0));
+            }
+        }
+        return new Episode(
+                shape,
+                log.lines,
+                log.causes,
+                log.parks,
+                counts,
+                log.elections(),
+                log.shutdowns,
+                log.unsettled,
+                log.milestones,
+                history,
+                ofStore.map(StoreHistory::checker).orElse(Episode.HISTORY_CHECKER),
+                log.trace,
+                log.roles,
+                output,
+                protocol,
+                result);
+    }
+
+    private static CheckResult systemHealth(SteppedCluster cluster) {
+        List<Evidence> evidence =
+                cluster.failures.stream().map(Incident.Failed::evidence).toList();
+        int shutdowns = cluster.log.shutdowns;
+        String excused =
+                shutdowns == 0 ? "" : ", apart from " + Formats.count(shutdowns, "shutdown") + " of added nodes";
+        return evidence.isEmpty()
+                ? CheckResult.valid(Episode.SYSTEM_CHECKER, "no crash or stall was observed" + excused)
+                : Episode.invalid(Episode.SYSTEM_CHECKER, evidence);
+    }
+}
