@@ -76,9 +76,7 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
 
     @Override
     public Optional<Recording> read(Path path, Options options) throws IOException {
-        Optional<InputValue> stepped = Replayer.testAt(path)
-                .filter(input -> TestFile.read(input).has(TestKey.STEPS))
-                .filter(input -> !TestFile.read(input).has(TestKey.CASE));
+        Optional<InputValue> stepped = Replayer.testAt(path).filter(input -> isSchedule(TestFile.read(input)));
         if (stepped.isPresent()) {
             TestSpec test = TestNames.read(stepped.get(), TestSpec.EMPTY, options.plugins())
                     .untrusted();
@@ -227,5 +225,10 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
                     result.outcome().directory().resolve("report.html").toString());
             return text.toString().lines().toList();
         }
+    }
+
+    /** The steps of a case belong to the Raft lab, which plays them in real time. */
+    private static boolean isSchedule(TestSpec test) {
+        return test.has(TestKey.STEPS) && !test.has(TestKey.CASE);
     }
 }
