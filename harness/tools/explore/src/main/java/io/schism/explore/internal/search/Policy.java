@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
  * describes a particular bug. Not thread-safe.
  */
 abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
+    static final List<StepKind> RESTARTS = List.of(StepKind.CRASH, StepKind.POWER, StepKind.RESTART);
+
     private static final int MAX_LARGE_WRITES = 3;
     private static final int MAX_REDRAWS = 2;
     private static final int MAX_PROMPT_DELIVERIES = 30;
@@ -102,7 +104,7 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
 
     /** Restarts every node before any can help another, and reads before the next write. */
     private void restartAll() throws IOException {
-        StepKind kind = anyOf(List.of(StepKind.CRASH, StepKind.POWER, StepKind.RESTART));
+        StepKind kind = anyOf(RESTARTS);
         double snapshots = oneOf(0, 0.5, 1);
         for (SteppedNode node : cluster.running()) {
             if (chance(snapshots)) {

@@ -20,7 +20,6 @@ import java.util.random.RandomGenerator;
 final class WholeOperations extends Policy {
     private static final int MAX_DELIVERIES = 40;
     private static final int MAX_REPEATS = 12;
-    private static final List<StepKind> RESTARTS = List.of(StepKind.CRASH, StepKind.POWER, StepKind.RESTART);
 
     private final List<StepKind> kinds = new ArrayList<>(List.of(StepKind.WRITE, StepKind.MAINTAIN));
     private final double restarts = oneOf(0.05, 0.2, 0.4);
