@@ -30,6 +30,7 @@ import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,8 +114,12 @@ final class LockStepRun {
     }
 
     /** Stores the comparison with the reference. */
-    void store(ReferenceComparison comparison) {
-        AtomicFile.write(directory.path().resolve(ReferenceComparison.FILE), Json.indented(comparison));
+    void store(ReferenceComparison comparison) throws IOException {
+        try {
+            AtomicFile.write(directory.path().resolve(ReferenceComparison.FILE), Json.indented(comparison));
+        } catch (RunStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     /** Returns the result of an episode, with each anomaly declared old whose violations are all among the given ones. */
