@@ -181,7 +181,7 @@ public final class Classifier {
                         .equals(hit.episode().counts());
     }
 
-    /** Gives the reference the very steps that the tested build took within those two. */
+    /** Compares again, with {@code settle} and {@code heal} replaced by the steps that the tested build took in them. */
     private Attribution examineUnrolled(Hit hit) throws IOException {
         ClusterShape shape = hit.episode().shape();
         List<ScheduleStep> unrolled = new ArrayList<>();
@@ -195,7 +195,7 @@ public final class Classifier {
         if (explicit.isPresent()) {
             return examine(explicit.get(), reference.replay(explicit.get().episode()));
         }
-        // Only their own checks show this failure.
+        // Only the checks at the end of settle or heal show this failure.
         return new Attribution(reference.hasShown(hit.failure().anomaly()) ? Kind.UNDECIDED : Kind.NEW, hit);
     }
 

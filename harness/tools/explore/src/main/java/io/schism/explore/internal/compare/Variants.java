@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** Schedules that tell the same story as a failing one to a build whose threads or messages come in another order. */
+/** Variations of a failing schedule, for a reference that orders its threads or messages differently. */
 final class Variants {
     /** Covers a thread for each follower. */
     private static final int MAX_SKIP = ClusterShape.MAX_VOTERS - 1;

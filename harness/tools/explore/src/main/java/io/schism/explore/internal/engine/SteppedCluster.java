@@ -117,7 +117,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         beginEpoch(0);
     }
 
-    /** Records that a cluster begins, which no earlier message binds. */
+    /** Starts a new epoch in the trace, which is checked independently of earlier messages. */
     void beginEpoch(long epoch) {
         log.trace.add(new RaftEvent.Bootstrapped(
                 log.now(), epoch, voters.stream().map(Node::name).toList(), decoder.quorums()));
