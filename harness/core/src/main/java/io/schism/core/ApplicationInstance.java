@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A method that injects a fault throws an {@link IllegalStateException} if the same fault is active, or if it cannot
- * verify the effect. These faults excuse nothing that the nodes do. Thread-safe.
+ * verify the effect. These faults never exempt a node from a check. Thread-safe.
  */
 public final class ApplicationInstance {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

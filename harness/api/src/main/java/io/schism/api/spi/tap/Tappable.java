@@ -79,7 +79,7 @@ public interface Tappable {
         /** Stays empty. */
         Journal NONE = new Journal() {};
 
-        /** Waits for the operations and the traffic that were observed elsewhere, and are still on their way here. */
+        /** Waits until the file operations and the traffic that another process has recorded so far have arrived. */
         default void catchUp() {}
 
         /** Returns the position after all that has been recorded. Cheap and thread-safe. */

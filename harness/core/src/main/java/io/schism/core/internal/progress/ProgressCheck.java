@@ -42,7 +42,7 @@ public final class ProgressCheck {
     private static final ExemptionRule WAIT_ENDED = new ExemptionRule(
             "wait-ended", "the wait for a replica ended before it had been idle for long enough without a fault");
 
-    /** One case for each wait. Guarded by {@link #faults}. */
+    /** Counts each wait for the replicas as checked or excused. Guarded by {@link #faults}. */
     private final GuaranteeTally waits = new GuaranteeTally("replicas-catch-up");
 
     private final Database system;

@@ -64,7 +64,7 @@ public final class MessageGate implements MessageControl {
         };
     }
 
-    /** Tells the listener whether there are interceptors, now and whenever one is added or removed. */
+    /** Reports to the listener whether there are interceptors, now and whenever one is added or removed. */
     synchronized void watch(Consumer<Boolean> listener) {
         watcher = listener;
         notifyWatcher();

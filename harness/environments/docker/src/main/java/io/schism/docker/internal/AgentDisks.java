@@ -39,7 +39,7 @@ final class AgentDisks implements DiskControl {
     /**
      * Mounts the disks, and checks that other containers see them.
      *
-     * @param changes is told of corruption and power failures before they happen
+     * @param changes is notified of corruption and power failures before they happen
      * @throws FaultException if the engine does not support that
      */
     AgentDisks(

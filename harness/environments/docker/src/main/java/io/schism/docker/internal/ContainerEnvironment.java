@@ -74,7 +74,7 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
     /** Adds a note to the verdict and the report. */
     volatile Consumer<String> notes = note -> {};
 
-    /** Reaches the nodes, unless the proxy of the clients has a route to them. */
+    /** Carries client connections to the nodes. Empty if the clients' proxy can connect to them directly. */
     private final Optional<PortForwarder> tunnel;
 
     private final Map<Node, LogFollower> logs = new ConcurrentHashMap<>();

@@ -40,7 +40,7 @@ public final class DockerCleanup {
      */
     private static final String OWNER_LABEL = "io.schism.harness";
 
-    /** The label of a volume that stands for a container of the user's, which cannot be labeled once it exists. */
+    /** The label of a {@linkplain #borrow marker volume}. Its value is the ID of the user's container. */
     private static final String BORROWED_LABEL = "io.schism.borrowed";
 
     private static final String OWNER = UUID.randomUUID().toString();
@@ -152,14 +152,17 @@ public final class DockerCleanup {
         }
     }
 
-    /** Makes the cleanup of a run thaw a container that is not the run's. Returns the empty volume that records this. */
+    /**
+     * Records that a run may pause one of the user's containers, so that cleanup can unpause it even after Schism was
+     * killed. Docker cannot label an existing container, so the record is an empty marker volume. Returns its name.
+     */
     static String borrow(DockerClient client, String run, String container) {
         Map<String, String> labels = new HashMap<>(labels(run));
         labels.put(BORROWED_LABEL, container);
         return client.createVolumeCmd().withLabels(labels).exec().getName();
     }
 
-    /** Removes a volume, but first thaws the container that it {@linkplain #borrow stands for}, if any. */
+    /** Removes a volume. If it is a {@linkplain #borrow marker}, first unpauses the container that it names. */
     void removeVolume(String volume, @Nullable String borrowed) {
         if (borrowed != null) {
             ignoreIfMissing(() -> thaw(borrowed));

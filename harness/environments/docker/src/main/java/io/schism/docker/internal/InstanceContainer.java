@@ -49,7 +49,7 @@ public final class InstanceContainer implements AutoCloseable {
         this.output = frame -> frame.getUtf8String().lines().forEach(lines);
     }
 
-    /** Starts the container, and a gateway on its network that offers some of this machine's loopback ports. */
+    /** Starts the container, and a gateway on its network that forwards the ports to this machine's loopback interface. */
     public void start(Set<Integer> ports) {
         if (container.getContainerId() != null) {
             throw new IllegalArgumentException(

@@ -39,7 +39,7 @@ public interface AgentControl {
     /** Starts to send the traffic between nodes to the {@link TraceReceiver}. */
     void tap();
 
-    /** Sets whether that traffic waits until the harness hands it back. */
+    /** Sets whether the proxy holds peer traffic until the harness forwards it, drops it or resets its connection. */
     void intercept(boolean enabled);
 
     /** Returns after the {@link TraceReceiver} has received all that has happened so far. */

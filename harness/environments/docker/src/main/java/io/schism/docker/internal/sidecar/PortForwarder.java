@@ -43,7 +43,11 @@ public final class PortForwarder implements AutoCloseable {
         this(clients.client(), clients.sidecarId(), command, Set.of(), onExit);
     }
 
-    /** Starts a far end in any helper container, which then offers some of this machine's loopback ports as its own. */
+    /**
+     * Starts a tunnel to a helper container. Like {@code ssh -R}, the helper listens on each {@code offered} port, and
+     * forwards its connections to the same port on this machine's loopback interface. A tunnel with such ports carries no
+     * connections in the other direction.
+     */
     public PortForwarder(DockerClient client, String helper, String command, Set<Integer> offered, Runnable onExit) {
         String ports = offered.stream().map(port -> " " + port).collect(Collectors.joining());
         streams = new ExecStreams(
