@@ -3,6 +3,7 @@ package io.schism.core.internal.progress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.event.RunEvent;
+import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replica.Observation;
@@ -48,6 +49,23 @@ class UnansweredWritesTest {
         value = "v1*1000000";
 
         reportsOnlyAWriteThatAStableLeaderHasOvertaken("n1", 2, 4_000, "kill", "n2", false);
+    }
+
+    @Test
+    void anExcusedWriteDoesNotHideAnUnansweredOne() {
+        leads("n1", 2, 1_000);
+        put(0, Operation.Type.INVOKE, 2_000);
+        put(1, Operation.Type.INVOKE, 4_000);
+        put(1, Operation.Type.OK, 4_005);
+        put(2, Operation.Type.INVOKE, 4_500);
+        put(2, Operation.Type.INFO, 5_500);
+        put(0, Operation.Type.INFO, 6_000);
+        leads("n1", 2, 7_000);
+
+        assertThat(check.violations()).isPresent();
+        assertThat(check.counts().excusedCases()).isEqualTo(1);
+        assertThat(check.counts().excused().get(0).scopes())
+                .containsExactly(new Guarantee.Scope(List.of("n1"), nanos(4_500), nanos(5_500)));
     }
 
     private void put(int process, Operation.Type type, long millis) {

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -150,6 +151,32 @@ class IdleFaultsTest implements RecoveryCheck.Run {
                         .findFirst()
                         .orElse(""))
                 .isEqualTo(anomaly);
+    }
+
+    @Test
+    void anExcusedWaitDoesNotHideAStuckReplica(@TempDir Path directory) {
+        Replicas cluster = new Replicas(Bug.STAYS_BEHIND);
+        IncidentLog incidents = new IncidentLog(directory.resolve("incidents.jsonl"));
+        Controls controls = Controls.builder(cluster, cluster, cluster).build();
+        EventBus events = new EventBus(Duration.ZERO);
+        events.useClock(() -> 0); // The first wait must end before the stall limit, even on a slow machine.
+        try (events;
+                Supervisor supervisor = new Supervisor(cluster, cluster, controls, incidents, events)) {
+            events.start();
+            RecoveryCheck recovery = new RecoveryCheck(supervisor, Duration.ofMillis(100), this);
+            ProgressCheck progress = new ProgressCheck(cluster, cluster, events, recovery, () -> false);
+
+            progress.awaitAdvance(() -> true);
+            assertThat(progress.hasReported()).isFalse();
+            events.useClock(Clock.startingNow());
+            assertThat(progress.awaitCatchUp()).isFalse();
+
+            assertThat(progress.counts().describe()).isEqualTo("replicas-catch-up: 1 checked, 1 excused by wait-ended");
+            assertThat(progress.counts().excused().get(0).scopes().get(0).nodes())
+                    .containsExactly("n2");
+        }
+        assertThat(incidents.result().allEvidence())
+                .anyMatch(found -> found.anomaly().id().startsWith("no-progress"));
     }
 
     @Override
