@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The result for data from which no setting can be simulated. */
+/**
+ * What {@code tune} prints instead of recommending timeouts, if the logs have several Raft groups or the cluster is too
+ * small to fail over.
+ */
 record HealthReport(Verdict verdict, String json, String text) {
 
     private static final int MAX_DETAILED_GROUPS = 3;

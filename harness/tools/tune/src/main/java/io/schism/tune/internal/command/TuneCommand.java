@@ -410,7 +410,7 @@ public final class TuneCommand extends Subcommand {
         return print(report.verdict(), json ? report.json() : report.text(verbose) + "\npage    " + page);
     }
 
-    /** Returns this command without its stalls. What else the data has shown becomes an option. */
+    /** Returns a command line for the same cluster that needs no logs or metrics. The caller adds {@code --pause}. */
     private String commandWithoutStalls(Conditions conditions, CurrentSetting setting) {
         List<String> words =
                 new ArrayList<>(List.of("schism", "tune", "--no-confirm", "--system", conditions.system()));
