@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
@@ -43,9 +42,6 @@ final class LabScripts {
     /** More entries than most nodes that limit their appends put into one. */
     private static final int BACKLOG = 128;
 
-    /** The refusals after which a candidate counts as stopped by pre-votes. */
-    private static final int PRE_VOTE_REFUSALS = 4;
-
     /** The time in which a node is expected to act on a message. */
     private static final Duration REACTION = Duration.ofMillis(300);
 
@@ -57,10 +53,12 @@ final class LabScripts {
 
     private final LabCluster cluster;
     private final LabClient client;
+    private final LabElections elections;
 
     LabScripts(LabCluster cluster) {
         this.cluster = cluster;
         this.client = new LabClient(cluster);
+        this.elections = new LabElections(cluster);
     }
 
     void election() {
@@ -91,15 +89,15 @@ final class LabScripts {
         Leader old = settle();
         String voter = old.name();
         List<String> candidates = cluster.except(voter);
-        int start = holdVotes();
+        int start = elections.holdVotes();
         for (long term = old.term() + 1; ; term = Math.max(term, cluster.query(t -> t.term(voter))) + 1) {
-            RaftMessage first = request(candidates.get(0), voter, term, start);
-            RaftMessage second = request(candidates.get(1), voter, term, start);
-            if (first.term() == second.term() && grants(deliver(first), first)) {
+            RaftMessage first = elections.request(candidates.get(0), voter, term, start);
+            RaftMessage second = elections.request(candidates.get(1), voter, term, start);
+            if (first.term() == second.term() && grants(elections.deliver(first), first)) {
                 if (restart) {
                     cluster.restart(voter);
                 }
-                RaftMessage response = deliver(second);
+                RaftMessage response = elections.deliver(second);
                 require(
                         response.type() != VOTE_RESPONSE || response.term() <= second.term(),
                         voter + " timed out before the second vote request");
@@ -118,15 +116,15 @@ final class LabScripts {
         cluster.partition(List.of(voter));
         String next = client.write(KEY, old.term()).name();
         String other = cluster.except(voter, next).get(0);
-        int start = holdVotes();
-        RaftMessage deposing = request(other, next, leader().term() + 1, start);
+        int start = elections.holdVotes();
+        RaftMessage deposing = elections.request(other, next, leader().term() + 1, start);
         cluster.release(deposing);
         for (long term = deposing.term() + 1; ; term++) {
-            RaftMessage one = request(next, voter, term, start);
-            RaftMessage another = request(other, voter, term, start);
+            RaftMessage one = elections.request(next, voter, term, start);
+            RaftMessage another = elections.request(other, voter, term, start);
             boolean oneCanWin = cluster.query(trace -> trace.term(next)) == term;
             RaftMessage winner = oneCanWin ? one : another;
-            if (one.term() == another.term() && grants(deliver(winner), winner)) {
+            if (one.term() == another.term() && grants(elections.deliver(winner), winner)) {
                 int mark = cluster.mark();
                 redeliver(Copy.LATE, winner.from(), m -> grants(m, winner));
                 RaftMessage append = cluster.awaitSent(
@@ -134,7 +132,7 @@ final class LabScripts {
                         .message();
                 require(leads(append), winner.from() + " timed out before it had the vote");
                 redeliver(Copy.LATE, voter, append::equals);
-                RaftMessage response = deliver(oneCanWin ? another : one);
+                RaftMessage response = elections.deliver(oneCanWin ? another : one);
                 require(
                         response.type() != VOTE_RESPONSE || response.term() <= term,
                         voter + " timed out before the second vote request");
@@ -150,13 +148,13 @@ final class LabScripts {
         int start = cluster.mark();
         Leader leader = client.write(KEY, 0);
         require(!leader.name().equals(behind), behind + " became the leader too early");
-        awaitCampaign(behind, start);
+        elections.awaitCampaign(behind, start);
         String voter = cluster.except(behind, leader.name()).get(0);
-        int held = holdVotes();
+        int held = elections.holdVotes();
         if (restart) {
             cluster.restart(voter);
         }
-        ask(behind, voter, held);
+        elections.ask(behind, voter, held);
     }
 
     void longerLog() {
@@ -169,9 +167,9 @@ final class LabScripts {
         client.submit(stale, LONGER_LOG);
         Leader leader = client.write(KEY, old.term());
         require(
-                awaitCampaign(stale, start).index() >= leader.end(),
+                elections.awaitCampaign(stale, start).index() >= leader.end(),
                 stale + " did not append the requests that it received");
-        ask(stale, cluster.except(stale, leader.name()).get(0), holdVotes());
+        elections.ask(stale, cluster.except(stale, leader.name()).get(0), elections.holdVotes());
     }
 
     void conflictingLogs() {
@@ -184,7 +182,7 @@ final class LabScripts {
         cluster.filter("isolate " + stale + ", and drop appends", m -> deliverIf(!involves(m, stale) && !leads(m)));
         cluster.await("another election", () -> leader().term() > second.term());
         client.settle(cluster.newKey());
-        elect(stale);
+        elections.elect(stale);
         client.read(KEY);
     }
 
@@ -208,7 +206,7 @@ final class LabScripts {
 
     private void figure8(Leader old, int oldEntries) {
         String name = old.name();
-        int start = holdVotes();
+        int start = elections.holdVotes();
         client.submit(name, oldEntries);
         cluster.filter("isolate " + name + " until it steps down", m -> switch (m.type()) {
             case PRE_VOTE, PRE_VOTE_RESPONSE -> Fate.DELIVER;
@@ -281,8 +279,9 @@ final class LabScripts {
         RaftMessage vote = cluster.awaitSent("a vote", cluster.mark(), m -> m.type() == VOTE_RESPONSE && !m.rejected())
                 .message();
         String candidate = vote.to();
-        long term =
-                request(candidate, vote.from(), vote.term() + 1, holdVotes()).term();
+        long term = elections
+                .request(candidate, vote.from(), vote.term() + 1, elections.holdVotes())
+                .term();
         redeliver(Copy.LATE, candidate, m -> m.type() == VOTE_RESPONSE && !m.rejected() && m.term() < term);
         awaitRequest(candidate);
     }
@@ -296,7 +295,7 @@ final class LabScripts {
         Leader leader = client.write(KEY, old.term());
         String follower = cluster.except(old.name(), leader.name()).get(0);
         // No new append may repair what the old ones do.
-        holdVotes();
+        elections.holdVotes();
         redeliver(Copy.DUPLICATE, follower, m -> leads(m) && m.term() == leader.term());
         require(cluster.query(trace -> trace.term(follower)) == leader.term(), follower + " timed out too early");
         cluster.redeliver(Copy.LATE, follower, m -> leads(m) && m.term() < leader.term());
@@ -319,7 +318,7 @@ final class LabScripts {
         awaitAck(old, first, last - 1, start);
         client.write(KEY, old.term());
         settle();
-        elect(name);
+        elections.elect(name);
         Leader again = settle();
         require(again.name().equals(name) && again.end() < last, name + " was not elected again with a shorter log");
         cluster.partition(List.of(name, second));
@@ -382,89 +381,6 @@ final class LabScripts {
 
     private Leader leader() {
         return cluster.query(LabTrace::leader);
-    }
-
-    /** Makes a node time out first, and lets nobody else campaign. */
-    private void elect(String node) {
-        AtomicBoolean campaigned = new AtomicBoolean();
-        cluster.filter("elect " + node, m -> {
-            if (m.from().equals(node)) {
-                campaigned.compareAndSet(false, campaigns(m));
-                return Fate.DELIVER;
-            }
-            return deliverIf(!campaigns(m) && !(leads(m) && (campaigned.get() || m.to().equals(node))));
-        });
-        cluster.await(node + " to be elected", () -> leader().name().equals(node));
-        cluster.heal();
-    }
-
-    /** Holds the vote requests and stops replication. Refusals still tell a candidate the term. Returns a mark. */
-    private int holdVotes() {
-        cluster.filter("hold vote requests, and drop appends", m -> switch (m.type()) {
-            case PRE_VOTE, PRE_VOTE_RESPONSE -> Fate.DELIVER;
-            case VOTE -> Fate.HOLD;
-            case VOTE_RESPONSE -> deliverIf(m.rejected());
-            default -> Fate.DROP;
-        });
-        return cluster.mark();
-    }
-
-    private RaftMessage awaitCampaign(String node, int mark) {
-        return cluster.awaitSent(
-                        node + " to campaign",
-                        mark,
-                        m -> campaigns(m) && m.from().equals(node))
-                .message();
-    }
-
-    private RaftMessage request(String candidate, String voter, long minTerm, int mark) {
-        return cluster.awaitSent(
-                        candidate + " to campaign",
-                        mark,
-                        m -> m.type() == VOTE && between(m, candidate, voter) && m.term() >= minTerm)
-                .message();
-    }
-
-    /** Delivers a candidate's requests until one finds the voter free to vote, so that only the logs decide. */
-    private void ask(String candidate, String voter, int mark) {
-        int next = mark;
-        int refusedPreVotes = 0;
-        while (refusedPreVotes < PRE_VOTE_REFUSALS) {
-            Seen seen = cluster.awaitSent(
-                    candidate + " to ask " + voter + " before that has voted for itself",
-                    next,
-                    m -> m.type() == VOTE
-                            ? between(m, candidate, voter)
-                            : m.type() == PRE_VOTE_RESPONSE && m.rejected() && between(m, voter, candidate));
-            next = seen.next();
-            RaftMessage request = seen.message();
-            if (request.type() != VOTE) {
-                refusedPreVotes++;
-                continue;
-            }
-            boolean newTerm = request.term() > cluster.query(trace -> trace.term(voter));
-            RaftMessage response = deliver(request);
-            if (newTerm
-                    && (response.type() != VOTE_RESPONSE || response.term() <= request.term())
-                    && !cluster.query(trace -> trace.campaigned(voter, request.term()))) {
-                return;
-            }
-        }
-    }
-
-    /** Delivers a vote request, and returns the response. Some nodes refuse silently, and just campaign later. */
-    private RaftMessage deliver(RaftMessage request) {
-        String voter = request.to();
-        long silent = Math.max(request.term(), cluster.query(trace -> trace.term(voter))) + 2;
-        int mark = cluster.mark();
-        cluster.release(request);
-        return cluster.awaitSent(
-                        voter + " to respond to a vote request",
-                        mark,
-                        m -> m.type() == VOTE_RESPONSE
-                                ? between(m, voter, request.from())
-                                : m.type() == VOTE && m.from().equals(voter) && m.term() >= silent)
-                .message();
     }
 
     private Seen awaitAck(Leader leader, String follower, long beyond, int mark) {
