@@ -60,7 +60,7 @@ final class LabTrace implements Consumer<RaftEvent> {
         if (message.type() == MessageType.VOTE) {
             lastCampaign = time;
             assume(Role.CANDIDATE, message, time);
-        } else if (message.type() == MessageType.APPEND || message.type() == MessageType.HEARTBEAT) {
+        } else if (LabMessages.leads(message)) {
             lastAppend = time;
             assume(Role.LEADER, message, time);
             long end = message.index() + message.entries().size();
