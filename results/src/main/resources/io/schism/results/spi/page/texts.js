@@ -105,7 +105,7 @@ const TEXTS = {
   'step.precondition': ['{0} rejects {1}', '{0} 拒绝了 {1}'],
   'step.unavailable': ['{0} does not serve {1}', '{0} 未能处理 {1}'],
   'step.info': [
-    '{2} gets no answer from {0}: {1} may or may not take effect',
+    '{2} gets no response from {0}: {1} may or may not take effect',
     '{0} 没有响应：{1} 可能生效，也可能不生效',
   ],
   'step.pre-candidate': ['{0} times out, and asks whether it would get votes', '{0} 超时，询问自己能否得到选票'],

@@ -54,7 +54,7 @@ record Storyboard(
         }
         for (Mark mark : commentary.marks(Kind.REQUIRE)) {
             if (commentary.remarks().stream().noneMatch(remark -> remark.step() == mark.step())) {
-                throw mark.error("a violation here would not be told; add a sentence above this line");
+                throw mark.error("a violation here would not be shown; add a sentence above this line");
             }
         }
         Map<String, String> keys = new LinkedHashMap<>();
