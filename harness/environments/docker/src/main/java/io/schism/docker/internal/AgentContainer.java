@@ -44,6 +44,9 @@ import java.util.regex.Pattern;
 final class AgentContainer implements AutoCloseable {
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
 
+    /** Eight times the default weight, because all nodes wait for the agent in every message and every sync. */
+    private static final int CPU_SHARES = 8 * 1024;
+
     final AgentControl control;
 
     private final ExecStreams streams;
@@ -89,7 +92,8 @@ final class AgentContainer implements AutoCloseable {
     static HostConfig confined(Sidecar clients) {
         return HostConfig.newHostConfig()
                 .withNetworkMode("container:" + clients.sidecarId())
-                .withReadonlyRootfs(true)
+                .withCpuShares(CPU_SHARES)
+.withReadonlyRootfs(true)
                 .withTmpFs(Map.of("/tmp", "exec", AgentControl.DIRECTORY, "")) // jnr-ffi loads its library from /tmp
                 .withSecurityOpts(List.of("no-new-privileges"))
                 .withCapDrop(Capability.ALL);
