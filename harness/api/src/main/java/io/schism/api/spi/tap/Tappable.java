@@ -123,6 +123,14 @@ public interface Tappable {
          */
         default void watchInterception(Consumer<Boolean> listener) {}
 
+        /**
+         * Runs calls to this tap and its flows as if they had been made at an earlier {@link System#nanoTime}. A proxy in
+         * another process uses this to report in batches.
+         */
+        default void backdate(long nanoTime, Runnable reports) {
+            reports.run();
+        }
+
         /** Reports a connection attempt, and returns the observer of what the client sends. */
         default Flow connecting(Node client, Node server) {
             return Flow.NONE;

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -42,6 +43,9 @@ final class DecodingTap implements Tappable.Tap {
 
     private static final String OVERLOAD = "the nodes sent or wrote more at once than the decoder can buffer";
 
+    /** The time of the observations that the current thread reports, unless that is the present. */
+    private static final ThreadLocal<@Nullable Long> BACKDATED = new ThreadLocal<>();
+
     private final Queue<Observed> queue = new ConcurrentLinkedQueue<>();
     private final long capacity;
     private final AtomicLong free;
@@ -51,6 +55,7 @@ final class DecodingTap implements Tappable.Tap {
     private final TraceAssembler assembler;
     private final Tappable.Journal journal;
     private final MessageGate gate;
+
     private volatile @Nullable Thread decoder;
     private volatile boolean accepting = true;
     private boolean ended;
@@ -103,6 +108,16 @@ final class DecodingTap implements Tappable.Tap {
     @Override
     public void watchInterception(Consumer<Boolean> listener) {
         gate.watch(listener);
+    }
+
+    @Override
+    public void backdate(long nanoTime, Runnable reports) {
+        BACKDATED.set(Math.max(0, nanoTime - System.nanoTime() + clock.getAsLong()));
+        try {
+            reports.run();
+        } finally {
+            BACKDATED.set(null);
+        }
     }
 
     @Override
@@ -190,7 +205,8 @@ final class DecodingTap implements Tappable.Tap {
         if (!accepting) {
             step.abandon();
         } else if (free.addAndGet(-bytes - OVERHEAD) >= 0) {
-            queue.add(new Observed(clock.getAsLong(), journal.position(), bytes + OVERHEAD, step));
+            long time = Objects.requireNonNullElseGet(BACKDATED.get(), clock::getAsLong);
+            queue.add(new Observed(time, journal.position(), bytes + OVERHEAD, step));
         } else {
             queue.add(new Observed(clock.getAsLong(), 0, 0, time -> end(time, OVERLOAD)));
             accepting = false;

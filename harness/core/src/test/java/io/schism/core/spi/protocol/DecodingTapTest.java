@@ -24,6 +24,7 @@ import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -115,6 +116,23 @@ final class DecodingTapTest {
         public RaftProtocol.FileDecoder file(Node node, String path, RaftProtocol.FileContent content) {
             return (offset, bytes) -> {};
         }
+    }
+
+    @Test
+    void backdatesOnlyTheReportsThatItIsGiven() {
+        long hour = Duration.ofHours(1).toNanos();
+        DecodingTap late =
+                new DecodingTap(BytesAreTerms::new, List.of(A, B), new Syncs(), gate, () -> hour, 2_000, events::add);
+        Flow flow = late.connecting(A, B);
+
+        late.backdate(System.nanoTime() - 2 * hour, () -> send(flow, 1));
+        send(flow, 2);
+        late.drain();
+
+        assertThat(events)
+                .filteredOn(RaftEvent.Sent.class::isInstance)
+                .map(RaftEvent::time)
+                .containsExactly(0L, hour);
     }
 
     private static RaftMessage vote(long term) {

@@ -19,8 +19,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Replays what the {@link TraceSender} has observed to a tap and a journal in the harness, in the same order. Each
- * observation gets the time of its arrival. Thread-safe, with one thread that receives and one that reads the journal.
+ * Replays what the {@link TraceSender} has observed to a tap and a journal in the harness, in the same order. The
+ * engine may have another clock, so an observation is dated by its age on arrival. Thread-safe, with one thread that
+ * receives and one that reads the journal.
  */
 public final class TraceReceiver implements AgentChannel.Inbox, Tappable.Journal {
     private static final long CAPACITY_BYTES = 32 << 20;
@@ -36,6 +37,9 @@ public final class TraceReceiver implements AgentChannel.Inbox, Tappable.Journal
     private final AtomicLong read = new AtomicLong();
     private volatile boolean gap;
     private volatile Tappable.Tap tap = Tappable.Tap.NONE;
+
+    /** When the latest observation was made. It never decreases, although the transit time of batches varies. */
+    private long observedAt = System.nanoTime();
 
     /**
      * Creates a receiver without a tap.
@@ -55,25 +59,31 @@ public final class TraceReceiver implements AgentChannel.Inbox, Tappable.Journal
 
     @Override
     public void receive(DataInputStream batch) throws IOException {
+        long arrival = System.nanoTime();
         while (batch.available() > 0) {
             Kind kind = Kind.values()[batch.readByte()];
+            observedAt += Math.max(0, arrival - batch.readLong() - observedAt);
             long id = batch.readLong();
             long number = batch.readLong();
             byte[] data = batch.readNBytes(batch.readInt());
-            Flow flow = flows.getOrDefault(id, Flow.NONE);
-            switch (kind) {
-                case CONNECTING -> {
-                    String[] ends = new String(data, StandardCharsets.UTF_8).split(" ", 2);
-                    flows.put(id, tap.connecting(new Node(ends[0]), new Node(ends[1])));
-                }
-                case ACCEPTED -> flows.put(number, flow.accepted());
-                case SENT -> flow.sent(ByteBuffer.wrap(data));
-                case INTERCEPTED -> flow.intercepted(new RemotePiece(number, data, post));
-                case DELIVERING -> flow.delivering(number);
-                case CLOSED -> flows.remove(id);
-                case FILE_CHANGED -> append(data);
-                case GAP -> gap = true;
+            tap.backdate(observedAt, () -> replay(kind, id, number, data));
+        }
+    }
+
+    private void replay(Kind kind, long id, long number, byte[] data) {
+        Flow flow = flows.getOrDefault(id, Flow.NONE);
+        switch (kind) {
+            case CONNECTING -> {
+                String[] ends = new String(data, StandardCharsets.UTF_8).split(" ", 2);
+                flows.put(id, tap.connecting(new Node(ends[0]), new Node(ends[1])));
             }
+            case ACCEPTED -> flows.put(number, flow.accepted());
+            case SENT -> flow.sent(ByteBuffer.wrap(data));
+            case INTERCEPTED -> flow.intercepted(new RemotePiece(number, data, post));
+            case DELIVERING -> flow.delivering(number);
+            case CLOSED -> flows.remove(id);
+            case FILE_CHANGED -> append(data);
+            case GAP -> gap = true;
         }
     }
 
@@ -81,7 +91,7 @@ public final class TraceReceiver implements AgentChannel.Inbox, Tappable.Journal
         if (usage() >= 1) {
             gap = true;
         } else {
-            changes.add(new Change(System.nanoTime(), encoded));
+            changes.add(new Change(observedAt, encoded));
             written.addAndGet(encoded.length);
         }
     }

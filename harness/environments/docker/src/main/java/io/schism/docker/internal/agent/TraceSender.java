@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  */
 final class TraceSender implements Tappable.Tap, AgentChannel.Inbox {
     /** Each post wakes several processes of the engine, so observations are collected for this long. */
-    private static final long BATCH_MILLIS = 20;
+    private static final long BATCH_MILLIS = 100;
 
     private static final int BATCH_BYTES = 256 << 10;
 
@@ -41,7 +41,7 @@ final class TraceSender implements Tappable.Tap, AgentChannel.Inbox {
     private static final byte[] NO_DATA = new byte[0];
     private static final Cleaner CLEANER = Cleaner.create();
 
-    /** What a record reports. Each has a flow, a number and data, which it need not use. */
+    /** What a record reports. Each has an age in nanoseconds, and a flow, a number and data, which it need not use. */
     enum Kind {
         /** A new flow. The data names its client and server. */
         CONNECTING,
@@ -64,7 +64,7 @@ final class TraceSender implements Tappable.Tap, AgentChannel.Inbox {
         RESET
     }
 
-    private record Observed(long journalPosition, Kind kind, long flow, long number, byte[] data) {}
+    private record Observed(long nanoTime, long journalPosition, Kind kind, long flow, long number, byte[] data) {}
 
     private final Consumer<byte[]> post;
     private final Queue<Observed> queue = new ConcurrentLinkedQueue<>();
@@ -139,12 +139,12 @@ final class TraceSender implements Tappable.Tap, AgentChannel.Inbox {
 
     private void add(Kind kind, long flow, long number, byte[] data) {
         if (!overflowed && free.get() < data.length) {
-            enqueue(new Observed(0, Kind.GAP, 0, 0, NO_DATA));
+            enqueue(new Observed(System.nanoTime(), 0, Kind.GAP, 0, 0, NO_DATA));
             overflowed = true;
         }
         // Every piece must be handed back. The proxy limits their size.
         if (!overflowed || kind == Kind.INTERCEPTED) {
-            enqueue(new Observed(journal.position(), kind, flow, number, data));
+            enqueue(new Observed(System.nanoTime(), journal.position(), kind, flow, number, data));
         }
     }
 
@@ -175,7 +175,7 @@ final class TraceSender implements Tappable.Tap, AgentChannel.Inbox {
                 Observed next = queue.remove();
                 free.addAndGet(next.data.length + OVERHEAD);
                 writeJournal(next.journalPosition);
-                write(next.kind, next.flow, next.number, next.data);
+                write(next.kind, System.nanoTime() - next.nanoTime, next.flow, next.number, next.data);
             }
             writeJournal(end);
         } catch (IOException e) {
@@ -188,16 +188,21 @@ final class TraceSender implements Tappable.Tap, AgentChannel.Inbox {
         if (!journal.readTo(
                 position,
                 (age, operation) -> write(
-                        Kind.FILE_CHANGED, 0, 0, FeedFormat.encode(operation).array()))) {
-            write(Kind.GAP, 0, 0, NO_DATA);
+                        Kind.FILE_CHANGED,
+                        age,
+                        0,
+                        0,
+                        FeedFormat.encode(operation).array()))) {
+            write(Kind.GAP, 0, 0, 0, NO_DATA);
             overflowed = true;
             journal = Journal.NONE;
         }
     }
 
-    private void write(Kind kind, long flow, long number, byte[] data) throws IOException {
+    private void write(Kind kind, long ageNanos, long flow, long number, byte[] data) throws IOException {
         DataOutputStream out = new DataOutputStream(batch);
         out.writeByte(kind.ordinal());
+        out.writeLong(ageNanos);
         out.writeLong(flow);
         out.writeLong(number);
         out.writeInt(data.length);

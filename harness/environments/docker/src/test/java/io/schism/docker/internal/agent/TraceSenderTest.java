@@ -12,6 +12,7 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +25,7 @@ class TraceSenderTest {
 
     private final List<String> seen = new ArrayList<>();
     private final List<FileOperation> written = new ArrayList<>();
+    private final List<Long> times = new ArrayList<>();
     private TraceSender sender;
     private TraceReceiver receiver;
     private Flow flow;
@@ -49,6 +51,16 @@ class TraceSenderTest {
         readJournal();
 
         assertThat(seen).containsExactly("before", "sent 1", "between", "sent 2", "after");
+    }
+
+    @Test
+    void datesObservationsByTheirAgeButNeverBeforeEarlierOnes() {
+        receiver.catchUp();
+        long connected = times.get(0);
+        written.add(write("an hour ago"));
+        receiver.catchUp();
+
+        assertThat(times).containsExactly(connected, connected);
     }
 
     @Test
@@ -99,6 +111,12 @@ class TraceSenderTest {
         }
 
         @Override
+        public void backdate(long nanoTime, Runnable reports) {
+            times.add(nanoTime);
+            reports.run();
+        }
+
+        @Override
         public void sent(ByteBuffer bytes) {
             readJournal();
             seen.add("sent " + bytes.remaining());
@@ -116,7 +134,7 @@ class TraceSenderTest {
         @Override
         public boolean readTo(long position, Handler handler) throws IOException {
             while (read < position) {
-                handler.accept(0, written.get(read++));
+                handler.accept(Duration.ofHours(1).toNanos(), written.get(read++));
             }
             return true;
         }
