@@ -46,6 +46,9 @@ final class ContainerProcesses implements ProcessControl {
     /** When each node's previous process ended, on the engine's clock. A container's log spans its restarts. */
     private final Map<Node, Instant> previousExits = new ConcurrentHashMap<>();
 
+    /** The host PID of each node that was running when the engine was last asked. */
+    private final Map<Node, Long> lastPids = new ConcurrentHashMap<>();
+
     /** The steps that depend on who created the containers. Called with the node's lock. */
     interface Owner {
         /** Starts a node that is down, and reapplies its active faults. */
@@ -107,7 +110,15 @@ final class ContainerProcesses implements ProcessControl {
 
     @Override
     public Optional<Long> pid(Node node) {
-        ContainerState state = inspect(node);
+        return pidOnHost(node).or(() -> pid(inspect(node)));
+    }
+
+    /** Spares a local engine the requests of those who poll, each of which takes milliseconds of processor time. */
+    private Optional<Long> pidOnHost(Node node) {
+        return Optional.ofNullable(lastPids.get(node)).filter(pid -> host.exists(pid, sidecars.apply(node)));
+    }
+
+    private static Optional<Long> pid(ContainerState state) {
         return Boolean.TRUE.equals(state.getRunning()) ? Optional.ofNullable(state.getPidLong()) : Optional.empty();
     }
 
@@ -122,6 +133,9 @@ final class ContainerProcesses implements ProcessControl {
     }
 
     private Optional<ExitWatch.Termination> termination(Node node) {
+        if (pidOnHost(node).isPresent()) {
+            return Optional.empty();
+        }
         ContainerState state = inspect(node);
         if (Boolean.TRUE.equals(state.getRunning())) {
             return Optional.empty();
@@ -291,7 +305,10 @@ final class ContainerProcesses implements ProcessControl {
             return new InspectContainerResponse().new ContainerState(); // added, but never started
         }
         try {
-            return client.inspectContainerCmd(container(node)).exec().getState();
+            ContainerState state =
+                    client.inspectContainerCmd(container(node)).exec().getState();
+            pid(state).ifPresentOrElse(pid -> lastPids.put(node, pid), () -> lastPids.remove(node));
+            return state;
         } catch (DockerException e) {
             throw failed("inspect", node, e);
         }

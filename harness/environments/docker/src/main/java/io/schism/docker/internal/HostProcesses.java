@@ -59,6 +59,15 @@ final class HostProcesses implements AutoCloseable {
         }
     }
 
+    /** Returns whether a process of a container is visible from this host and has not been reaped. */
+    boolean exists(long pid, Sidecar sidecar) {
+        try {
+            return isVisible(pid, sidecar);
+        } catch (IOException invisible) {
+            return false;
+        }
+    }
+
     /**
      * Sends {@code STOP} or {@code CONT} to a process and its process group.
      *
