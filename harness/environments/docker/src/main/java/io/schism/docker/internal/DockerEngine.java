@@ -15,6 +15,8 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -243,6 +245,11 @@ public final class DockerEngine {
                 if ("ssh".equals(host.getScheme())) {
                     return Optional.of("DOCKER_HOST (" + address
                             + ") uses SSH; forward the engine's socket with ssh -L, and use unix:///PATH");
+                }
+                // Testcontainers would fall back to another engine.
+                if ("unix".equals(host.getScheme())
+                        && (host.getPath() == null || !Files.exists(Path.of(host.getPath())))) {
+                    return Optional.of(noEngine(address + " does not exist"));
                 }
                 if ("tcp".equals(host.getScheme())) {
                     try (Socket socket = new Socket()) {
