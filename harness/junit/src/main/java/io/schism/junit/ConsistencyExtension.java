@@ -90,6 +90,7 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
             SharedRun.keep(cluster, context);
         } catch (RuntimeException notRecovered) {
             cluster.close();
+            throw notRecovered; // the verdict is valid, so it does not explain this
         }
     }
 
