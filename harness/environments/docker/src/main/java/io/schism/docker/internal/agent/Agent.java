@@ -123,8 +123,11 @@ public final class Agent implements AgentControl {
     @Override
     public void mount(List<Node> nodes, DataFiles files) {
         disks = NodeDisks.create(nodes, Path.of(DIRECTORY), true);
-        if (disks.lossUnsupportedReason().isPresent()) {
-            throw new FaultException("it may not mount FUSE file systems");
+        Optional<String> problem = disks.lossUnsupportedReason();
+        if (problem.isPresent()) {
+            // Its hint is meant for a host, so it only goes to the log.
+            System.getLogger("agent").log(System.Logger.Level.WARNING, problem.get());
+            throw new FaultException("it cannot mount FUSE file systems; see nodes/disks.log");
         }
         disks.files(files);
     }
