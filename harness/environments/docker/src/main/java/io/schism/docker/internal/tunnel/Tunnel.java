@@ -119,6 +119,8 @@ public final class Tunnel {
                     connection.receive(new Segment(kind, payload));
                 } else if (kind == Kind.OPEN && mayConnect.test(new String(payload, StandardCharsets.UTF_8))) {
                     open(id, new String(payload, StandardCharsets.UTF_8));
+                } else if (kind == Kind.OPEN) {
+                    send(id, Kind.RESET, EMPTY);
                 }
             }
         } catch (IOException ended) {

@@ -24,6 +24,7 @@ class TunnelTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Closeable> open = new ArrayList<>();
     private Tunnel tunnel;
+    private volatile boolean permitted = true;
 
     private record Ends(Socket client, Socket server) {}
 
@@ -33,7 +34,7 @@ class TunnelTest {
         tunnel = new Tunnel(link.client.getInputStream(), link.client.getOutputStream());
         Tunnel far = new Tunnel(link.server.getInputStream(), link.server.getOutputStream());
         threads.execute(() -> tunnel.run(address -> false));
-        threads.execute(() -> far.run(address -> true));
+        threads.execute(() -> far.run(address -> permitted));
     }
 
     @AfterEach
@@ -81,6 +82,15 @@ class TunnelTest {
         Ends local = socketPair();
 
         tunnel.forward(local.server, "127.0.0.1", 1);
+
+        assertThatThrownBy(() -> local.client.getInputStream().read()).isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void resetsClientWhenFarEndDoesNotPermitAddress() throws IOException {
+        permitted = false;
+        Ends local = socketPair();
+        tunnel.forward(local.server, "127.0.0.1", listen().getLocalPort());
 
         assertThatThrownBy(() -> local.client.getInputStream().read()).isInstanceOf(IOException.class);
     }
