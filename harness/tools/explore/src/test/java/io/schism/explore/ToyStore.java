@@ -117,8 +117,8 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
         @Override
         public CompletableFuture<byte[]> write(byte[] command) {
             if (flaw.startsWith("assert_")) {
-                System.err.println(
-                        "WARN java.lang.IllegalStateException: gap\n\tat toy." + flaw + ".append(Log.java:1)");
+                String type = flaw.endsWith("null") ? "NullPointerException" : "IllegalStateException";
+                System.err.println("WARN java.lang." + type + ": gap\n\tat toy." + flaw + ".append(Log.java:1)");
             }
             if (flaw.contains("memory")) {
                 try {

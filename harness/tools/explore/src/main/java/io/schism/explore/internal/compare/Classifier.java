@@ -141,7 +141,7 @@ public final class Classifier {
         List<Integer> passed = new ArrayList<>();
         for (int seed = 0; seed < NODE_SEEDS; seed++) {
             Reference.Outcome outcome = reference.play(shape, ReplayScript.lenient(steps, seed));
-            if (outcome.has(anomaly) || (seed == 0 && outcome.logsAsMuchAs(hit))) {
+            if (outcome.has(anomaly) || (seed == 0 && outcome.hasCounterpartOf(hit))) {
                 return new Attribution(Kind.OLD, hit);
             } else if (outcome.followed(hit)) {
                 passed.add(seed);

@@ -3,18 +3,17 @@ package io.schism.explore.internal.compare;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.LockStep;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.InternalErrors;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
 import java.io.IOException;
 import java.util.HashSet;
@@ -42,17 +41,15 @@ public final class Reference implements AutoCloseable {
             return violations.stream().anyMatch(violation -> violation.anomaly().equals(anomaly));
         }
 
-        /** Returns whether it logged as many kinds of internal error as an episode, as it does if a class was renamed. */
-        boolean logsAsMuchAs(Hit hit) {
-            return isInternalError(hit.failure()) && internalErrors(episode) >= internalErrors(hit.episode());
-        }
+        /** Returns whether it logged the exception of an internal error in another class instead, as it does after a rename. */
+        boolean hasCounterpartOf(Hit hit) {
 
-        private static long internalErrors(Episode played) {
-            return played.failures().stream().filter(Outcome::isInternalError).count();
-        }
-
-        private static boolean isInternalError(Failure failure) {
-            return failure.systemFailure().equals(Optional.of(SystemFailure.INTERNAL_ERROR));
+            List<Anomaly> tested =
+                    hit.episode().violations().stream().map(Occurrence::anomaly).toList();
+            return violations.stream()
+                    .map(Occurrence::anomaly)
+                    .anyMatch(other -> !tested.contains(other)
+                            && InternalErrors.haveSameType(hit.failure().anomaly(), other));
         }
 
         /** Returns whether it took and checked every step that led to a failure of the tested build. */

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.engine;
 
 import io.schism.api.spi.process.CrashReport;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,9 +18,10 @@ import java.util.regex.Pattern;
  * The step {@code check-logs}. A Java server catches the failed assertion that would end a Go program, logs it, and goes on
  * with half of the work done. A retry usually repairs that, so the log shows the bug long before a client does.
  */
-final class InternalErrors {
+public final class InternalErrors {
     private static final int MAX_FRAMES = 20;
 
+    private static final String THROWN_IN = " in ";
     private static final String HARNESS = "io.schism.";
     private static final Pattern EXCEPTION =
             Pattern.compile("\\b(?:[a-z]\\w*+\\.)++([A-Z][\\w$]*+)(?<=Exception|Error)");
@@ -65,10 +68,16 @@ final class InternalErrors {
                         .filter(report ->
                                 report.frame().contains(".") && !report.frame().startsWith(HARNESS))
                         .ifPresent(report ->
-                                errors.putIfAbsent(thrown.group(1) + " in " + classOf(report.frame()), report));
+                                errors.putIfAbsent(thrown.group(1) + THROWN_IN + classOf(report.frame()), report));
             }
         }
         return errors;
+    }
+
+    /** Returns whether both anomalies are internal errors that differ at most in the class that threw them. */
+    public static boolean haveSameType(Anomaly one, Anomaly other) {
+        return one.systemFailure().equals(Optional.of(SystemFailure.INTERNAL_ERROR))
+                && other.id().startsWith(one.id().split(THROWN_IN, 2)[0] + THROWN_IN);
     }
 
     private static boolean isFrame(String line) {

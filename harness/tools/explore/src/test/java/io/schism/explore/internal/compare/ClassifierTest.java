@@ -110,6 +110,11 @@ class ClassifierTest {
     }
 
     @Test
+    void anotherExceptionThatReplacesALoggedAssertionIsNew() throws IOException {
+        assertThat(classify("assert_null", "assert_log", "write check-logs")).isPresent();
+    }
+
+    @Test
     void rejectsAReferenceThatReplacesNoClass(@TempDir Path empty) {
         assertThatThrownBy(() -> new Reference(new ToyStore(), Optional.of(empty.toString()), Map.of(), Map.of()))
                 .hasMessageContainingAll("the reference", "has no class of the library");
