@@ -93,7 +93,7 @@ final class AgentContainer implements AutoCloseable {
         return HostConfig.newHostConfig()
                 .withNetworkMode("container:" + clients.sidecarId())
                 .withCpuShares(CPU_SHARES)
-.withReadonlyRootfs(true)
+                .withReadonlyRootfs(true)
                 .withTmpFs(Map.of("/tmp", "exec", AgentControl.DIRECTORY, "")) // jnr-ffi loads its library from /tmp
                 .withSecurityOpts(List.of("no-new-privileges"))
                 .withCapDrop(Capability.ALL);

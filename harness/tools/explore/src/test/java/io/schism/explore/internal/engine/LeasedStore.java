@@ -33,7 +33,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /** A single node whose store has leases, watches and a retry cache. The setting {@code flaw} seeds a bug in one of them. */
-final class LeasedStore extends ToyStore {
+public final class LeasedStore extends ToyStore {
     @Override
     public Servers lockStep(SystemOptions options) {
         EmbeddedServers servers = (EmbeddedServers) super.lockStep(options);
