@@ -125,7 +125,7 @@ public interface Tappable {
 
         /**
          * Runs calls to this tap and its flows as if they had been made at an earlier {@link System#nanoTime}. A proxy in
-         * another process uses this to report in batches.
+         * another process uses this to report in batches. The order of the calls takes precedence over their times.
          */
         default void backdate(long nanoTime, Runnable reports) {
             reports.run();

@@ -50,6 +50,7 @@ final class DecodingTap implements Tappable.Tap {
     private final long capacity;
     private final AtomicLong free;
     private final AtomicLong changes = new AtomicLong();
+    private final AtomicLong lastBackdated = new AtomicLong();
     private final LongSupplier clock;
     private final Consumer<RaftEvent> events;
     private final TraceAssembler assembler;
@@ -112,7 +113,9 @@ final class DecodingTap implements Tappable.Tap {
 
     @Override
     public void backdate(long nanoTime, Runnable reports) {
-        BACKDATED.set(Math.max(0, nanoTime - System.nanoTime() + clock.getAsLong()));
+        long estimate = clock.getAsLong() - (System.nanoTime() - nanoTime);
+        // The rules compare the times of messages, so jitter must not reorder them. All before the start have time 0.
+        BACKDATED.set(lastBackdated.updateAndGet(last -> Math.max(estimate, last == 0 ? 0 : last + 1)));
         try {
             reports.run();
         } finally {

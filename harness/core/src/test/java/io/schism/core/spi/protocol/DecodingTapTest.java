@@ -119,20 +119,26 @@ final class DecodingTapTest {
     }
 
     @Test
-    void backdatesOnlyTheReportsThatItIsGiven() {
+    void backdatesReportsWithoutReorderingThem() {
         long hour = Duration.ofHours(1).toNanos();
         DecodingTap late =
                 new DecodingTap(BytesAreTerms::new, List.of(A, B), new Syncs(), gate, () -> hour, 2_000, events::add);
         Flow flow = late.connecting(A, B);
 
         late.backdate(System.nanoTime() - 2 * hour, () -> send(flow, 1));
-        send(flow, 2);
+        late.backdate(System.nanoTime() - hour / 4, () -> send(flow, 2));
+        late.backdate(System.nanoTime() - hour / 2, () -> send(flow, 3));
+        send(flow, 4);
         late.drain();
 
         assertThat(events)
                 .filteredOn(RaftEvent.Sent.class::isInstance)
                 .map(RaftEvent::time)
-                .containsExactly(0L, hour);
+                .hasSize(4)
+                .startsWith(0L)
+                .endsWith(hour)
+                .isSorted()
+                .doesNotHaveDuplicates();
     }
 
     private static RaftMessage vote(long term) {

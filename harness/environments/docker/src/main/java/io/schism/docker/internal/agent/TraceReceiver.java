@@ -38,9 +38,6 @@ public final class TraceReceiver implements AgentChannel.Inbox, Tappable.Journal
     private volatile boolean gap;
     private volatile Tappable.Tap tap = Tappable.Tap.NONE;
 
-    /** When the latest observation was made. It never decreases, although the transit time of batches varies. */
-    private long observedAt = System.nanoTime();
-
     /**
      * Creates a receiver without a tap.
      *
@@ -62,15 +59,15 @@ public final class TraceReceiver implements AgentChannel.Inbox, Tappable.Journal
         long arrival = System.nanoTime();
         while (batch.available() > 0) {
             Kind kind = Kind.values()[batch.readByte()];
-            observedAt += Math.max(0, arrival - batch.readLong() - observedAt);
+            long nanoTime = arrival - batch.readLong();
             long id = batch.readLong();
             long number = batch.readLong();
             byte[] data = batch.readNBytes(batch.readInt());
-            tap.backdate(observedAt, () -> replay(kind, id, number, data));
+            tap.backdate(nanoTime, () -> replay(kind, nanoTime, id, number, data));
         }
     }
 
-    private void replay(Kind kind, long id, long number, byte[] data) {
+    private void replay(Kind kind, long nanoTime, long id, long number, byte[] data) {
         Flow flow = flows.getOrDefault(id, Flow.NONE);
         switch (kind) {
             case CONNECTING -> {
@@ -82,16 +79,16 @@ public final class TraceReceiver implements AgentChannel.Inbox, Tappable.Journal
             case INTERCEPTED -> flow.intercepted(new RemotePiece(number, data, post));
             case DELIVERING -> flow.delivering(number);
             case CLOSED -> flows.remove(id);
-            case FILE_CHANGED -> append(data);
+            case FILE_CHANGED -> append(nanoTime, data);
             case GAP -> gap = true;
         }
     }
 
-    private void append(byte[] encoded) {
+    private void append(long nanoTime, byte[] encoded) {
         if (usage() >= 1) {
             gap = true;
         } else {
-            changes.add(new Change(observedAt, encoded));
+            changes.add(new Change(nanoTime, encoded));
             written.addAndGet(encoded.length);
         }
     }

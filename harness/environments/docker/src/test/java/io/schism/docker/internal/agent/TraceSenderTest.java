@@ -54,13 +54,13 @@ class TraceSenderTest {
     }
 
     @Test
-    void datesObservationsByTheirAgeButNeverBeforeEarlierOnes() {
-        receiver.catchUp();
-        long connected = times.get(0);
-        written.add(write("an hour ago"));
+    void datesObservationsByTheirAge() {
+        written.add(write("an hour before the connection"));
+
         receiver.catchUp();
 
-        assertThat(times).containsExactly(connected, connected);
+        assertThat(times).hasSize(2);
+        assertThat(times.get(1) - times.get(0)).isNegative();
     }
 
     @Test
