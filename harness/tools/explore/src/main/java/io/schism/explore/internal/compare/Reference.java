@@ -41,15 +41,19 @@ public final class Reference implements AutoCloseable {
             return violations.stream().anyMatch(violation -> violation.anomaly().equals(anomaly));
         }
 
-        /** Returns whether it logged the exception of an internal error in another class instead, as it does after a rename. */
+        /** Returns whether it logged the exception of an internal error in as many classes, as it does after a rename. */
         boolean hasCounterpartOf(Hit hit) {
+            Anomaly error = hit.failure().anomaly();
+            long tested = countSimilar(error, hit.episode().violations());
+            return tested > 0 && countSimilar(error, violations) >= tested;
+        }
 
-            List<Anomaly> tested =
-                    hit.episode().violations().stream().map(Occurrence::anomaly).toList();
-            return violations.stream()
+        private static long countSimilar(Anomaly error, List<Occurrence> among) {
+            return among.stream()
                     .map(Occurrence::anomaly)
-                    .anyMatch(other -> !tested.contains(other)
-                            && InternalErrors.haveSameType(hit.failure().anomaly(), other));
+                    .filter(other -> InternalErrors.haveSameType(error, other))
+                    .distinct()
+                    .count();
         }
 
         /** Returns whether it took and checked every step that led to a failure of the tested build. */
