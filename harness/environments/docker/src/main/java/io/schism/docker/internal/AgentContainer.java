@@ -92,7 +92,6 @@ final class AgentContainer implements AutoCloseable {
     static HostConfig confined(Sidecar clients) {
         return HostConfig.newHostConfig()
                 .withNetworkMode("container:" + clients.sidecarId())
-                .withCpuShares(CPU_SHARES)
                 .withReadonlyRootfs(true)
                 .withTmpFs(Map.of("/tmp", "exec", AgentControl.DIRECTORY, "")) // jnr-ffi loads its library from /tmp
                 .withSecurityOpts(List.of("no-new-privileges"))
@@ -102,6 +101,7 @@ final class AgentContainer implements AutoCloseable {
     /** Returns the settings of an agent whose mounts appear in a volume; see {@link AgentDisks#createMounts}. */
     static HostConfig mounting(Sidecar clients, AgentDisks.Mounts mounts) {
         return confined(clients)
+                .withCpuShares(CPU_SHARES)
                 .withCapAdd(Capability.SYS_ADMIN, Capability.CHOWN, Capability.DAC_OVERRIDE, Capability.FOWNER)
                 .withDevices(new Device("rw", "/dev/fuse", "/dev/fuse"))
                 // The default profile forbids mount(2).
