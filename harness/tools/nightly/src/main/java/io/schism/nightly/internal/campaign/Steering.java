@@ -3,6 +3,7 @@ package io.schism.nightly.internal.campaign;
 import io.schism.nemesis.Coverage;
 import io.schism.nightly.internal.report.CampaignRun;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -74,17 +75,15 @@ final class Steering {
                 && Collections.frequency(faults, PlannedRun.SNAPSHOT_FAULTS) < MAX_ATTEMPTS;
     }
 
-    /** Returns faults of the target that provoke the most significant conditions that its runs have not met. */
+    /** Returns faults that provoke conditions that these runs have not met: the least tried, then the most significant. */
     private List<String> provokingFaults(CampaignTarget target, List<CampaignRun> runs, Random random) {
         return matrix.requirements().unmetConditions(runs).stream()
                 .map(Coverage::provokedBy)
                 .flatMap(Optional::stream)
                 .distinct()
                 .filter(fault -> Matrix.selectsAny(fault, target.faults()))
-                .filter(fault -> runs.stream()
-                                .filter(run -> Matrix.selectsAny(fault, run.faults()))
-                                .count()
-                        < MAX_ATTEMPTS)
+                .filter(fault -> attempts(fault, runs) < MAX_ATTEMPTS)
+                .sorted(Comparator.comparingLong(fault -> attempts(fault, runs)))
                 .limit(RunChooser.FAULTS)
                 .map(fault -> draw(
                         target.faults().stream()
@@ -93,6 +92,12 @@ final class Steering {
                         random))
                 .sorted()
                 .toList();
+    }
+
+    private static long attempts(String fault, List<CampaignRun> runs) {
+        return runs.stream()
+                .filter(run -> Matrix.selectsAny(fault, run.faults()))
+                .count();
     }
 
     private static String draw(List<String> choices, Random random) {

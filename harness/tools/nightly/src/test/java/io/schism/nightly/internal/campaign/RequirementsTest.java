@@ -106,6 +106,22 @@ class RequirementsTest {
     }
 
     @Test
+    void triesEachProvokingFaultBeforeItRepeatsOne() throws IOException {
+        Map<String, Double> missing = Map.of(
+                "coverage.stale-leader-read",
+                0.0,
+                "coverage.disk-fault",
+                0.0,
+                "coverage.clock-fault",
+                0.0,
+                "coverage.version-change",
+                0.0);
+        CampaignRun tried = run(List.of("pause@leader", "disk:full", "clock:bump"), missing);
+
+        assertThat(steered("", "kill@one", run(missing), run(missing), tried)).contains("upgrade:mix");
+    }
+
+    @Test
     void stopsSteeringTowardAConditionThatItsFaultDoesNotProvoke() throws IOException {
         CampaignRun tried = run(List.of("pause@leader"), Map.of("coverage.stale-leader-read", 0.0));
 
@@ -174,7 +190,7 @@ class RequirementsTest {
                 TARGET,
                 TestSpec.EMPTY,
                 List.of("set", "store"),
-                List.of("kill@one", "pause@leader", "disk:full"),
+                List.of("kill@one", "pause@leader", "disk:full", "clock:bump", "upgrade:mix"),
                 1,
                 Map.of(),
                 "");
