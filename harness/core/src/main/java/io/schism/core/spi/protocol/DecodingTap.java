@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -208,7 +207,8 @@ final class DecodingTap implements Tappable.Tap {
         if (!accepting) {
             step.abandon();
         } else if (free.addAndGet(-bytes - OVERHEAD) >= 0) {
-            long time = Objects.requireNonNullElseGet(BACKDATED.get(), clock::getAsLong);
+            Long backdated = BACKDATED.get();
+            long time = backdated == null ? clock.getAsLong() : backdated;
             queue.add(new Observed(time, journal.position(), bytes + OVERHEAD, step));
         } else {
             queue.add(new Observed(clock.getAsLong(), 0, 0, time -> end(time, OVERLOAD)));
