@@ -113,7 +113,7 @@ final class ContainerProcesses implements ProcessControl {
         return pidOnHost(node).or(() -> pid(inspect(node)));
     }
 
-    /** Spares a local engine the requests of those who poll, each of which takes milliseconds of processor time. */
+    /** Returns the last known PID if it is still in {@code /proc}, which is far cheaper than {@code docker inspect}. */
     private Optional<Long> pidOnHost(Node node) {
         return Optional.ofNullable(lastPids.get(node)).filter(pid -> host.exists(pid, sidecars.apply(node)));
     }

@@ -246,7 +246,7 @@ public final class DockerEngine {
                     return Optional.of("DOCKER_HOST (" + address
                             + ") uses SSH; forward the engine's socket with ssh -L, and use unix:///PATH");
                 }
-                // Testcontainers would fall back to another engine.
+                // If the socket is missing, Testcontainers silently uses the default engine instead.
                 if ("unix".equals(host.getScheme())
                         && (host.getPath() == null || !Files.exists(Path.of(host.getPath())))) {
                     return Optional.of(noEngine(address + " does not exist"));

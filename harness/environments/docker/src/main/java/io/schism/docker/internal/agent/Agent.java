@@ -125,7 +125,7 @@ public final class Agent implements AgentControl {
         disks = NodeDisks.create(nodes, Path.of(DIRECTORY), true);
         Optional<String> problem = disks.lossUnsupportedReason();
         if (problem.isPresent()) {
-            // Its hint is meant for a host, so it only goes to the log.
+            // Only log the reason, because its hint, such as installing fusermount3, does not apply in a container.
             System.getLogger("agent").log(System.Logger.Level.WARNING, problem.get());
             throw new FaultException("it cannot mount FUSE file systems; see nodes/disks.log");
         }

@@ -41,7 +41,10 @@ public final class Reference implements AutoCloseable {
             return violations.stream().anyMatch(violation -> violation.anomaly().equals(anomaly));
         }
 
-        /** Returns whether it logged the exception of an internal error in as many classes, as it does after a rename. */
+        /**
+         * Returns whether an internal error may be an old one whose class was renamed: the reference threw the same type
+         * of exception from at least as many classes as the tested build.
+         */
         boolean hasCounterpartOf(Hit hit) {
             Anomaly error = hit.failure().anomaly();
             long tested = countSimilar(error, hit.episode().violations());

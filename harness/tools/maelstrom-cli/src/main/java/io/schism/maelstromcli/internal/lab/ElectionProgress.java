@@ -72,7 +72,10 @@ final class ElectionProgress implements Consumer<RaftEvent> {
         latest = Optional.empty();
     }
 
-    /** Records a node's response latency, or how late the lab's poll woke up. A term with a long delay does not count as a failed election, because a slow machine may have ended it. */
+    /**
+     * Records a node's response latency, or how late the lab's poll woke up. A term with a long delay does not count
+     * as a failed election, because a slow machine may have ended it.
+     */
     void delayed(long nanos) {
         longestDelay = Math.max(longestDelay, nanos);
     }

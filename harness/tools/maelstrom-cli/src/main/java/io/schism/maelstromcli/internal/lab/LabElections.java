@@ -25,7 +25,7 @@ final class LabElections {
         this.cluster = cluster;
     }
 
-    /** Makes a node time out first, and lets nobody else campaign. */
+    /** Makes a node time out first, and drops the vote requests of all other nodes. */
     void elect(String node) {
         AtomicBoolean campaigned = new AtomicBoolean();
         cluster.filter("elect " + node, m -> {
@@ -68,7 +68,10 @@ final class LabElections {
                 .message();
     }
 
-    /** Delivers a candidate's requests until one finds the voter free to vote, so that only the logs decide. */
+    /**
+     * Delivers a candidate's vote requests until one arrives in a term in which the voter has not voted yet. Only the
+     * election restriction can then deny the vote. Gives up after repeated rejections of its pre-votes.
+     */
     void ask(String candidate, String voter, int mark) {
         int next = mark;
         int refusedPreVotes = 0;
