@@ -89,7 +89,7 @@ record CampaignTarget(
 
     /** Returns whether this is its own reference, so that none of its failures can be a regression. */
     boolean unchanged() {
-        return builds.tested().isSame(builds.reference()) && !options.has(TestKey.SET);
+        return builds.identical() && !options.has(TestKey.SET);
     }
 
     /** Says what the failures of this target are compared with. */

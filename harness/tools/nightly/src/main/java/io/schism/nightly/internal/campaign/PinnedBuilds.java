@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.SearchPath;
 import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.DatabaseProvider;
@@ -9,6 +10,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
@@ -18,11 +20,13 @@ import java.util.Optional;
  *
  * @param against the value of {@code --binary} that selects the reference; empty if there is none
  * @param released whether the reference is the release from which the tested build derives
+ * @param identical whether the reference is the tested build itself
  * @param problem why the default reference is unavailable, which keeps the campaign from passing; otherwise empty
  */
-record PinnedBuilds(Build tested, Build reference, String against, boolean released, String problem) {
+record PinnedBuilds(
+        Build tested, Build reference, String against, boolean released, boolean identical, String problem) {
     /** The builds of a target that is not probed, or whose programs are in the user's images. */
-    static final PinnedBuilds UNKNOWN = new PinnedBuilds(Build.UNKNOWN, Build.UNKNOWN, "", false, "");
+    static final PinnedBuilds UNKNOWN = new PinnedBuilds(Build.UNKNOWN, Build.UNKNOWN, "", false, false, "");
 
     /** The value of {@code --against} with which every failure counts. */
     static final String NO_REFERENCE = "none";
@@ -56,7 +60,7 @@ record PinnedBuilds(Build tested, Build reference, String against, boolean relea
                     digest.isEmpty() ? software : "%s (%ssha256 %.12s)".formatted(software, commit, digest), digest);
         }
 
-        /** Returns whether both builds are known to be the same. */
+        /** Returns whether both builds have a digest, and it is the same. */
         boolean isSame(Build other) {
             return !sha256.isEmpty() && sha256.equals(other.sha256);
         }
@@ -106,20 +110,36 @@ record PinnedBuilds(Build tested, Build reference, String against, boolean relea
         // The user's hosts are under test too, and a reference on them would share their faults.
         Optional<String> against = target.has(TestKey.HOSTS) ? named : named.or(() -> release);
         if (declined || against.isEmpty()) {
-            return new PinnedBuilds(tested, Build.UNKNOWN, "", false, "");
+            return new PinnedBuilds(tested, Build.UNKNOWN, "", false, false, "");
         }
         try {
             Build reference = Build.of(system, against, Map.of());
-            return new PinnedBuilds(
-                    tested, reference, against.get(), release.isPresent() && selects(system, release, reference), "");
+            boolean released = release.isPresent() && selects(system, release, reference);
+            boolean identical =
+                    tested.isSame(reference) && executable(system, program).equals(executable(system, against));
+            return new PinnedBuilds(tested, reference, against.get(), released, identical, "");
         } catch (IllegalArgumentException | EnvironmentException e) {
             if (named.isPresent()) {
                 throw new IllegalArgumentException(
                         "--against (" + named.get() + ") cannot be used: " + e.getMessage(), e);
             }
             return new PinnedBuilds(
-                    tested, Build.UNKNOWN, "", false, "the default of --against is missing: " + e.getMessage());
+                    tested, Build.UNKNOWN, "", false, false, "the default of --against is missing: " + e.getMessage());
         }
+    }
+
+    /**
+     * Returns the file that starts a build; empty if the system has a digest of the whole build. Equal digests of two
+     * such files prove nothing, because each copy of a launcher can start the code beside it.
+     */
+    private static Optional<Path> executable(DatabaseProvider system, Optional<String> program) {
+        Map<String, String> facts =
+                system.create(SystemOptions.local(Map.of(), program)).description();
+        return Optional.ofNullable(facts.get("binary"))
+                .or(() -> program)
+                .filter(name -> !facts.containsKey("sha256"))
+                .flatMap(SearchPath::resolve)
+                .map(file -> file.toAbsolutePath().normalize());
     }
 
     private static boolean selects(DatabaseProvider system, Optional<String> program, Build build) {

@@ -75,7 +75,8 @@ class ReferenceTrialsTest {
                 1,
                 Map.of(),
                 "",
-                new PinnedBuilds(PinnedBuilds.Build.UNKNOWN, PinnedBuilds.Build.UNKNOWN, "/old/etcd", false, ""));
+                new PinnedBuilds(
+                        PinnedBuilds.Build.UNKNOWN, PinnedBuilds.Build.UNKNOWN, "/old/etcd", false, false, ""));
         List<String> schism = runs.schism("case $test in */old/etcd*) " + reference + ";; *) " + tested + ";; esac");
         return new ReferenceTrials(
                 incident,
