@@ -1,5 +1,7 @@
 package io.schism.linux.spi.image;
 
+import java.util.Set;
+import java.util.HashSet;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.file.ScratchFiles;
@@ -251,8 +253,12 @@ public final class ImageSpec {
         return entries(System.getProperty("java.class.path"));
     }
 
+    /** An image has all jars in one directory, so the first with a name wins, as its classes would. */
     private static Stream<Path> entries(String classPath) {
-        return Stream.of(classPath.split(File.pathSeparator)).flatMap(ImageSpec::expandWildcard);
+        Set<Path> names = new HashSet<>();
+        return Stream.of(classPath.split(File.pathSeparator))
+                .flatMap(ImageSpec::expandWildcard)
+                .filter(entry -> Files.isDirectory(entry) || names.add(entry.getFileName()));
     }
 
     private static Stream<Path> expandWildcard(String entry) {

@@ -1,5 +1,7 @@
 package io.schism.linux.spi.image;
 
+import java.nio.charset.StandardCharsets;
+import java.io.File;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
@@ -35,6 +37,22 @@ class ImageSpecTest {
         Files.writeString(program, "another");
         assertThat(ImageSpec.ofPrograms("tool", "1.0", List.of(program)).reference())
                 .isNotEqualTo(spec.reference());
+    }
+
+    @Test
+    void packagesTheFirstOfTwoJarsWithOneName() throws IOException {
+        Path first =
+                Files.writeString(Files.createDirectory(directory.resolve("a")).resolve("raft.jar"), "selected build");
+        Path second =
+                Files.writeString(Files.createDirectory(directory.resolve("b")).resolve("raft.jar"), "shadowed build");
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+
+        ImageSpec.ofClassPathOn("store", "base", "", first + File.pathSeparator + second)
+                .writeTo(archive);
+
+        assertThat(archive.toString(StandardCharsets.ISO_8859_1))
+                .contains("selected build")
+                .doesNotContain("shadowed build");
     }
 
     private static List<String> files(ImageSpec spec) throws IOException {
