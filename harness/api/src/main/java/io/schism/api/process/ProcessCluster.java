@@ -8,7 +8,10 @@ import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.spi.client.UserCalls;
+import io.schism.api.spi.process.LibraryBuild;
+import io.schism.api.spi.process.SearchPath;
 import io.schism.api.system.Administration;
+import io.schism.api.system.Binaries;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.DataFiles;
 import io.schism.api.system.DataLayout;
@@ -20,6 +23,7 @@ import io.schism.api.system.LogPatterns;
 import io.schism.api.system.Membership;
 import io.schism.api.system.NodeRequirements;
 import io.schism.api.system.Packaged;
+import io.schism.api.system.Packaging;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
@@ -88,6 +92,8 @@ public abstract class ProcessCluster
                 Membership,
                 Administration {
     private volatile Map<String, String> overrides = Map.of();
+    private volatile Optional<String> program = Optional.empty();
+    private volatile Optional<LibraryBuild> library = Optional.empty();
     private volatile @Nullable ProcessRun run;
 
     /**
@@ -183,10 +189,28 @@ public abstract class ProcessCluster
     }
 
     /**
+     * Returns the program that {@code --binary} or {@code --against} selects for this run, or else the given one. To accept
+     * these options, implement {@link Binaries}, and use this method or {@link #classPath} in {@link #command}.
+     */
+    protected final String binary(String byDefault) {
+        return program.orElse(byDefault);
+    }
+
+    /**
      * Returns the class path for nodes written in Java. With {@code ./schism --plugin} this is the plug-in's class path
-     * without Schism; in a JUnit test it is the test class path.
+     * without Schism; in a JUnit test it is the test class path. If {@code --binary} or {@code --against} selects a jar,
+     * or a directory of jars or classes, that build comes first.
      */
     protected final String classPath() {
+        return Stream.concat(
+                        library.stream()
+                                .flatMap(build -> build.classPath().stream())
+                                .map(Path::toString),
+                        Stream.of(ownClassPath()))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private String ownClassPath() {
         return getClass().getClassLoader() instanceof URLClassLoader own
                         && !own.equals(ProcessCluster.class.getClassLoader())
                 ? Stream.of(own.getURLs())
@@ -213,11 +237,13 @@ public abstract class ProcessCluster
         return Database.super.name();
     }
 
-    /** Returns the name, the {@link #version} and the value of every setting. */
+    /** Returns the name, the {@link #version}, the selected build and the value of every setting. */
     @Override
     public Map<String, String> description() {
         Map<String, String> description = new LinkedHashMap<>(Database.super.description());
         description.put("version", version());
+        program.ifPresent(path -> description.put("binary", path));
+        library.ifPresent(build -> description.put("sha256", build.sha256()));
         new TreeMap<>(settings()).keySet().forEach(name -> description.put(name, setting(name)));
         return description;
     }
@@ -241,6 +267,10 @@ public abstract class ProcessCluster
                     + " nodes and injects the faults of a ProcessCluster itself; use only one of the two");
         }
         overrides = Settings.of(parameters(), options.settings()).all();
+        library = options.program()
+                .filter(LibraryBuild::isNamedBy)
+                .map(path -> LibraryBuild.of(Path.of(path).toAbsolutePath().normalize(), getClass()));
+        program = options.program().filter(path -> library.isEmpty()).map(ProcessCluster::findProgram);
         run = new ProcessRun(this);
         return this;
     }
@@ -254,8 +284,9 @@ public abstract class ProcessCluster
     @Override
     public LaunchSpec launch(NodeConfig config, List<NodeConfig> all) {
         ProcessNode node = run().starting(config);
+        LaunchSpec spec;
         try {
-            return new LaunchSpec(command(node, all.stream().map(run()::node).toList()), environment(node));
+            spec = new LaunchSpec(command(node, all.stream().map(run()::node).toList()), environment(node));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EnvironmentException("interrupted while starting " + node.name(), e);
@@ -263,6 +294,35 @@ public abstract class ProcessCluster
             throw new EnvironmentException(
                     getClass().getSimpleName() + ".command() failed for " + node.name() + ": " + e, e);
         }
+        requireSelectedBuild(spec);
+        return spec;
+    }
+
+    /** A reference that silently started the tested build would make every failure old. */
+    private void requireSelectedBuild(LaunchSpec spec) {
+        Optional<String> selected =
+                program.or(() -> library.map(build -> build.classPath().get(0).toString()));
+        if (selected.isPresent()
+                && Stream.concat(spec.command().stream(), spec.environment().values().stream())
+                        .noneMatch(word -> word.contains(selected.get()))) {
+            throw new EnvironmentException(getClass().getSimpleName() + ".command() ignores the build " + selected.get()
+                    + "; start the node with " + (program.isPresent() ? "binary(DEFAULT)" : "classPath()"));
+        }
+        // An image has its programs under their file names, whatever the path in the command.
+        if (program.isPresent()
+                && this instanceof Packaged packaged
+                && packaged.packaging() instanceof Packaging.NativePrograms files
+                && !files.programs().contains(Path.of(program.get()))) {
+            throw new EnvironmentException(getClass().getSimpleName() + ".packaging() ignores the build "
+                    + program.get() + "; package binary(DEFAULT)");
+        }
+    }
+
+    private static String findProgram(String name) {
+        return SearchPath.resolve(name)
+                .map(file -> file.toAbsolutePath().toString())
+                .orElseThrow(() -> new IllegalArgumentException("there is no program " + name
+                        + "; name an executable file, a jar, or a directory of jars or classes"));
     }
 
     @Override

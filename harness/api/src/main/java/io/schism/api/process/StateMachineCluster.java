@@ -2,6 +2,8 @@ package io.schism.api.process;
 
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.NotAppliedException;
+import io.schism.api.spi.process.LibraryBuild;
+import io.schism.api.system.Binaries;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Packaged;
 import io.schism.api.system.Packaging;
@@ -14,6 +16,7 @@ import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -24,7 +27,7 @@ import java.util.Set;
  * <p>By default, clients connect to an {@link io.schism.statemachine.TcpServer} on the node's client port. Override
  * {@link #transport} for another protocol.
  */
-public abstract class StateMachineCluster extends ProcessCluster implements Packaged {
+public abstract class StateMachineCluster extends ProcessCluster implements Packaged, Binaries {
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(30);
 
@@ -76,6 +79,15 @@ public abstract class StateMachineCluster extends ProcessCluster implements Pack
         return (operation, arguments) -> {
             throw new NotAppliedException("the state machine has no operation " + operation);
         };
+    }
+
+    /** Accepts another build of the library, which then comes first in {@link #classPath}. */
+    @Override
+    public Optional<String> unsupportedReason(String program) {
+        return LibraryBuild.isNamedBy(program)
+                ? Optional.empty()
+                : Optional.of(program
+                        + " is not a build of a library; name its jar, or a directory with its jars or classes");
     }
 
     /** Packages {@link #classPath} for containers and SSH hosts. */

@@ -1,5 +1,6 @@
 package io.schism.api.system;
 
+import io.schism.api.spi.process.LibraryBuild;
 import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftMessage;

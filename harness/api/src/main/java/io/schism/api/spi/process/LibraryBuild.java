@@ -1,6 +1,5 @@
-package io.schism.api.system;
+package io.schism.api.spi.process;
 
-import io.schism.api.spi.process.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
@@ -13,17 +12,23 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /**
- * Another build of an {@link EmbeddedLibrary}, whose classes take precedence over those on the class path.
+ * Another build of a Java library, whose classes take precedence over those on the class path.
  *
  * @param sha256 the digest of its jars and class files, in the order of their paths
  */
-record LibraryBuild(List<Path> classPath, String sha256) {
+public record LibraryBuild(List<Path> classPath, String sha256) {
+    /** Returns whether a value of {@code --binary} names a jar or a directory, rather than a program. */
+    public static boolean isNamedBy(String binary) {
+        return binary.endsWith(".jar") || Files.isDirectory(Path.of(binary));
+    }
+
     /**
      * Reads a jar, or a directory of jars or classes.
      *
+     * @param nodeClass a class whose loader has the usual build of the library
      * @throws IllegalArgumentException if it cannot be read, or replaces no class that the nodes can load
      */
-    static LibraryBuild of(Path path, Class<?> nodeClass) {
+    public static LibraryBuild of(Path path, Class<?> nodeClass) {
         try (Stream<Path> all = Files.walk(path, FileVisitOption.FOLLOW_LINKS)) {
             List<Path> files = all.filter(file ->
                             file.toString().endsWith(".jar") || file.toString().endsWith(".class"))
