@@ -237,7 +237,9 @@ public final class ScheduleShrinker {
     }
 
     private boolean accept(Optional<Episode> episode) throws IOException {
-        Optional<Hit> same = episode.isPresent() ? goal.in(episode.get()) : Optional.empty();
+        // A failure during setup needs no step, but a schedule file without one counts as truncated.
+        Optional<Hit> same =
+                episode.isPresent() && !episode.get().steps().isEmpty() ? goal.in(episode.get()) : Optional.empty();
         same.ifPresent(hit -> {
             best = hit;
             current = trialOf(best);

@@ -52,4 +52,18 @@ class ScheduleShrinkerTest {
     void returnsTheOriginalWhenThereIsNoTime() throws IOException {
         assertThat(ScheduleShrinker.shrink(pool, lostWrite, () -> false)).isSameAs(lostWrite);
     }
+
+    @Test
+    void keepsAStepOfAFailureThatNeedsNone() throws IOException {
+        // The second step does not apply without the first.
+        Episode episode = pool.runFresh(
+                lostWrite.episode().shape(),
+                Stepper.Script.of(List.of(ScheduleStep.parse("stop n1"), ScheduleStep.parse("start n1"))));
+        ScheduleShrinker.Goal always = trial ->
+                Optional.of(new Hit(trial, lostWrite.failure(), trial.steps().size()));
+
+        Hit shrunk = ScheduleShrinker.shrink(pool, always.in(episode).orElseThrow(), always, () -> true);
+
+        assertThat(shrunk.episode().steps()).isNotEmpty();
+    }
 }
