@@ -82,6 +82,9 @@ public final class Exploration {
 
     private final List<String> skipped = new ArrayList<>();
 
+    /** Why a search that was to accept old failures had no reference, without which it cannot check logs. */
+    private Optional<String> missingReference = Optional.empty();
+
     private Optional<String> sought = Optional.empty();
     private boolean seeksOld;
 
@@ -94,7 +97,7 @@ public final class Exploration {
      * @param voters the number of voters, or empty to draw the shape of each cluster
      * @param timeLimit the time for the search
      * @param shrinkLimit the further time for shrinking a failure, and for extending it to harm
-     * @param against the reference build; by default, the release of the tested version, if it is available
+     * @param against the reference build; by default, the release that the tested build derives from, if it is available
      * @param acceptsOld whether the run passes if the reference has all of its failures too
      * @param extraSteps the groups of steps that the user asked for; empty for all that are supported
      */
@@ -278,20 +281,24 @@ public final class Exploration {
         return selected;
     }
 
-    /** Returns the reference that the user named, or else the release of the tested version; null if there is none. */
+    /** Returns the reference that the user named, or else the release that the build derives from; null if there is none. */
     private @Nullable Reference selectReference(EpisodePool pool, Map<String, String> settings) {
         Map<String, String> tested = pool.describe(settings);
         Function<Optional<String>, Reference> select = program -> new Reference(
                 target.lockStep(), program, settings, target.settings().isEmpty() ? tested : Map.of());
         if (options.against().isPresent()) {
             return select.apply(options.against());
-        } else if (!(target.system() instanceof Binaries)) {
-            return null;
         }
         try {
-            return select.apply(target.program().map(build -> tested.getOrDefault("version", "")));
+            return Binaries.of(target.system())
+                    .releaseOf(target.program())
+                    .map(release -> select.apply(Optional.of(release)))
+                    .orElse(null);
         } catch (IllegalArgumentException missing) {
             progress.accept("every failure counts as new, because " + missing.getMessage());
+            if (options.acceptsOld()) {
+                missingReference = Optional.ofNullable(missing.getMessage());
+            }
             return null;
         }
     }
@@ -577,7 +584,8 @@ public final class Exploration {
     }
 
     private CheckResult resultOfAllEpisodes(Optional<String> problem) {
-        Optional<String> doubt = problem.or(() -> unconfirmed.stream().findFirst())
+        Optional<String> doubt = problem.or(() -> missingReference)
+                .or(() -> unconfirmed.stream().findFirst())
                 .or(() -> comparison
                         .flatMap(all -> all.undecided().stream().findFirst())
                         .map(first -> first.anomaly()
