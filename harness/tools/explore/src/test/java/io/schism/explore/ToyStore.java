@@ -120,6 +120,9 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
                 String type = flaw.endsWith("null") ? "NullPointerException" : "IllegalStateException";
                 System.err.println("WARN java.lang." + type + ": gap\n\tat toy." + flaw + ".append(Log.java:1)");
             }
+            if (flaw.endsWith("_twice")) {
+                System.err.println("WARN java.lang.IllegalStateException: gap\n\tat toy.Index.add(Index.java:1)");
+            }
             if (flaw.contains("memory")) {
                 try {
                     throw new OutOfMemoryError("Java heap space");

@@ -115,6 +115,14 @@ class ClassifierTest {
     }
 
     @Test
+    void aRenamedAssertionDoesNotHideAnotherOfItsType() throws IOException {
+        assertThat(classify("assert_renamed_twice", "assert_log", "write check-logs"))
+                .isPresent();
+        assertThat(classify("assert_renamed_twice", "assert_log_twice", "write check-logs"))
+                .isEmpty();
+    }
+
+    @Test
     void rejectsAReferenceThatReplacesNoClass(@TempDir Path empty) {
         assertThatThrownBy(() -> new Reference(new ToyStore(), Optional.of(empty.toString()), Map.of(), Map.of()))
                 .hasMessageContainingAll("the reference", "has no class of the library");
