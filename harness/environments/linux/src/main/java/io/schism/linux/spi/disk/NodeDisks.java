@@ -8,7 +8,6 @@ import io.schism.nemesis.control.Damage;
 import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.DiskImpairment;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -306,23 +305,6 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
             process.close();
         }
         removeMountPoints(mounts);
-    }
-
-    /**
-     * Unmounts all disks and deletes their data.
-     *
-     * @throws FaultException if a mount or directory cannot be removed
-     */
-    public void discard() {
-        close();
-        for (Path directory : backingDirectories.values()) {
-            try {
-                DirectoryTree.remove(directory);
-                deleteIfEmpty(Objects.requireNonNull(directory.getParent()));
-            } catch (IOException e) {
-                throw new FaultException("could not delete the data in " + directory + " (" + e + ")", e);
-            }
-        }
     }
 
     private static void removeMountPoints(Map<Node, Path> mounts) {
