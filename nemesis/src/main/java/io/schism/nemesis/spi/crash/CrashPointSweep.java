@@ -452,7 +452,7 @@ public final class CrashPointSweep {
         }
         if (entries.stream()
                 .noneMatch(entry -> entry.attempt() != null && entry.attempt().outcome() != Outcome.MISSED)) {
-            return Optional.of("no crash point was hit; increase --time-limit");
+            return Optional.of("no crash point was hit; increase --time-limit, or limit --rate if requests time out");
         }
         return Optional.empty();
     }
