@@ -54,7 +54,7 @@ public final class MergedCampaign {
             Path part = shardDirectories.get(i);
             CampaignTarget.read(part)
                     .forEach(target -> targets.merge(target.name(), target, MergedCampaign::mergeTargets));
-            for (CampaignRun run : CampaignDirectory.at(part).runs()) {
+            for (CampaignRun run : CampaignDirectory.at(part).recordedRuns()) {
                 if (!seen.add(identity(run))) {
                     throw new IllegalArgumentException(
                             part + " contains runs that are also in another shard; specify each shard only once");

@@ -1,11 +1,15 @@
 package io.schism.nightly.internal.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.ReferenceComparison;
-import java.util.HashMap;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +35,7 @@ public record Attribution(
         NEW,
         /** The reference has the failure too. */
         OLD,
-        /** An entry accepts the failure, but the reproducer of that entry passes on the tested build. */
+        /** An entry accepts the failure, but its reproducer passes on the tested build, or a regression file expects a fix. */
         LAPSED
     }
 
@@ -72,21 +76,38 @@ public record Attribution(
         return origin == Origin.PENDING || origin == Origin.UNDECIDED;
     }
 
-    /** Applies a decision about a real-time failure to every run of its target that was to be compared for it. */
+    /** Applies each decision about a real-time failure to the other runs that were to be compared for it. */
     static List<CampaignRun> share(List<CampaignRun> runs) {
-        Map<List<String>, Attribution> decided = new HashMap<>();
-        for (CampaignRun run : runs) {
-            run.attributions().stream()
-                    .filter(found -> !found.undecided() && found.finding == null)
-                    .forEach(found -> decided.merge(
-                            List.of(run.target(), found.id),
-                            found,
-                            (first, later) -> later.origin.compareTo(first.origin) > 0 ? later : first));
-        }
         return runs.stream()
                 .map(run -> run.withAttributions(run.attributions().stream()
-                        .map(own -> decided.getOrDefault(List.of(run.target(), own.id), own))
+                        .map(own -> own.finding == null ? own.overruledBy(runs, run) : own)
                         .toList()))
                 .toList();
+    }
+
+    private Attribution overruledBy(List<CampaignRun> runs, CampaignRun own) {
+        return runs.stream()
+                .filter(other -> other.target().equals(own.target()))
+                .flatMap(
+                        other -> other.attribution(id).filter(found -> !found.old() || mayExplain(other, own)).stream())
+                .filter(found -> !found.undecided() && found.origin.compareTo(origin) > 0)
+                .max(Comparator.comparing(Attribution::origin))
+                .orElse(this);
+    }
+
+    /**
+     * Returns whether the bug behind one run could be behind another. A fingerprint names only the violated guarantee, so
+     * a write that the reference loses in a power failure must not excuse one that is lost in a partition.
+     */
+    private static boolean mayExplain(CampaignRun old, CampaignRun other) {
+        Set<String> suspects = faultFamilies(old);
+        return suspects.isEmpty() || !Collections.disjoint(suspects, faultFamilies(other));
+    }
+
+    private static Set<String> faultFamilies(CampaignRun run) {
+        return run.verifiedFaults().stream()
+                .map(label -> FaultLabel.parse(label).fault())
+                .filter(family -> !family.equals(FaultPeriod.Family.LAG.id())) // in the background of most runs
+                .collect(Collectors.toSet());
     }
 }

@@ -200,14 +200,19 @@ public final class CampaignDirectory {
 
     /** Returns the runs so far, oldest first. Skips lines that a crash has truncated. */
     public List<CampaignRun> runs() {
-        return Attribution.share(JsonLines.read(runsFile(), CampaignRun.class));
+        return Attribution.share(recordedRuns());
+    }
+
+    /** Returns the {@link #runs} with only their own attributions. */
+    public List<CampaignRun> recordedRuns() {
+        return JsonLines.read(runsFile(), CampaignRun.class);
     }
 
     /** Records what the reference build has shown about a failure of one of the {@link #runs}. */
     public void attribute(CampaignRun run, Attribution attribution) {
         write(
                 RUNS_FILE,
-                JsonLines.read(runsFile(), CampaignRun.class).stream()
+                recordedRuns().stream()
                         .map(each ->
                                 each.number() == run.number() && each.started().equals(run.started())
                                         ? each.attributing(attribution)

@@ -267,6 +267,19 @@ class GateTest {
     }
 
     @Test
+    void oldFailureExcusesOnlyRunsWithOneOfItsFaults() {
+        lostWrite(1, Origin.OLD, "power@all", "lag");
+        lostWrite(2, Origin.PENDING, "power@one", "partition@one");
+        assertThat(report().verdict()).isEqualTo(Verdict.VALID);
+
+        CampaignRun unrelated = lostWrite(3, Origin.PENDING, "partition@one", "lag");
+        assertResults(2, "unknown", "valid", "unknown");
+
+        campaign.attribute(unrelated, new Attribution(LOST_ID, Origin.NEW, "3 of 3"));
+        assertResults(1, "invalid", "valid", "valid");
+    }
+
+    @Test
     void regressionFileFailsEvenWithAnOldBug() {
         compared(1, Origin.OLD, LOST);
         add(-1, "", LOST);
@@ -308,6 +321,13 @@ class GateTest {
         search(1, List.of(finding(9, 4)), List.of(finding(1, 4)));
 
         assertResults(2, "unknown", "valid", "unknown");
+    }
+
+    private CampaignRun lostWrite(int number, Origin origin, String... faults) {
+        CampaignRun run = SampleRuns.run(number, "", false, List.of(faults), LOST)
+                .attributing(new Attribution(LOST_ID, origin, "scripted"));
+        campaign.add(run);
+        return run;
     }
 
     private CampaignRun compared(int number, Origin origin, Failure... failures) {

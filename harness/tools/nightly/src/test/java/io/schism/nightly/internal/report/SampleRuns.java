@@ -22,6 +22,11 @@ final class SampleRuns {
     }
 
     static CampaignRun run(int number, String incomplete, boolean failedFast, Failure... failures) {
+        return run(number, incomplete, failedFast, List.of("kill@one"), failures);
+    }
+
+    static CampaignRun run(
+            int number, String incomplete, boolean failedFast, List<String> verifiedFaults, Failure... failures) {
         Verdict verdict = incomplete.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
         return new CampaignRun(
                 number,
@@ -40,7 +45,7 @@ final class SampleRuns {
                 failedFast,
                 "runs/" + number,
                 Map.of(),
-                List.of("kill@one"),
+                verifiedFaults,
                 CampaignRun.Explanation.NONE);
     }
 }
