@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * Another build of a Java library, whose classes take precedence over those on the class path.
  *
- * @param sha256 the digest of its jars and class files, in the order of their paths
+ * @param sha256 the digest of its jars, classes and resources, in the order of their paths
  */
 public record LibraryBuild(List<Path> classPath, String sha256) {
     /** Returns whether a value of {@code --binary} names a jar or a directory, rather than a program. */
@@ -23,40 +23,53 @@ public record LibraryBuild(List<Path> classPath, String sha256) {
     }
 
     /**
-     * Reads a jar, or a directory of jars or classes.
+     * Reads a jar, or a directory of jars or classes. As in Maven's {@code target}, these may be in {@code classes}.
      *
      * @param nodeClass a class whose loader has the usual build of the library
      * @throws IllegalArgumentException if it cannot be read, or replaces no class that the nodes can load
      */
     public static LibraryBuild of(Path path, Class<?> nodeClass) {
         try (Stream<Path> all = Files.walk(path, FileVisitOption.FOLLOW_LINKS)) {
-            List<Path> files = all.filter(file ->
-                            file.toString().endsWith(".jar") || file.toString().endsWith(".class"))
-                    .sorted()
+            Path root = Files.isDirectory(path.resolve("classes")) ? path.resolve("classes") : path;
+            List<Path> files = all.filter(Files::isRegularFile).sorted().toList();
+            List<Path> jars = files.stream()
+                    .filter(file -> file.toString().endsWith(".jar"))
                     .toList();
-            List<Path> classPath = new ArrayList<>(Files.isDirectory(path) ? List.of(path) : List.of());
-            List<String> names = new ArrayList<>();
-            for (Path file : files) {
-                if (file.toString().endsWith(".jar")) {
-                    classPath.add(file);
-                    try (JarFile jar = new JarFile(file.toFile())) {
-                        jar.stream().map(JarEntry::getName).forEach(names::add);
-                    }
-                } else {
-                    names.add(path.relativize(file).toString());
-                }
-            }
+            List<String> classes = files.stream()
+                    .filter(file -> file.startsWith(root) && file.toString().endsWith(".class"))
+                    .map(file -> root.relativize(file).toString())
+                    .toList();
             // Otherwise the tested build would be its own reference, and every failure would be old.
-            if (names.stream()
-                    .filter(name -> name.endsWith(".class") && !name.endsWith("module-info.class"))
-                    .allMatch(name -> nodeClass.getClassLoader().getResource(name) == null)) {
+            if (!replacesAny(classes.isEmpty() ? entriesOf(jars) : classes, nodeClass)) {
                 throw new IllegalArgumentException(
                         path + " has no class of the library; name its jar, or a directory with its jars or classes");
             }
-            return new LibraryBuild(List.copyOf(classPath), Sha256.of(files));
+            List<Path> content = files.stream()
+                    .filter(file -> jars.contains(file) || (!classes.isEmpty() && file.startsWith(root)))
+                    .toList();
+            return new LibraryBuild(
+                    Stream.concat(Stream.of(root).filter(Files::isDirectory), jars.stream())
+                            .toList(),
+                    Sha256.of(content));
         } catch (IOException | UncheckedIOException e) {
             throw new IllegalArgumentException(
                     "cannot read " + path + "; name the library's jar, or a directory with its jars or classes", e);
         }
+    }
+
+    private static boolean replacesAny(List<String> files, Class<?> nodeClass) {
+        return files.stream()
+                .filter(name -> name.endsWith(".class") && !name.endsWith("module-info.class"))
+                .anyMatch(name -> nodeClass.getClassLoader().getResource(name) != null);
+    }
+
+    private static List<String> entriesOf(List<Path> jars) throws IOException {
+        List<String> names = new ArrayList<>();
+        for (Path file : jars) {
+            try (JarFile jar = new JarFile(file.toFile())) {
+                jar.stream().map(JarEntry::getName).forEach(names::add);
+            }
+        }
+        return names;
     }
 }
