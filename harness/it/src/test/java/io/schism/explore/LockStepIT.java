@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code explore} and {@code replay} on the etcd on the PATH. Its unsafe settings are the seeded bugs. */
 @Timeout(600)
@@ -211,6 +213,14 @@ class LockStepIT {
 
         run(1, replay);
         run(0, replay + " --set snapshot-threshold=100");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd-negative-revision-in-txn", "etcd-stale-empty-txn"})
+    void theScheduleOfAKnownBugFailsOnTheRelease(String bug) throws IOException {
+        NeedsEtcd.version("3.7");
+
+        run(1, "replay builtin:" + bug + " --binary 3.7");
     }
 
     @Test

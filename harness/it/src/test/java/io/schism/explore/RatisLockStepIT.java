@@ -102,6 +102,12 @@ class RatisLockStepIT {
     }
 
     @Test
+    void forgetsAVoteInAPowerFailure() throws IOException {
+        assertThat(run(1, "replay builtin:ratis-forgotten-vote").get("reason").asText())
+                .contains("one-vote-per-term");
+    }
+
+    @Test
     void losesTheListenerOnlyInAddMode() throws IOException {
         String replay = "replay ../../docs/found/ratis-add-drops-listeners.schedule";
 

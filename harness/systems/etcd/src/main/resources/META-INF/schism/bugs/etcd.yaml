@@ -192,6 +192,7 @@
       request: {f: txn}
   workaround: ask for the latest revision with 0
   standalone: findings/etcd-negative-revision-in-txn.sh
+  reproducer: etcd-negative-revision-in-txn.schedule
 
 - id: etcd-stale-empty-txn
   reason: A transaction without steps compares against the member's local state
@@ -201,6 +202,7 @@
       evidence: {steps: 0}
   workaround: give the transaction a linearizable range as a step
   standalone: findings/etcd-stale-empty-txn.sh
+  reproducer: etcd-stale-empty-txn.schedule
 
 - id: etcd-early-progress
   reason: On a busy stream, a progress notification overtakes the confirmation and the backlog of a new watch

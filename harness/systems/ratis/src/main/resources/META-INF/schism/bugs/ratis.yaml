@@ -85,6 +85,7 @@
     - anomaly: [term-decreased, vote-changed, two-leaders]
       after: {fault: power, within: 20s, node: involved, span: between-responses}
   workaround: leave out --faults power
+  reproducer: ratis-forgotten-vote.schedule
 
 - id: ratis-skipped-joint-consensus
   reason: A new leader leaves a joint configuration that is not committed
