@@ -1,13 +1,16 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.TrialSeries;
 import io.schism.nightly.internal.report.Attribution;
 import io.schism.nightly.internal.report.Attribution.Origin;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.RunStoreException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -48,20 +51,32 @@ final class EntryCanaries {
     /**
      * Returns the attribution that ends an entry on a target; empty if the entry stays.
      *
-     * @param bug an entry with a reproducer, which is not trusted to name programs or hosts unless it is {@code shipped}
+     * @param bug an entry, whose reproducer is not trusted to name programs or hosts unless it is {@code shipped}
      * @param options their overrides select the build of the target
      */
     Optional<Attribution> lapse(String target, KnownBug bug, boolean shipped, Replayer.Options options) {
         return results.computeIfAbsent(List.of(target, bug.id()), first -> {
             try {
-                return play(bug, shipped, options);
+                if (bug.reproducer().isPresent()) {
+                    return playTest(bug, shipped, options);
+                }
+                return shipped && bug.reproducerFile().isPresent()
+                        ? playSchedule(bug, options)
+                        : stays(bug, "unverified: it has no reproducer");
             } catch (EnvironmentException | RunStoreException | IllegalArgumentException e) {
                 return stays(bug, "unverified: " + e.getMessage());
             }
         });
     }
 
-    private Optional<Attribution> play(KnownBug bug, boolean shipped, Replayer.Options options) {
+    /** Lock-step is deterministic, so one pass decides. */
+    private Optional<Attribution> playSchedule(KnownBug bug, Replayer.Options options) {
+        Replayer.Recording schedule =
+                Replayer.open(Path.of(TestSpec.BUILTIN + bug.id()), options.withOverrides(TestSpec.EMPTY));
+        return play(bug, schedule, 1, TRIAL_OVERHEAD, options);
+    }
+
+    private Optional<Attribution> playTest(KnownBug bug, boolean shipped, Replayer.Options options) {
         RunReproducer test =
                 RunReproducer.untrusted(bug.reproducer().orElseThrow().without(TestKey.BINARY));
         if (test.test().isScripted()) {
@@ -70,15 +85,24 @@ final class EntryCanaries {
         if (!shipped) {
             test.validate(options);
         }
-        int passes = Math.max(MIN_PASSES, bug.attempts());
-        Duration cost = test.timeLimit().plus(TRIAL_OVERHEAD);
+        Replayer.Recording recording =
+                new KnownBugReplay(bug.with("reproducer", test.test().toMap()), options);
+        return play(
+                bug,
+                recording,
+                Math.max(MIN_PASSES, bug.attempts()),
+                test.timeLimit().plus(TRIAL_OVERHEAD),
+                options);
+    }
+
+    private Optional<Attribution> play(
+            KnownBug bug, Replayer.Recording recording, int passes, Duration cost, Replayer.Options options) {
+        String runs = Formats.count(passes, "run");
         if (cost.multipliedBy(passes).compareTo(allowance) > 0) {
-            return stays(bug, "unverified: the budget is too short for " + passes + " runs of its reproducer");
+            return stays(bug, "unverified: the budget is too short for " + runs + " of its reproducer");
         }
 
         progress.accept("playing the reproducer of " + bug.id() + ", to see whether this build still has that bug");
-        Replayer.Recording recording =
-                new KnownBugReplay(bug.with("reproducer", test.test().toMap()), options);
         stopTrial = recording::stop;
         TrialSeries<Replayer.Trial> series = new TrialSeries<>(
                 number -> spend(cost)
@@ -91,10 +115,9 @@ final class EntryCanaries {
             return stays(bug, "because its reproducer still fails");
         }
         if (series.tally().passed() < passes) {
-            return stays(
-                    bug, "unverified: only " + series.tally().passed() + " of " + passes + " runs were conclusive");
+            return stays(bug, "unverified: only " + series.tally().passed() + " of " + runs + " passed");
         }
-        String evidence = "the entry has lapsed: its reproducer passed " + passes + " times, so this is another bug";
+        String evidence = "the entry has lapsed: its reproducer passed in " + runs + ", so this is another bug";
         progress.accept(bug.id() + ": " + evidence);
         return Optional.of(new Attribution(bug.id(), Origin.LAPSED, evidence));
     }
