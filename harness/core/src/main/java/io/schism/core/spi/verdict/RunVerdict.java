@@ -37,6 +37,12 @@ public record RunVerdict(
         return new RunVerdict(result, Classification.of(Failure.in(result)), List.of(), false);
     }
 
+    /** Returns all failures that share the id of a decision, which itself shows only the first. */
+    public List<Failure> failuresOf(Decision decision) {
+        String id = Fingerprint.of("", decision.failure());
+        return Fingerprint.group("", classification.failures()).getOrDefault(id, List.of(decision.failure()));
+    }
+
     /** Returns whether an accepted failure ended the run, which then has not looked for others. */
     public boolean stoppedAtAccepted() {
         return failedFast && onlyAccepted();

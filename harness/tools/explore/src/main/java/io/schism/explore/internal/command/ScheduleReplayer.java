@@ -12,6 +12,7 @@ import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.ScheduleSearch;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.TimedFailovers;
 import io.schism.explore.internal.run.FailureStory;
@@ -23,6 +24,7 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.nemesis.input.InputValue;
+import io.schism.results.Failure;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -40,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Replays the schedules of {@code explore} in lock-step. */
 public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, ScheduleSearch {
@@ -193,12 +196,12 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
 
         /** A fixed build must react differently, so it has met the bug's condition if it took every step. */
         private Finding finding(ScheduleReplay.Result result) {
-            Verdict verdict = result.outcome().verdict().verdict();
-            boolean expected = test.find(TestKey.EXPECT)
-                    .map(sought -> result.outcome().verdict().rejected().stream()
-                            .anyMatch(decision -> Fingerprint.meets(sought, decision.failure())))
-                    .orElse(true);
-            if (verdict == Verdict.INVALID && expected) {
+            RunVerdict checked = result.outcome().verdict();
+            // A baseline that accepts the failure decides the verdict, but does not fix the bug.
+            Stream<Failure> failures = checked.decisions().stream()
+                    .flatMap(decision -> checked.failuresOf(decision).stream()
+                            .filter(failure -> !decision.accepted() || !listsAsOld(failure)));
+            if (failures.anyMatch(this::isExpected)) {
                 return Finding.FAILED;
             }
             boolean tookEveryStep = result.episode()
@@ -207,7 +210,17 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
                     .filter(episode ->
                             episode.lines().size() == schedule.lines().size())
                     .isPresent();
-            return verdict == Verdict.VALID || tookEveryStep ? Finding.PASSED : Finding.INCONCLUSIVE;
+            return checked.verdict() == Verdict.VALID || tookEveryStep ? Finding.PASSED : Finding.INCONCLUSIVE;
+        }
+
+        private boolean listsAsOld(Failure failure) {
+            return schedule.old().stream().anyMatch(old -> old.anomaly().equals(failure.anomaly()));
+        }
+
+        private boolean isExpected(Failure failure) {
+            return test.find(TestKey.EXPECT)
+                    .map(sought -> Fingerprint.meets(sought, failure))
+                    .orElse(true);
         }
 
         private static List<String> summary(ScheduleReplay.Result result) {

@@ -46,6 +46,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -558,7 +559,12 @@ public final class Exploration {
 
     private Saved save(LockStepRun run, String name, Hit hit, List<Occurrence> old) throws IOException {
         FailureStory story = FailureStory.of(hit.episode(), hit.failure());
-        Path file = run.save(name, hit.episode(), story.violation(), old);
+        // Listed as old, so that they do not fail the schedule once its own bug is fixed.
+        Stream<Occurrence> incidental = run.acceptedIn(hit.episode())
+                .filter(violation -> !violation.anomaly().equals(hit.failure().anomaly()));
+        List<Occurrence> listed =
+                Stream.concat(old.stream(), incidental).distinct().toList();
+        Path file = run.save(name, hit.episode(), story.violation(), listed);
         return new Saved(file, hit.episode().lines(), originalSteps, story);
     }
 

@@ -22,6 +22,7 @@ import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.nemesis.control.Node;
+import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -111,6 +113,19 @@ final class LockStepRun {
         Path partial = directory.path().resolve(name + ".partial");
         Files.writeString(partial, reproducer.format(List.of("Recorded on " + info.software() + ".", failure)));
         return Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Returns the violations that the baseline accepts. */
+    Stream<Occurrence> acceptedIn(Episode episode) {
+        if (target.baseline().entries().isEmpty()) {
+            return Stream.empty();
+        }
+        RunVerdict verdict = verdictOf(episode);
+        List<Anomaly> accepted = verdict.accepted().stream()
+                .flatMap(decision -> verdict.failuresOf(decision).stream())
+                .map(Failure::anomaly)
+                .toList();
+        return episode.violations().stream().filter(violation -> accepted.contains(violation.anomaly()));
     }
 
     /** Stores the comparison with the reference. */

@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
  * program. Immutable.
  *
  * @param system the name of the system, as for {@code --system}
- * @param old the violations that the reference build had in these steps, which do not fail a replay
+ * @param old the violations that the reference build had in these steps or that the baseline accepted, which do not
+ *     fail a replay
  */
 public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, List<Occurrence> old) {
     private static final String ARROW = "->";

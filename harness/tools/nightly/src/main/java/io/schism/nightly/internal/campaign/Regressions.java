@@ -5,8 +5,11 @@ import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.process.Sha256;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.report.Attribution;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
+import io.schism.results.Failure;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import java.io.IOException;
@@ -80,6 +83,45 @@ public final class Regressions {
         } catch (IOException e) {
             throw new IllegalArgumentException(file + " cannot be read; check its permissions", e);
         }
+    }
+
+    /**
+     * Returns the attributions of a replay. The bug of its file counts even if the reference has it or a baseline accepts
+     * it, because the file says that it was fixed.
+     *
+     * @param played the test that the replay has stored
+     * @param failed whether the replay has reported the failure that its file expects
+     * @param presumed the attributions that any other run with these failures would get
+     */
+    static List<Attribution> attribute(CampaignRun run, TestSpec played, boolean failed, List<Attribution> presumed) {
+        boolean lockStep = played.has(TestKey.STEPS);
+        List<Attribution> attributions = new ArrayList<>(presumed);
+        // Trials on the reference run in real time.
+        attributions.removeIf(found -> lockStep && found.undecided());
+        Fingerprint.group(run.target(), run.failures()).forEach((id, failures) -> {
+            if (failed && failures.stream().anyMatch(failure -> isBugOf(played, failure, run))) {
+                attributions.removeIf(found -> found.id().equals(id));
+                // Any other test is about no particular bug, so a baseline applies to it as usual.
+                if (lockStep || played.has(TestKey.EXPECT)) {
+                    attributions.add(new Attribution(
+                            id, Attribution.Origin.LAPSED, "a regression file expects this bug to be fixed"));
+                }
+            }
+        });
+        return attributions;
+    }
+
+    /** A file that expects nothing is about the unexplained failures of its run or, without any, about all of them. */
+    private static boolean isBugOf(TestSpec played, Failure failure, CampaignRun run) {
+        boolean unexplained = failure.bug().isEmpty();
+        return played.find(TestKey.EXPECT)
+                .map(expected -> Fingerprint.meets(expected, failure)
+                        && (unexplained
+                                || expected.bug().isEmpty()
+                                || expected.bug().equals(failure.bug())))
+                .orElse(unexplained
+                        || run.failures().stream()
+                                .noneMatch(other -> other.bug().isEmpty()));
     }
 
     /** Names the planned replays that have no conclusive run, none of which a campaign tolerates; empty if all have. */

@@ -17,6 +17,7 @@ import io.schism.results.Assessment;
 import io.schism.results.Failure;
 import io.schism.results.Incident;
 import io.schism.results.ReferenceComparison;
+import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.report.CommandLine;
@@ -332,13 +333,13 @@ final class RunExecutor {
                         .filter(first -> targets.stream().allMatch(CampaignTarget::unchanged)))
                 .map(found -> triage.presume(run, found, gate))
                 .orElse(List.of());
-        if (replay.filter(counts -> counts.failed > 0).isPresent()) {
-            // The bug of a regression file counts even if the reference has it. It is the unexplained one, if there is
-            // any.
-            List<String> bugs = failures.stream().map(Failure::bug).toList();
-            presumed = presumed.stream()
-                    .filter(found -> bugs.contains("") && bugs.contains(found.id()))
-                    .toList();
+        if (run.regression()) {
+            TestSpec played = stored.map(found -> found.path().resolve(TestFile.NAME))
+                    .filter(Files::isRegularFile)
+                    .map(TestFile::read)
+                    .orElse(TestSpec.EMPTY);
+            boolean failed = replay.map(counts -> counts.failed > 0).orElse(true);
+            presumed = Regressions.attribute(run, played, failed, presumed);
         }
         return run.withAttributions(presumed);
     }

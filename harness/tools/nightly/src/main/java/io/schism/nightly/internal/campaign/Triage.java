@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -138,7 +139,7 @@ final class Triage {
                 presumed.add(new Attribution(decision.id(), Origin.OLD, "a known bug of the release"));
             } else if (target.unchanged()) {
                 presumed.add(new Attribution(decision.id(), Origin.OLD, "nothing is changed"));
-            } else if (run.number() > 0) {
+            } else if (!run.canary()) {
                 presumed.add(new Attribution(decision.id(), Origin.PENDING, "not tried on the reference"));
             }
         }
@@ -180,8 +181,7 @@ final class Triage {
                 : target.replayOverrides().without(TestKey.SET);
         Replayer.Options options = new Replayer.Options(
                 plugins, schism, overrides, campaignDirectory.path().resolve("reproducers"));
-        return own.or(() -> catalog.find(id)
-                        .filter(bug -> bug.reproducer().isPresent() && !bug.documented() && isCustomBuild(run)))
+        return own.or(() -> catalog.find(id).filter(bug -> !bug.documented() && isCustomBuild(run)))
                 .flatMap(bug -> canaries.lapse(
                         target.name(),
                         bug.with("system", target.options().get(TestKey.SYSTEM)),
@@ -199,13 +199,20 @@ final class Triage {
     }
 
     private boolean needsTrials(CampaignRun run, String id) {
-        if (run.attribution(id).filter(own -> own.origin() == Origin.PENDING).isEmpty()) {
+        if (run.attribution(id).filter(Attribution::undecided).isEmpty()) {
             return false;
         }
-        List<Attribution> compared = attributions(run.target())
-                .filter(found -> found.id().equals(id) && found.origin() != Origin.PENDING)
-                .toList();
-        return compared.size() < MAX_COMPARISONS && compared.stream().allMatch(Attribution::undecided);
+        // Read again, because a comparison of an earlier run may have decided this one.
+        boolean pending = campaignDirectory.runs().stream()
+                .filter(current ->
+                        current.number() == run.number() && current.started().equals(run.started()))
+                .flatMap(current -> current.attribution(id).stream())
+                .anyMatch(own -> own.origin() == Origin.PENDING);
+        return pending
+                && attributions(run.target())
+                                .filter(found -> found.id().equals(id) && found.origin() == Origin.UNDECIDED)
+                                .count()
+                        < MAX_COMPARISONS;
     }
 
     private Attribution compare(CampaignRun run, Baseline.Decision decision, Gate gate) {
@@ -241,17 +248,24 @@ final class Triage {
     }
 
     /** A failing run that is to be played again. */
-    private record Subject(CampaignTarget target, Path directory, RecordedIncident incident) {
+    private record Subject(CampaignRun run, CampaignTarget target, Path directory, RecordedIncident incident) {
         /** The run's files may come from another machine, so only the matrix names programs and hosts. */
         TestSpec overrides() {
-            return target.replayOverrides().without(TestKey.BINARY);
+            Map<String, String> settings = new TreeMap<>(target.options().get(TestKey.SET));
+            if (run.regression()) {
+                // The settings of its file took precedence over the others.
+                settings.keySet().retainAll(run.test().get(TestKey.SET).keySet());
+            }
+            return target.replayOverrides().without(TestKey.BINARY, TestKey.SET).withSettings(settings);
         }
     }
 
     private Subject open(CampaignRun run, String id) {
-        CampaignTarget target = Rerun.of(run)
-                .flatMap(rerun -> rerun.targetAmong(targets))
-                .orElseThrow(() -> new IllegalArgumentException("it is not a run of this matrix"));
+        Optional<CampaignTarget> offered = run.regression()
+                ? CampaignTarget.named(run.target(), targets)
+                : Rerun.of(run).flatMap(rerun -> rerun.targetAmong(targets));
+        CampaignTarget target =
+                offered.orElseThrow(() -> new IllegalArgumentException("it is not a run of this matrix"));
         Path directory = campaignDirectory
                 .path()
                 .resolve(run.trustedDirectory()
@@ -260,7 +274,7 @@ final class Triage {
         if (!target.options().find(TestKey.SYSTEM).equals(Optional.of(incident.system()))) {
             throw new IllegalArgumentException("its run.json is of another system");
         }
-        return new Subject(target, directory, incident);
+        return new Subject(run, target, directory, incident);
     }
 
     /**

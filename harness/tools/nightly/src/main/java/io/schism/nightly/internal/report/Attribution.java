@@ -35,7 +35,7 @@ public record Attribution(
         NEW,
         /** The reference has the failure too. */
         OLD,
-        /** An entry accepts the failure, but its reproducer passes on the tested build, or a regression file expects a fix. */
+        /** No entry may accept the failure, because its reproducer passes, or a regression file expects it to be fixed. */
         LAPSED
     }
 

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs campaigns against a shell script that stands in for Schism and returns scripted verdicts. */
@@ -405,6 +406,39 @@ class CampaignIT {
         String tookEveryStep = diverges.replace("directory", "conclusive\\\": 1, \\\"directory");
         assertThat(fullCampaign(tookEveryStep, BUDGET.multipliedBy(3)).verdict())
                 .isEqualTo(Verdict.VALID);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "durability, 1, mine, INVALID",
+        "'durability, bug: ratis-unsafe-flush', 1, mine, VALID",
+        "linearizability, 0, mine, VALID",
+        "'', 1, mine, VALID",
+        "linearizability, 0, '', UNKNOWN"
+    })
+    void onlyTheBugOfARegressionFileOverrulesTheBaselineAndTheReference(
+            String expected, int failed, String bug, Verdict verdict) throws IOException {
+        Files.writeString(matrix, "targets: [{system: ratis, set: {read: logged}}]\nfaults: [kill, pause]");
+        baseline = new Baseline(KnownBug.parse("- {id: mine, reason: r, system: ratis, match: [{anomaly: lost}]}"));
+        regressions = Optional.of(Files.createDirectories(runs.resolve("regressions")));
+        Files.writeString(
+                regressions.get().resolve("a.yaml"),
+                "system: ratis\n" + (expected.isEmpty() ? "" : "expect: {guarantee: " + expected + "}\n"));
+        String losesAnElementInReplays = FAKE_SCHISM
+                        .formatted("valid", "invalid")
+                        .replace("directory", "conclusive\\\": 1, \\\"failed\\\": " + failed + ", \\\"directory")
+                + """
+                        [ $1 = replay ] || exit 0
+                        cp "$2" "$run/test.yaml"
+                        echo '{"verdict": "invalid", "checkers": [{"checker": "set", "verdict": "invalid"}],
+                          "failures": [{"checker": "set", "anomaly": "unexpected", "bug": "%1$s", "count": 1},
+                            {"checker": "set", "anomaly": "lost", "bug": "%1$s", "count": 1}]}' > "$run/verdict.json"
+                        """.formatted(bug);
+
+        CampaignReport report = fullCampaign(losesAnElementInReplays, BUDGET.multipliedBy(2));
+
+        assertThat(report.verdict()).as("%s %s", report.reason(), lines).isEqualTo(verdict);
+        assertThat(lines).noneMatch(line -> line.contains("not a run of this matrix"));
     }
 
     /** Runs two tests and a search on a script that passes for a fork of etcd. */
