@@ -85,11 +85,11 @@ public record Attribution(
                 .toList();
     }
 
-    private Attribution overruledBy(List<CampaignRun> runs, CampaignRun own) {
+    private Attribution overruledBy(List<CampaignRun> runs, CampaignRun run) {
         return runs.stream()
-                .filter(other -> other.target().equals(own.target()))
-                .flatMap(
-                        other -> other.attribution(id).filter(found -> !found.old() || mayExplain(other, own)).stream())
+                .filter(decided -> decided.target().equals(run.target()))
+                .flatMap(decided ->
+                        decided.attribution(id).filter(found -> !found.old() || mayExplain(decided, run)).stream())
                 .filter(found -> !found.undecided() && found.origin.compareTo(origin) > 0)
                 .max(Comparator.comparing(Attribution::origin))
                 .orElse(this);
@@ -99,9 +99,9 @@ public record Attribution(
      * Returns whether the bug behind one run could be behind another. A fingerprint names only the violated guarantee, so
      * a write that the reference loses in a power failure must not excuse one that is lost in a partition.
      */
-    private static boolean mayExplain(CampaignRun old, CampaignRun other) {
-        Set<String> suspects = faultFamilies(old);
-        return suspects.isEmpty() || !Collections.disjoint(suspects, faultFamilies(other));
+    private static boolean mayExplain(CampaignRun decided, CampaignRun run) {
+        Set<String> suspects = faultFamilies(decided);
+        return suspects.isEmpty() || !Collections.disjoint(suspects, faultFamilies(run));
     }
 
     private static Set<String> faultFamilies(CampaignRun run) {
