@@ -22,7 +22,7 @@ public class JgroupsStore extends StateMachineCluster implements ElectionTimeout
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
         if (!List.of("get", "logged").contains(setting("read"))) {
-            throw new IllegalArgumentException("read (" + setting("read") + ") must be get or logged");
+            throw new UsageException("read (" + setting("read") + ") must be get or logged");
         }
         List<String> command = new ArrayList<>(List.of(
                 "java",

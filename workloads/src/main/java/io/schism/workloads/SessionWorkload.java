@@ -1,5 +1,6 @@
 package io.schism.workloads;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.history.Operation;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
@@ -30,7 +31,7 @@ public interface SessionWorkload extends Workload {
         for (Class<?> capability : requiredCapabilities()) {
             if (session.capability(capability).isEmpty()) {
                 session.close();
-                throw new IllegalArgumentException("workload (" + name() + ") needs " + capability.getSimpleName()
+                throw new UsageException("workload (" + name() + ") needs " + capability.getSimpleName()
                         + ", which the system does not support; choose another system or workload");
             }
         }

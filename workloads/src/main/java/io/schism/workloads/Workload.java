@@ -1,6 +1,7 @@
 package io.schism.workloads;
 
 import io.schism.checkers.Checker;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.availability.Availability;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.liveness.Liveness;
@@ -39,7 +40,7 @@ public interface Workload {
      * Opens a client that is pinned to one node.
      *
      * @param node the zero-based node number
-     * @throws IllegalArgumentException if the system lacks a required capability; the message names it
+     * @throws UsageException if the system lacks a required capability; the message names it
      */
     Client open(SessionFactory stores, int node);
 
@@ -163,7 +164,7 @@ public interface Workload {
      * Returns the checkers of the workload's guarantee, for both runs and imported histories. Never empty.
      *
      * @param options the options of {@code schism check}; a run is checked with the defaults
-     * @throws IllegalArgumentException if an option has an invalid value
+     * @throws UsageException if an option has an invalid value
      */
     List<Checker> checkers(CheckerOptions options);
 

@@ -1,5 +1,6 @@
 package io.schism.workloads;
 
+import io.schism.checkers.UsageException;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.RevisionedStore.MultiVersionStore;
 import io.schism.workloads.client.RevisionedStore.RangeStore;
@@ -45,11 +46,11 @@ public record WorkloadOptions(
         capabilities = Set.copyOf(capabilities);
         extras = Set.copyOf(extras);
         if (!(rate >= 0) || rate > 1e9) {
-            throw new IllegalArgumentException("rate (" + rate
+            throw new UsageException("rate (" + rate
                     + ") must be between 0 and 1,000,000,000 operations per second; use 0 for no limit");
         }
         if (timeLimit.isNegative() || timeLimit.isZero()) {
-            throw new IllegalArgumentException("time limit (" + timeLimit + ") must be positive");
+            throw new UsageException("time limit (" + timeLimit + ") must be positive");
         }
     }
 
@@ -76,12 +77,12 @@ public record WorkloadOptions(
     /**
      * Returns the number of threads that share an independent key: two per node, or all threads if there are fewer.
      *
-     * @throws IllegalArgumentException if the concurrency cannot be divided into groups of that size
+     * @throws UsageException if the concurrency cannot be divided into groups of that size
      */
     public int threadsPerKey() {
         int groupSize = 2 * nodes();
         if (concurrency > groupSize && concurrency % groupSize != 0) {
-            throw new IllegalArgumentException("concurrency (" + concurrency + ") must be a multiple of " + groupSize
+            throw new UsageException("concurrency (" + concurrency + ") must be a multiple of " + groupSize
                     + " (two processes per node for each key), or less than that");
         }
         return Math.min(groupSize, concurrency);
@@ -89,7 +90,7 @@ public record WorkloadOptions(
 
     private static void positive(String name, int value) {
         if (value <= 0) {
-            throw new IllegalArgumentException(name + " (" + value + ") must be positive");
+            throw new UsageException(name + " (" + value + ") must be positive");
         }
     }
 
@@ -175,7 +176,7 @@ public record WorkloadOptions(
         /**
          * Builds the options.
          *
-         * @throws IllegalArgumentException if an option is out of range; the message names it
+         * @throws UsageException if an option is out of range; the message names it
          */
         public WorkloadOptions build() {
             int keyOperations = operationsPerKey > 0 ? operationsPerKey : keyOperations();

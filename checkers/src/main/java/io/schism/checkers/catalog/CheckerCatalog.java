@@ -2,6 +2,7 @@ package io.schism.checkers.catalog;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.IncrementalChecker;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.bank.Bank;
 import io.schism.checkers.bank.BankTotal;
 import io.schism.checkers.catalog.CheckerOptions.Name;
@@ -115,7 +116,7 @@ public final class CheckerCatalog {
     private static Checker register(String model, CheckerOptions options) {
         List<String> consistency = options.consistency();
         if (!List.of("linearizable", "sequential").containsAll(consistency)) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "--consistency (" + String.join(",", consistency) + ") must be linearizable or sequential for "
                             + model + "; for transactions use --model rw-register");
         }
@@ -132,7 +133,7 @@ public final class CheckerCatalog {
     /**
      * Creates the checker with the given name.
      *
-     * @throws IllegalArgumentException if the name is unknown or an option is invalid for this checker
+     * @throws UsageException if the name is unknown or an option is invalid for this checker
      */
     public static Checker named(String name, CheckerOptions options) {
         return entry(name).factory().apply(options);
@@ -141,19 +142,19 @@ public final class CheckerCatalog {
     /**
      * Creates the checker with the given name and the default options, for use while a history is being recorded.
      *
-     * @throws IllegalArgumentException if the name is unknown, or if the checker needs the whole history
+     * @throws UsageException if the name is unknown, or if the checker needs the whole history
      */
     public static IncrementalChecker incremental(String name) {
         if (named(name, CheckerOptions.ofDefaults()) instanceof IncrementalChecker checker) {
             return checker;
         }
-        throw new IllegalArgumentException("checker '" + name + "' needs the whole history; use named() instead");
+        throw new UsageException("checker '" + name + "' needs the whole history; use named() instead");
     }
 
     /**
      * Returns the options that the named checker uses.
      *
-     * @throws IllegalArgumentException if the name is unknown
+     * @throws UsageException if the name is unknown
      */
     public static Set<Name> optionsOf(String name) {
         return entry(name).options();
@@ -162,15 +163,14 @@ public final class CheckerCatalog {
     private static Entry entry(String name) {
         Entry entry = CHECKERS.get(name);
         if (entry == null) {
-            throw new IllegalArgumentException(
-                    "unknown checker '" + name + "'; use one of: " + String.join(", ", names()));
+            throw new UsageException("unknown checker '" + name + "'; use one of: " + String.join(", ", names()));
         }
         return entry;
     }
 
     private static boolean requiresRealTime(CheckerOptions options) {
         if (!List.of("linearizable", "strict-serializable").containsAll(options.consistency())) {
-            throw new IllegalArgumentException("--consistency (" + String.join(",", options.consistency())
+            throw new UsageException("--consistency (" + String.join(",", options.consistency())
                     + ") must be linearizable for set-full; omit it to allow stale reads");
         }
         return !options.consistency().isEmpty();
@@ -183,7 +183,7 @@ public final class CheckerCatalog {
         if (options.initial() instanceof List<?> elements && elements.stream().noneMatch(Objects::isNull)) {
             return List.copyOf(elements);
         }
-        throw new IllegalArgumentException(
+        throw new UsageException(
                 "initial value (" + options.initial() + ") must be a list of non-null elements, such as [1, 2]");
     }
 
@@ -194,7 +194,7 @@ public final class CheckerCatalog {
         if (options.initial() instanceof Long value) {
             return value;
         }
-        throw new IllegalArgumentException("initial value (" + options.initial() + ") must be an integer");
+        throw new UsageException("initial value (" + options.initial() + ") must be an integer");
     }
 
     private static Checker bank(CheckerOptions options) {
@@ -208,14 +208,14 @@ public final class CheckerCatalog {
             return Optional.empty();
         }
         if (!(options.initial() instanceof Map<?, ?> map)) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "initial value (" + options.initial()
                             + ") must be the total, such as 100, or a map from accounts to balances, such as {\"0\": 100, \"1\": 0}");
         }
         Map<String, Long> balances = new LinkedHashMap<>();
         map.forEach((account, balance) -> {
             if (!(balance instanceof Long amount)) {
-                throw new IllegalArgumentException(
+                throw new UsageException(
                         "the initial balance of account " + account + " (" + balance + ") must be an integer");
             }
             balances.put(String.valueOf(account), amount);

@@ -1,5 +1,6 @@
 package io.schism.checkers.catalog;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.model.NullRead;
 import io.schism.checkers.txn.IsolationOptions;
 import java.util.Collections;
@@ -112,7 +113,7 @@ public record CheckerOptions(
     /**
      * Converts these options to those of the transactional checkers, list-append and rw-register.
      *
-     * @throws IllegalArgumentException if a consistency model or anomaly is unknown
+     * @throws UsageException if a consistency model or anomaly is unknown
      */
     public IsolationOptions.Builder isolation() {
         IsolationOptions.Builder builder = IsolationOptions.builder()

@@ -1,5 +1,6 @@
 package io.schism.checkers.raft;
 
+import io.schism.checkers.UsageException;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -19,7 +20,7 @@ public record Quorums(Changes changes, Map<Integer, Integer> election, Map<Integ
     /**
      * Creates a declaration.
      *
-     * @throws IllegalArgumentException if a quorum is empty, or larger than its number of voters
+     * @throws UsageException if a quorum is empty, or larger than its number of voters
      */
     public Quorums {
         election = validated(election);
@@ -56,7 +57,7 @@ public record Quorums(Changes changes, Map<Integer, Integer> election, Map<Integ
     private static Map<Integer, Integer> validated(Map<Integer, Integer> sizes) {
         sizes.forEach((voters, size) -> {
             if (size < 1 || size > voters) {
-                throw new IllegalArgumentException(
+                throw new UsageException(
                         "a quorum of " + voters + " voters cannot have " + size + " members; use 1 to " + voters);
             }
         });

@@ -1,5 +1,6 @@
 package io.schism.checkers.spi;
 
+import io.schism.checkers.UsageException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
@@ -124,7 +125,7 @@ public final class Formats {
      * Parses the value of an option such as {@code 500MB}, in decimal units, and returns it in bytes.
      *
      * @param option the name of the option, for the error message
-     * @throws IllegalArgumentException if the text is not a size
+     * @throws UsageException if the text is not a size
      */
     public static long parseBytes(String option, String text) {
         if (text.equals("0")) {
@@ -132,8 +133,7 @@ public final class Formats {
         }
         Matcher size = SIZE.matcher(text.toUpperCase(Locale.ROOT));
         if (!size.matches()) {
-            throw new IllegalArgumentException(
-                    option + " (" + text + ") is not a size; write it as 500MB, 20GB or 1TB");
+            throw new UsageException(option + " (" + text + ") is not a size; write it as 500MB, 20GB or 1TB");
         }
         return new BigDecimal(size.group(1))
                 .scaleByPowerOfTen(3 * ("KMGT".indexOf(size.group(2)) + 1))

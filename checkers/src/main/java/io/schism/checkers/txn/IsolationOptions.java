@@ -1,5 +1,6 @@
 package io.schism.checkers.txn;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.txn.DependencyCycle.Order;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import java.util.List;
@@ -136,7 +137,7 @@ public final class IsolationOptions {
          * Sets the consistency models to check, replacing the previous ones. With no models, only {@link #anomalies}
          * are forbidden.
          *
-         * @throws IllegalArgumentException if a name is unknown; the message lists the valid names
+         * @throws UsageException if a name is unknown; the message lists the valid names
          */
         public Builder consistencyModels(String... names) {
             consistencyModels = known("consistency model", Lattice.models(), names);
@@ -146,7 +147,7 @@ public final class IsolationOptions {
         /**
          * Sets the anomalies to forbid in addition to those that the models forbid.
          *
-         * @throws IllegalArgumentException if a name is unknown; the message lists the valid names
+         * @throws UsageException if a name is unknown; the message lists the valid names
          */
         public Builder anomalies(String... names) {
             anomalies = known("anomaly", Lattice.anomalies(), names);
@@ -215,7 +216,7 @@ public final class IsolationOptions {
         private static Set<String> known(String kind, Set<String> known, String... names) {
             for (String name : names) {
                 if (!known.contains(name)) {
-                    throw new IllegalArgumentException(
+                    throw new UsageException(
                             "unknown " + kind + " \"" + name + "\"; use one of " + String.join(", ", known));
                 }
             }

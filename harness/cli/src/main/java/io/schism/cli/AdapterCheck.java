@@ -1,9 +1,9 @@
 package io.schism.cli;
 
 import io.schism.api.system.ContractReport;
+import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Interrupts;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
@@ -80,8 +80,6 @@ final class AdapterCheck {
                     options.build(), line -> print(err, line), result -> print(out, result.toString()));
             print(out, report.summary());
             return report.passed() ? ExitCode.VALID : ExitCode.INVALID;
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
         }
     }
 

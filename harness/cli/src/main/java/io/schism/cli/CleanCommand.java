@@ -6,7 +6,6 @@ import io.schism.api.spi.file.ScratchFiles;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.store.RunDirectory;
@@ -84,11 +83,7 @@ final class CleanCommand extends Subcommand {
     }
 
     private void validateHosts() {
-        try {
-            RunConfiguration.checkHosts(plugins(), plugins().environmentForHosts(), hosts, hosts.size());
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
+        RunConfiguration.checkHosts(plugins(), plugins().environmentForHosts(), hosts, hosts.size());
     }
 
     /**

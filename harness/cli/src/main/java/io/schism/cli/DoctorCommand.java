@@ -5,11 +5,11 @@ import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.spi.image.ImageStore;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.plan.FaultLabel;
@@ -186,22 +186,18 @@ final class DoctorCommand extends Subcommand {
 
     /** Returns the environment of {@code --hosts}, or else all that run nodes on this machine. */
     private List<EnvironmentProvider> selectedEnvironments() {
-        try {
-            if (environment != null || !hosts.isEmpty()) {
-                EnvironmentProvider named = environment == null
-                        ? plugins().environmentForHosts()
-                        : plugins().environment(environment);
-                RunConfiguration.checkHosts(plugins(), named, hosts, hosts.size());
-                if (!hosts.isEmpty()) {
-                    return List.of(named);
-                }
+        if (environment != null || !hosts.isEmpty()) {
+            EnvironmentProvider named = environment == null
+                    ? plugins().environmentForHosts()
+                    : plugins().environment(environment);
+            RunConfiguration.checkHosts(plugins(), named, hosts, hosts.size());
+            if (!hosts.isEmpty()) {
+                return List.of(named);
             }
-            return plugins().environments().stream()
-                    .filter(provider -> provider.placement().onThisMachine())
-                    .toList();
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
         }
+        return plugins().environments().stream()
+                .filter(provider -> provider.placement().onThisMachine())
+                .toList();
     }
 
     /** Returns the availability of every fault, by environment and system. */

@@ -1,10 +1,10 @@
 package io.schism.cli;
 
 import io.schism.api.system.ReleaseFetcher;
+import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.results.spi.report.CommandLine;
 import java.net.URI;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ final class FetchCommand extends Subcommand {
     }
 
     private ReleaseFetcher.Installed fetch(ReleaseFetcher fetcher, String version) {
-        return UsageException.ifInvalid(() -> fetcher.fetch(version, Optional.ofNullable(mirror), err()::println));
+        return fetcher.fetch(version, Optional.ofNullable(mirror), err()::println);
     }
 
     private ReleaseFetcher fetcher() {

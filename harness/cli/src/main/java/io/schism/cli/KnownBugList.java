@@ -1,8 +1,8 @@
 package io.schism.cli;
 
 import io.schism.api.bugs.KnownBugs;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestSpec;

@@ -2,10 +2,10 @@ package io.schism.cli;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.ReportFormat;
+import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.SafeWriter;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.plugin.Plugins;
@@ -77,7 +77,7 @@ public final class Main implements Runnable, Subcommand.Root {
     void plugin(String path) {
         try {
             userPlugins = Optional.of(Plugins.withUsers(path));
-        } catch (IllegalArgumentException e) {
+        } catch (UsageException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
     }

@@ -1,12 +1,12 @@
 package io.schism.cli;
 
+import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.BaselineReader;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.TestOptions;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.spec.TestKey;
@@ -101,14 +101,14 @@ final class ReplayCommand extends Subcommand {
         if (against.isPresent() && (binary.isEmpty() || binary.equals(against))) {
             throw new UsageException("--against needs another build to compare with; name the fixed one with --binary");
         }
-        Replayer.Recording recording = UsageException.ifInvalid(() -> Replayer.open(path, options(given)));
+        Replayer.Recording recording = Replayer.open(path, options(given));
         boolean once = repeat.isEmpty() && against.isEmpty();
         Consumer<String> progress =
                 json || (times == 1 && against.isEmpty() && recording.attempts() == 1) ? line -> {} : out()::println;
         ReplaySeries replays =
                 new ReplaySeries(recording, binary, against, once ? Optional.empty() : Optional.of(times), progress);
         try (Interrupts interrupts = Interrupts.handledBy(replays::stop)) {
-            ReplaySeries.Result result = UsageException.ifInvalid(replays::run);
+            ReplaySeries.Result result = replays.run();
             (json ? List.of(Json.line(result.json())) : result.lines()).forEach(out()::println);
             out().flush();
             return ExitCode.of(result.verdict()).number();

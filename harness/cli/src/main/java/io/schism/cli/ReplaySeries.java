@@ -1,5 +1,6 @@
 package io.schism.cli;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Recording;
@@ -98,7 +99,7 @@ final class ReplaySeries {
     /**
      * Plays the trials. One that is inconclusive is repeated, and a failure on a single build is followed by its control.
      *
-     * @throws IllegalArgumentException if a binary, a setting or an option is rejected
+     * @throws UsageException if a binary, a setting or an option is rejected
      */
     Result run() {
         TrialSeries.alternate(

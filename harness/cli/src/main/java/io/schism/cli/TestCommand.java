@@ -3,13 +3,13 @@ package io.schism.cli;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.environment.provider.Placement;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.BaselineReader;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.LivePage;
 import io.schism.cli.spi.console.RunSeries;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.TestOptions;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.options.TestNames;
@@ -89,8 +89,7 @@ final class TestCommand extends Subcommand {
             return 0;
         }
         TestSpec given = TestOptions.given(spec);
-        TestSpec test = UsageException.ifInvalid(() ->
-                        file.map(path -> TestFile.read(path, input -> TestNames.read(input, given, plugins()))))
+        TestSpec test = file.map(path -> TestFile.read(path, input -> TestNames.read(input, given, plugins())))
                 .orElse(TestSpec.EMPTY)
                 .overriddenBy(given);
         Optional<Baseline> baseline = BaselineReader.load(plugins(), baselines, json ? line -> {} : err()::println);

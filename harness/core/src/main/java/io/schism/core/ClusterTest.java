@@ -13,6 +13,7 @@ import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.internal.request.AccompaniedRun;
 import io.schism.core.internal.request.NoWorkload;
@@ -79,7 +80,7 @@ public final class ClusterTest {
         }
         Plugins plugins = Plugins.installed();
         if (!plugins.systemNames().contains(containers.system())) {
-            throw new IllegalArgumentException("system (" + containers.system() + ") is not on the class path; add its"
+            throw new UsageException("system (" + containers.system() + ") is not on the class path; add its"
                     + " module, such as io.schism:schism-" + containers.system() + ", to the test's dependencies");
         }
         ClusterTest test = new ClusterTest(plugins.system(containers.system()));
@@ -108,7 +109,7 @@ public final class ClusterTest {
      * {@linkplain Database#capabilities capabilities}. With {@code none}, only your own code sends requests; see
      * {@link #start}.
      *
-     * @throws IllegalArgumentException if the name is unknown
+     * @throws UsageException if the name is unknown
      */
     public ClusterTest workload(String name) {
         this.specification = specificationOf(system, name);
@@ -123,7 +124,7 @@ public final class ClusterTest {
      * {@code boolean} or {@code String}. The class needs a no-argument constructor, {@code equals} and
      * {@code hashCode}.
      *
-     * @throws IllegalArgumentException if the class does not meet these requirements
+     * @throws UsageException if the class does not meet these requirements
      */
     public ClusterTest specification(Class<?> sequential) {
         this.specification = ClientWorkloads.specifiedBy(sequential);
@@ -135,7 +136,7 @@ public final class ClusterTest {
      * A {@link Cluster} supports {@code kill}, {@code pause} and {@code partition} if it is {@link Killable},
      * {@link Pausable} or {@link Partitionable}.
      *
-     * @throws IllegalArgumentException if a {@link Cluster} does not support a fault
+     * @throws UsageException if a {@link Cluster} does not support a fault
      */
     public ClusterTest faults(String... names) {
         if (system instanceof ClusterProvider cluster) {
@@ -209,7 +210,7 @@ public final class ClusterTest {
     public Outcome run() {
         RunConfiguration configuration = configuration();
         if (configuration.selectedWorkload() instanceof NoWorkload) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "workload (none) checks nothing by itself; choose another, or run your own code with start()");
         }
         RunOutcome outcome = new TestRun(configuration, line -> {}).execute();
@@ -234,7 +235,7 @@ public final class ClusterTest {
                 && cluster.alreadyRunning()
                 && !(workload instanceof NoWorkload)
                 && !ClientWorkloads.usesOperations(workload)) {
-            throw new IllegalArgumentException("workload (" + workload.name()
+            throw new UsageException("workload (" + workload.name()
                     + ") needs an empty cluster; start the cluster for each test instead of sharing it");
         }
         return options.system(system)

@@ -3,6 +3,7 @@ package io.schism.core;
 import io.schism.api.cluster.ApplicationProcess;
 import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.Leadership;
+import io.schism.checkers.UsageException;
 import io.schism.core.internal.request.AccompaniedRun;
 import io.schism.core.internal.request.ApplicationLog;
 import io.schism.core.spi.run.LiveCluster;
@@ -34,7 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Each method that injects a fault returns once a measurement has verified its effect. If that takes more than 30 s,
  * or the fault cannot be injected, it heals the fault and throws an {@link IllegalStateException}. It throws an {@link
- * IllegalArgumentException} if a node is unknown or the cluster does not support the fault. Faults may overlap.
+ * UsageException} if a node is unknown or the cluster does not support the fault. Faults may overlap.
  *
  * <p>Nodes are named {@code n1}, {@code n2}, and so on. To inject faults into your application, add an {@link
  * #instance}. Thread-safe.
@@ -125,7 +126,7 @@ public final class RunningCluster implements AutoCloseable {
     public InjectedFault partition(String... minority) {
         int size = nodes().size() / 2;
         if (Set.of(minority).size() != size) {
-            throw new IllegalArgumentException("a partition of " + nodes().size() + " nodes has " + size
+            throw new UsageException("a partition of " + nodes().size() + " nodes has " + size
                     + " on its smaller side, not " + minority.length + "; use isolate for single nodes");
         }
         return inject("partition", "random-halves", List.of(minority), Map.of());
@@ -178,7 +179,7 @@ public final class RunningCluster implements AutoCloseable {
     private InjectedFault inject(
             String family, String variant, List<String> nodes, Map<String, String> parameters, Runnable provoke) {
         if (nodes.isEmpty()) {
-            throw new IllegalArgumentException(family + " has no target; name at least one of " + nodes());
+            throw new UsageException(family + " has no target; name at least one of " + nodes());
         }
         Map<String, String> all = new HashMap<>(parameters);
         all.put(
@@ -199,7 +200,7 @@ public final class RunningCluster implements AutoCloseable {
      * Adds an instance of your application that runs in this JVM, or anywhere else on this machine.
      *
      * @param name up to 31 lower-case letters, digits and dashes, starting with a letter
-     * @throws IllegalArgumentException if the name is malformed, is {@code test}, or belongs to a node or an instance
+     * @throws UsageException if the name is malformed, is {@code test}, or belongs to a node or an instance
      */
     public synchronized ApplicationInstance instance(String name) {
         if (finished) {
@@ -208,7 +209,7 @@ public final class RunningCluster implements AutoCloseable {
         if (cluster.environment().nodes().contains(new Node(name))
                 || instances.containsKey(name)
                 || name.equals(ApplicationLog.TEST)) {
-            throw new IllegalArgumentException("instance name (" + name + ") is taken; choose another");
+            throw new UsageException("instance name (" + name + ") is taken; choose another");
         }
         ApplicationInstance instance = new ApplicationInstance(name, cluster, run.log());
         instances.put(name, instance);

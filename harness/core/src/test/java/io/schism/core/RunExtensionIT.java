@@ -1,7 +1,7 @@
 package io.schism.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.schism.api.event.EventChecker;
 import io.schism.api.event.EventStream;
@@ -11,6 +11,7 @@ import io.schism.api.event.RunEvent.OperationRecorded;
 import io.schism.api.event.RunEvent.ProcessStarting;
 import io.schism.api.event.RunExtension;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.ClusterProvider;
@@ -78,7 +79,7 @@ class RunExtensionIT {
 
     @Test
     void leavesNoDirectoryWhenAnOptionIsRejected() throws IOException {
-        assertThatIllegalArgumentException().isThrownBy(prepare(Rejecting.class)::execute);
+        assertThatExceptionOfType(UsageException.class).isThrownBy(prepare(Rejecting.class)::execute);
 
         assertThat(runs.resolve("register")).doesNotExist();
     }
@@ -102,7 +103,7 @@ class RunExtensionIT {
     public static final class Rejecting implements RunExtension {
         @Override
         public void attach(Run run) {
-            throw new IllegalArgumentException("unusable option");
+            throw new UsageException("unusable option");
         }
     }
 

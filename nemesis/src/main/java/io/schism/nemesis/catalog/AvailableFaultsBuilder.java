@@ -1,5 +1,6 @@
 package io.schism.nemesis.catalog;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.catalog.FaultSelection.Item;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
@@ -61,16 +62,15 @@ final class AvailableFaultsBuilder {
 
     private void addNamed(Item item, FaultVariant variant) {
         if (keepQuorum && variant.canBreakQuorum()) {
-            throw new IllegalArgumentException("fault (" + item
+            throw new UsageException("fault (" + item
                     + ") can break the quorum, which --keep-quorum forbids; remove the fault or the option");
         }
         variant.unsupportedReason(controls).ifPresent(reason -> {
             throw unsupported(item, reason);
         });
         if (!include(item, variant)) {
-            throw new IllegalArgumentException(
-                    "fault (" + item + ") has no target that matches --targets, --intensity and"
-                            + " --keep-quorum; name one, such as " + item.fault() + ":" + variant.name() + "@one");
+            throw new UsageException("fault (" + item + ") has no target that matches --targets, --intensity and"
+                    + " --keep-quorum; name one, such as " + item.fault() + ":" + variant.name() + "@one");
         }
     }
 
@@ -90,7 +90,7 @@ final class AvailableFaultsBuilder {
         }
         if (!anyIncluded && !selection.everything()) {
             throw unsupported.isEmpty()
-                    ? new IllegalArgumentException("fault (" + item
+                    ? new UsageException("fault (" + item
                             + ") has no variant that matches --targets, --intensity and"
                             + " --keep-quorum; name one, such as "
                             + FaultLabel.of(
@@ -152,7 +152,7 @@ final class AvailableFaultsBuilder {
                 .toList();
     }
 
-    private static IllegalArgumentException unsupported(Item item, String reason) {
-        return new IllegalArgumentException("fault (" + item + ") is not supported here: " + reason);
+    private static UsageException unsupported(Item item, String reason) {
+        return new UsageException("fault (" + item + ") is not supported here: " + reason);
     }
 }

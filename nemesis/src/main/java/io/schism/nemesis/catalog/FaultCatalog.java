@@ -1,5 +1,6 @@
 package io.schism.nemesis.catalog;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.EventSource;
@@ -29,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The catalog of all known faults. Immutable. Unknown names cause an {@link IllegalArgumentException} that lists the
+ * The catalog of all known faults. Immutable. Unknown names cause a {@link UsageException} that lists the
  * valid ones.
  */
 public final class FaultCatalog {
@@ -50,13 +51,13 @@ public final class FaultCatalog {
         Set<String> events = new HashSet<>();
         for (EventSource source : eventSources) {
             if (!events.add(source.name())) {
-                throw new IllegalArgumentException("two event sources have the name " + source.name());
+                throw new UsageException("two event sources have the name " + source.name());
             }
         }
         Set<String> seen = new HashSet<>();
         for (FaultFamily family : families) {
             if (!seen.add(family.name())) {
-                throw new IllegalArgumentException("two fault families have the name " + family.name());
+                throw new UsageException("two fault families have the name " + family.name());
             }
         }
     }
@@ -101,9 +102,8 @@ public final class FaultCatalog {
         return eventSources.stream()
                 .filter(source -> source.name().equals(trigger.event()))
                 .findFirst()
-                .orElseThrow(
-                        () -> new IllegalArgumentException("event (" + trigger.event() + ") is not known; use one of "
-                                + eventSources.stream().map(EventSource::name).collect(Collectors.joining(", "))));
+                .orElseThrow(() -> new UsageException("event (" + trigger.event() + ") is not known; use one of "
+                        + eventSources.stream().map(EventSource::name).collect(Collectors.joining(", "))));
     }
 
     /** Returns the families in display order. */
@@ -116,16 +116,15 @@ public final class FaultCatalog {
         return families.stream()
                 .filter(family -> family.name().equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () -> new IllegalArgumentException("fault (" + name + ") is not known; use none, all or any of "
-                                + families.stream().map(FaultFamily::name).collect(Collectors.joining(", "))));
+                .orElseThrow(() -> new UsageException("fault (" + name + ") is not known; use none, all or any of "
+                        + families.stream().map(FaultFamily::name).collect(Collectors.joining(", "))));
     }
 
     /** Returns a variant of a family, such as {@code halves} of {@code partition}. */
     public FaultVariant variant(String fault, String name) {
         FaultFamily family = family(fault);
         return family.variant(name)
-                .orElseThrow(() -> new IllegalArgumentException("variant (" + name + ") of fault " + fault
+                .orElseThrow(() -> new UsageException("variant (" + name + ") of fault " + fault
                         + " is not known; its variants are "
                         + family.variants().stream().map(FaultVariant::name).collect(Collectors.joining(", "))));
     }
@@ -134,7 +133,7 @@ public final class FaultCatalog {
      * Parses a value of {@code --faults}: {@code none}, {@code all}, or a list such as
      * {@code partition,kill@leader,clock:bump@one}.
      *
-     * @throws IllegalArgumentException if the value is malformed or names an unknown fault
+     * @throws UsageException if the value is malformed or names an unknown fault
      */
     public FaultSelection parse(String list) {
         return FaultSelection.parse(this, list);
@@ -166,7 +165,7 @@ public final class FaultCatalog {
      * Returns the selected faults that this environment and system support.
      *
      * @param keepQuorum whether to exclude faults that target a majority
-     * @throws IllegalArgumentException if a fault that was requested by name is unsupported
+     * @throws UsageException if a fault that was requested by name is unsupported
      */
     public AvailableFaults availableFaults(
             FaultSelection selection, Controls controls, Intensity profile, boolean keepQuorum) {
@@ -176,7 +175,7 @@ public final class FaultCatalog {
     /**
      * Checks that every fault in the plan exists and accepts its parameters, and likewise every trigger.
      *
-     * @throws IllegalArgumentException for the first invalid fault, listing the valid names or values
+     * @throws UsageException for the first invalid fault, listing the valid names or values
      */
     public void check(Plan plan) {
         for (PlannedFault fault : plan.faults()) {
@@ -189,7 +188,7 @@ public final class FaultCatalog {
      * Runs {@link #check(Plan)} and also checks that the run's environment and system provide the controls that every
      * fault needs.
      *
-     * @throws IllegalArgumentException for the first invalid or unsupported fault
+     * @throws UsageException for the first invalid or unsupported fault
      */
     public void check(Plan plan, Controls controls) {
         check(plan);
@@ -197,8 +196,7 @@ public final class FaultCatalog {
             variant(fault.fault(), fault.variant())
                     .unsupportedReason(fault, controls)
                     .ifPresent(reason -> {
-                        throw new IllegalArgumentException(
-                                "fault " + fault.label() + " is not supported here: " + reason);
+                        throw new UsageException("fault " + fault.label() + " is not supported here: " + reason);
                     });
             TriggerValidation.checkSupported(fault, this, controls);
         }

@@ -1,5 +1,6 @@
 package io.schism.nemesis.catalog;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.plan.FaultLabel;
@@ -78,7 +79,7 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
         Set<Item> items = new LinkedHashSet<>();
         for (String token : tokens) {
             if (token.isEmpty()) {
-                throw new IllegalArgumentException("faults (" + list
+                throw new UsageException("faults (" + list
                         + ") has an empty item; use none, all or a list such as partition,kill,pause");
             }
             items.add(item(catalog, token));
@@ -89,7 +90,7 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
     private static FaultSelection noneOrAll(FaultCatalog catalog, String list, List<String> tokens) {
         boolean everything = tokens.contains("all");
         if (tokens.size() > 1 && !(everything && tokens.stream().allMatch(FaultSelection::isAllOrExclusion))) {
-            throw new IllegalArgumentException("faults (" + list + ") mixes " + (everything ? "all" : "none")
+            throw new UsageException("faults (" + list + ") mixes " + (everything ? "all" : "none")
                     + " with other faults; "
                     + (everything ? "all accepts only exclusions, such as all,-corrupt-file" : "use none alone"));
         }
@@ -120,7 +121,7 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
             return new Item(family.name(), Optional.of(target.id()), Optional.empty());
         }
         if (family.variants().stream().noneMatch(variant -> variant.targets().contains(target))) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "fault " + family.name() + " does not support the target " + target.id() + "; use one of "
                             + family.variants().stream()
                                     .map(variant -> FaultLabel.of(family.name(), variant.name()))
@@ -141,7 +142,7 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
         }
         FaultVariant variant = catalog.variant(name.substring(0, colon), name.substring(colon + 1));
         if (target.isPresent() && variant.targets().isEmpty()) {
-            throw new IllegalArgumentException("fault (" + token + ") does not accept @"
+            throw new UsageException("fault (" + token + ") does not accept @"
                     + target.get().id() + "; use " + FaultLabel.of(name.substring(0, colon), variant.name()));
         }
         return new Item(name.substring(0, colon), Optional.of(variant.name()), target);

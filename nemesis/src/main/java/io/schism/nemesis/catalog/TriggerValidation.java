@@ -1,5 +1,6 @@
 package io.schism.nemesis.catalog;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.plan.PlannedFault;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Rejects triggers that could never fire with an {@link IllegalArgumentException}, before the run starts. */
+/** Rejects triggers that could never fire with a {@link UsageException}, before the run starts. */
 final class TriggerValidation {
     private TriggerValidation() {}
 
@@ -69,7 +70,7 @@ final class TriggerValidation {
         }
     }
 
-    private static IllegalArgumentException invalid(String what, PlannedFault fault, String problem) {
-        return new IllegalArgumentException(what + " of fault " + fault.id() + ", " + fault.label() + ", " + problem);
+    private static UsageException invalid(String what, PlannedFault fault, String problem) {
+        return new UsageException(what + " of fault " + fault.id() + ", " + fault.label() + ", " + problem);
     }
 }

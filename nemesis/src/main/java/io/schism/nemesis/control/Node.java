@@ -2,6 +2,7 @@ package io.schism.nemesis.control;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.schism.checkers.UsageException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -25,7 +26,7 @@ public record Node(@JsonValue String name) implements Comparable<Node> {
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public Node {
         if (!name.matches("[a-z][a-z0-9-]{0,30}")) {
-            throw new IllegalArgumentException("node name (" + name
+            throw new UsageException("node name (" + name
                     + ") must start with a letter and contain only lower-case letters, digits and dashes");
         }
     }

@@ -1,5 +1,6 @@
 package io.schism.nemesis.family;
 
+import io.schism.checkers.UsageException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -18,12 +19,11 @@ public record FaultFamily(String name, String summary, List<FaultVariant> varian
         Set<String> seen = new HashSet<>();
         for (FaultVariant variant : variants) {
             if (!seen.add(variant.name())) {
-                throw new IllegalArgumentException(
-                        "fault family " + name + " has two variants named " + variant.name());
+                throw new UsageException("fault family " + name + " has two variants named " + variant.name());
             }
         }
         if (variants.isEmpty()) {
-            throw new IllegalArgumentException("fault family " + name + " has no variant");
+            throw new UsageException("fault family " + name + " has no variant");
         }
     }
 

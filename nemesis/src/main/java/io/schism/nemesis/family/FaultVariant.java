@@ -1,5 +1,6 @@
 package io.schism.nemesis.family;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
@@ -176,7 +177,7 @@ public final class FaultVariant {
     /**
      * Validates the parameters of a planned fault.
      *
-     * @throws IllegalArgumentException for the first unknown parameter or invalid value, listing the valid ones
+     * @throws UsageException for the first unknown parameter or invalid value, listing the valid ones
      */
     public void check(PlannedFault planned) {
         Map<String, Parameter<?>> known = new LinkedHashMap<>();
@@ -188,11 +189,11 @@ public final class FaultVariant {
                 .forEach((key, value) -> {
                     Parameter<?> parameter = known.get(key);
                     if (parameter == null) {
-                        throw new IllegalArgumentException("parameter (" + key + ")" + context
-                                + "is not known; use one of " + String.join(", ", known.keySet()));
+                        throw new UsageException("parameter (" + key + ")" + context + "is not known; use one of "
+                                + String.join(", ", known.keySet()));
                     }
                     if (!parameter.accepts(value)) {
-                        throw new IllegalArgumentException(
+                        throw new UsageException(
                                 "parameter " + key + " (" + value + ")" + context + "must be " + parameter.range());
                     }
                 });

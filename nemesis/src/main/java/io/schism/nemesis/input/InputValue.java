@@ -1,5 +1,6 @@
 package io.schism.nemesis.input;
 
+import io.schism.checkers.UsageException;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +28,7 @@ import org.yaml.snakeyaml.nodes.Tag;
  * stay text, so that YAML turns neither {@code 3.10} into 3.1 nor {@code off} into false. Parsing constructs no objects
  * from tags. Immutable.
  *
- * <p>A method that meets a value of the wrong shape throws an {@link IllegalArgumentException}, whose message names the
+ * <p>A method that meets a value of the wrong shape throws a {@link UsageException}, whose message names the
  * key and, for YAML, the line.
  */
 public final class InputValue {
@@ -88,10 +89,9 @@ public final class InputValue {
                 }
             }
         } catch (MarkedYAMLException e) {
-            throw new IllegalArgumentException(
-                    prefix(lineOf(e.getProblemMark())) + "invalid YAML: " + e.getProblem(), e);
+            throw new UsageException(prefix(lineOf(e.getProblemMark())) + "invalid YAML: " + e.getProblem(), e);
         } catch (YAMLException e) {
-            throw new IllegalArgumentException("unsupported YAML: " + e.getMessage(), e);
+            throw new UsageException("unsupported YAML: " + e.getMessage(), e);
         }
         return documents;
     }
@@ -118,7 +118,7 @@ public final class InputValue {
             return new InputValue(key, line, lastLineOf(members.values(), line), members);
         }
         if (node.getTag().equals(Tag.NULL)) {
-            throw new IllegalArgumentException(prefix(line) + key + " has no value; set one or remove the key");
+            throw new UsageException(prefix(line) + key + " has no value; set one or remove the key");
         }
         Mark end = node.getEndMark(); // that of a block scalar follows its line break
         return new InputValue(key, line, lineOf(end) - (end.getColumn() == 0 ? 1 : 0), ((ScalarNode) node).getValue());
@@ -254,12 +254,12 @@ public final class InputValue {
         });
     }
 
-    /** Runs code that interprets this value, and adds the line to an {@link IllegalArgumentException} that it throws. */
+    /** Runs code that interprets this value, and adds the line to a {@link UsageException} that it throws. */
     public <T> T interpret(Supplier<T> interpretation) {
         try {
             return interpretation.get();
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(prefix(line) + e.getMessage(), e);
+        } catch (UsageException e) {
+            throw new UsageException(prefix(line) + e.getMessage(), e);
         }
     }
 
@@ -272,12 +272,12 @@ public final class InputValue {
     }
 
     /** Returns an exception that names this value, followed by a problem such as {@code must be positive}. */
-    public IllegalArgumentException invalid(String problem) {
+    public UsageException invalid(String problem) {
         return error(key + (isScalar() ? " (" + text().replaceAll("\\R", " ") + ") " : " ") + problem);
     }
 
     /** Returns an exception that adds only the line to a message. */
-    public IllegalArgumentException error(String message) {
-        return new IllegalArgumentException(prefix(line) + message);
+    public UsageException error(String message) {
+        return new UsageException(prefix(line) + message);
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.nemesis.plan;
 
+import io.schism.checkers.UsageException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,7 +55,7 @@ public record AvailableFaults(List<Family> families, List<SkippedVariant> skippe
         public Family {
             variants = List.copyOf(variants);
             if (variants.isEmpty()) {
-                throw new IllegalArgumentException("fault family (" + name + ") has no variant to choose from");
+                throw new UsageException("fault family (" + name + ") has no variant to choose from");
             }
         }
     }

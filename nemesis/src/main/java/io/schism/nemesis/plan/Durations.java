@@ -1,5 +1,6 @@
 package io.schism.nemesis.plan;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.input.InputValue;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -65,7 +66,7 @@ public final class Durations {
     /**
      * Reads a duration from a file or an option.
      *
-     * @throws IllegalArgumentException if it is malformed or negative
+     * @throws UsageException if it is malformed or negative
      */
     public static Duration read(InputValue input) {
         Duration duration =

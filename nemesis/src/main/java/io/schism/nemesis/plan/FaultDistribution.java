@@ -1,5 +1,6 @@
 package io.schism.nemesis.plan;
 
+import io.schism.checkers.UsageException;
 import java.time.Duration;
 
 /**
@@ -29,13 +30,13 @@ public record FaultDistribution(
 
     public FaultDistribution {
         if (timeLimit.isNegative() || timeLimit.isZero()) {
-            throw new IllegalArgumentException("time limit (" + timeLimit + ") must be positive, such as 30s");
+            throw new UsageException("time limit (" + timeLimit + ") must be positive, such as 30s");
         }
         if (interval.isNegative() || interval.isZero()) {
-            throw new IllegalArgumentException("fault interval (" + interval + ") must be positive, such as 5s");
+            throw new UsageException("fault interval (" + interval + ") must be positive, such as 5s");
         }
         if (shortestHold.isNegative() || longestHold.compareTo(shortestHold) < 0) {
-            throw new IllegalArgumentException("the hold range (" + shortestHold + " to " + longestHold
+            throw new UsageException("the hold range (" + shortestHold + " to " + longestHold
                     + ") is invalid; give the shorter, non-negative time first");
         }
     }

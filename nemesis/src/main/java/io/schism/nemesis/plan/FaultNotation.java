@@ -1,5 +1,6 @@
 package io.schism.nemesis.plan;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.input.InputValue;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
 import java.time.Duration;
@@ -21,7 +22,7 @@ public final class FaultNotation {
      *
      * @param position its place in the plan, counted from 1; the default of its id, and so of its seed
      * @param resolver returns the scalar to use for a time, a parameter or a condition
-     * @throws IllegalArgumentException if it is malformed
+     * @throws UsageException if it is malformed
      */
     public static PlannedFault read(InputValue step, int position, UnaryOperator<InputValue> resolver) {
         FaultLabel label = step.find("fault")

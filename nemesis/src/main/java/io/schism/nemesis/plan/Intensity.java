@@ -1,5 +1,6 @@
 package io.schism.nemesis.plan;
 
+import io.schism.checkers.UsageException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.stream.Collectors;
@@ -69,13 +70,13 @@ public enum Intensity {
     /**
      * Parses a value returned by {@link #id()}.
      *
-     * @throws IllegalArgumentException if the value is unknown; the message lists the valid ones
+     * @throws UsageException if the value is unknown; the message lists the valid ones
      */
     public static Intensity parse(String id) {
         return Arrays.stream(values())
                 .filter(intensity -> intensity.id().equals(id))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("intensity (" + id + ") is not known; use one of "
+                .orElseThrow(() -> new UsageException("intensity (" + id + ") is not known; use one of "
                         + Arrays.stream(values()).map(Intensity::id).collect(Collectors.joining(", "))));
     }
 }

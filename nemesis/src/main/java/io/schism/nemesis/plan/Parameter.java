@@ -1,5 +1,6 @@
 package io.schism.nemesis.plan;
 
+import io.schism.checkers.UsageException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -229,11 +230,10 @@ public final class Parameter<T> {
     /**
      * Parses a value.
      *
-     * @throws IllegalArgumentException if it is invalid; the message describes the valid values
+     * @throws UsageException if it is invalid; the message describes the valid values
      */
     public T parse(String text) {
-        return parser.apply(text)
-                .orElseThrow(() -> new IllegalArgumentException(name + " (" + text + ") must be " + range));
+        return parser.apply(text).orElseThrow(() -> new UsageException(name + " (" + text + ") must be " + range));
     }
 
     private static Optional<Double> parseNumber(String text) {

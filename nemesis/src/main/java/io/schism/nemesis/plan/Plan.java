@@ -1,5 +1,6 @@
 package io.schism.nemesis.plan;
 
+import io.schism.checkers.UsageException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -21,8 +22,7 @@ public record Plan(List<PlannedFault> faults) {
         Set<Integer> seen = new HashSet<>();
         for (PlannedFault fault : ordered) {
             if (!seen.add(fault.id())) {
-                throw new IllegalArgumentException(
-                        "two planned faults have the id " + fault.id() + "; ids must be unique");
+                throw new UsageException("two planned faults have the id " + fault.id() + "; ids must be unique");
             }
         }
         faults = List.copyOf(ordered);

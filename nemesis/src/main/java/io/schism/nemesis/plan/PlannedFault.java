@@ -2,6 +2,7 @@ package io.schism.nemesis.plan;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.schism.checkers.UsageException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -69,13 +70,13 @@ public record PlannedFault(
         Map<String, String> copy = new LinkedHashMap<>(parameters);
         parameters = Collections.unmodifiableMap(copy);
         if (id < 1) {
-            throw new IllegalArgumentException("id (" + id + ") of a planned fault must be 1 or more");
+            throw new UsageException("id (" + id + ") of a planned fault must be 1 or more");
         }
         if (at.isNegative()) {
-            throw new IllegalArgumentException("at (" + at + ") of fault " + id + " must not be negative");
+            throw new UsageException("at (" + at + ") of fault " + id + " must not be negative");
         }
         if (hold.isNegative()) {
-            throw new IllegalArgumentException("hold (" + hold + ") of fault " + id + " must not be negative");
+            throw new UsageException("hold (" + hold + ") of fault " + id + " must not be negative");
         }
     }
 
@@ -151,7 +152,7 @@ public record PlannedFault(
     /**
      * Returns the parameter's value from the plan, or its default.
      *
-     * @throws IllegalArgumentException if the value is invalid
+     * @throws UsageException if the value is invalid
      */
     public <T> T get(Parameter<T> parameter) {
         return parameter.parse(parameters.getOrDefault(parameter.name(), parameter.defaultValue()));
@@ -208,15 +209,14 @@ public record PlannedFault(
         /**
          * Reads a trigger from its {@link #fields}.
          *
-         * @throws IllegalArgumentException if they name no event
+         * @throws UsageException if they name no event
          */
         @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
         public static Trigger of(Map<String, String> fields) {
             Map<String, String> conditions = new TreeMap<>(fields);
             String event = conditions.remove("event");
             if (event == null) {
-                throw new IllegalArgumentException(
-                        "trigger " + fields + " names no event; add one, such as \"event\": \"role\"");
+                throw new UsageException("trigger " + fields + " names no event; add one, such as \"event\": \"role\"");
             }
             return new Trigger(event, conditions);
         }
@@ -232,7 +232,7 @@ public record PlannedFault(
         /**
          * Returns the condition's value from the plan, or its default.
          *
-         * @throws IllegalArgumentException if the value is invalid
+         * @throws UsageException if the value is invalid
          */
         public <T> T get(Parameter<T> condition) {
             return condition.parse(conditions.getOrDefault(condition.name(), condition.defaultValue()));

@@ -1,5 +1,6 @@
 package io.schism.nemesis.plan;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -76,7 +77,7 @@ public enum Target {
      */
     public List<Node> draw(List<Node> nodes, Supplier<Node> leader, Random random) {
         if (nodes.size() < minNodes) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "target (" + id() + ") needs at least " + minNodes + " nodes, but the cluster has " + nodes.size());
         }
         List<Node> shuffled = new ArrayList<>(nodes);
@@ -99,13 +100,13 @@ public enum Target {
     /**
      * Parses a value returned by {@link #id()}.
      *
-     * @throws IllegalArgumentException if the value is unknown; the message lists the valid ones
+     * @throws UsageException if the value is unknown; the message lists the valid ones
      */
     public static Target parse(String id) {
         return Arrays.stream(values())
                 .filter(target -> target.id().equals(id))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("target (" + id + ") is not known; the targets are "
+                .orElseThrow(() -> new UsageException("target (" + id + ") is not known; the targets are "
                         + Arrays.stream(values()).map(Target::id).collect(Collectors.joining(", "))));
     }
 

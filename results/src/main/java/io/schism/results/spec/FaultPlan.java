@@ -3,6 +3,7 @@ package io.schism.results.spec;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Plan;
 import io.schism.nemesis.plan.PlannedFault;
 import java.io.IOException;
@@ -33,7 +34,7 @@ public sealed interface FaultPlan {
         /**
          * Reads the planned faults of a {@code faults.jsonl}. Those that a run has recorded are optional.
          *
-         * @throws IllegalArgumentException if the file is unreadable or damaged; the message names it and the line
+         * @throws UsageException if the file is unreadable or damaged; the message names it and the line
          */
         public static Inline readLog(Path file) {
             ObjectReader json = new ObjectMapper().readerForMapOf(Object.class);
@@ -47,14 +48,14 @@ public sealed interface FaultPlan {
                             .ifPresent(steps::add);
                 }
             } catch (JsonProcessingException e) {
-                throw new IllegalArgumentException(
+                throw new UsageException(
                         file + " is not a fault plan: line " + number
                                 + " is not a JSON object; use a .yaml file or the faults.jsonl of a run",
                         e);
             } catch (IOException e) {
-                throw new IllegalArgumentException(file + " cannot be read; check the path", e);
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(file + ": line " + number + ": " + e.getMessage(), e);
+                throw new UsageException(file + " cannot be read; check the path", e);
+            } catch (UsageException e) {
+                throw new UsageException(file + ": line " + number + ": " + e.getMessage(), e);
             }
             return new Inline(steps);
         }
@@ -62,7 +63,7 @@ public sealed interface FaultPlan {
         /**
          * Returns the faults in the order of their times.
          *
-         * @throws IllegalArgumentException if two have the same id
+         * @throws UsageException if two have the same id
          */
         public Plan plan() {
             return new Plan(steps.stream().map(Step::fault).toList());

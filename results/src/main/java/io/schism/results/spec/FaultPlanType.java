@@ -1,5 +1,6 @@
 package io.schism.results.spec;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.input.InputValue;
 import io.schism.nemesis.plan.FaultNotation;
 import io.schism.nemesis.plan.PlannedFault;
@@ -61,7 +62,7 @@ final class FaultPlanType implements ValueType<FaultPlan> {
             if (recorded && !line.containsKey("hold")) {
                 return Optional.empty();
             }
-            throw new IllegalArgumentException("event must be planned");
+            throw new UsageException("event must be planned");
         }
         step.put("fault", line.get("fault") + ":" + Objects.requireNonNullElse(step.remove("variant"), ""));
         for (String time : List.of("at", "hold")) {

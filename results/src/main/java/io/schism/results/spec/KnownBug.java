@@ -2,6 +2,7 @@ package io.schism.results.spec;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.input.InputValue;
 import java.lang.module.ModuleDescriptor.Version;
 import java.time.LocalDate;
@@ -100,7 +101,7 @@ public final class KnownBug {
     /**
      * Parses a YAML list of entries, or several such documents.
      *
-     * @throws IllegalArgumentException if the text is malformed; the message names the line
+     * @throws UsageException if the text is malformed; the message names the line
      */
     public static List<KnownBug> parse(String text) {
         Map<String, KnownBug> bugs = new LinkedHashMap<>();
@@ -123,7 +124,7 @@ public final class KnownBug {
     /**
      * The inverse of {@link #toMap}.
      *
-     * @throws IllegalArgumentException if a key or a value is invalid
+     * @throws UsageException if a key or a value is invalid
      */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static KnownBug fromMap(Map<?, ?> json) {
@@ -141,7 +142,7 @@ public final class KnownBug {
     /**
      * Returns a copy in which a key has a JSON value. An empty string removes the key.
      *
-     * @throws IllegalArgumentException if the key or the value is invalid
+     * @throws UsageException if the key or the value is invalid
      */
     public KnownBug with(String key, Object value) {
         Map<String, Object> json = toMap();

@@ -1,5 +1,6 @@
 package io.schism.results.spec;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.input.InputValue;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,7 +49,7 @@ public final class TestFile {
     /**
      * Reads a file. Relative paths in it start in its directory.
      *
-     * @throws IllegalArgumentException if it is unreadable or malformed; the message names the file and the line
+     * @throws UsageException if it is unreadable or malformed; the message names the file and the line
      */
     public static TestSpec read(Path file) {
         return read(file, TestFile::read);
@@ -59,21 +60,21 @@ public final class TestFile {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] content = in.readNBytes(MAX_BYTES + 1);
             if (content.length > MAX_BYTES) {
-                throw new IllegalArgumentException("it is too large for a test file; check the path");
+                throw new UsageException("it is too large for a test file; check the path");
             }
             return reader.apply(InputValue.parse(new String(content, StandardCharsets.UTF_8)))
                     .resolvedAgainst(file.toAbsolutePath().resolveSibling(""));
         } catch (IOException e) {
-            throw new IllegalArgumentException(file + " is not a readable test file; check the path", e);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
+            throw new UsageException(file + " is not a readable test file; check the path", e);
+        } catch (UsageException e) {
+            throw new UsageException(file + ": " + e.getMessage(), e);
         }
     }
 
     /**
      * Parses the text of a file, and leaves its paths as they are.
      *
-     * @throws IllegalArgumentException if it is malformed; the message names the line
+     * @throws UsageException if it is malformed; the message names the line
      */
     public static TestSpec parse(String text) {
         return read(InputValue.parse(text));
@@ -82,14 +83,13 @@ public final class TestFile {
     /**
      * Reads a test that may be part of another file, and leaves its paths as they are.
      *
-     * @throws IllegalArgumentException if it is malformed; the message names the line
+     * @throws UsageException if it is malformed; the message names the line
      */
     public static TestSpec read(InputValue input) {
         if (input.isScalar()
                 || input.isList()
                 || (input.line() == 0 && input.members().isEmpty())) {
-            throw new IllegalArgumentException(
-                    "it is not a test file; write one option per line, such as system: ratis");
+            throw new UsageException("it is not a test file; write one option per line, such as system: ratis");
         }
         input.requireKeysAmong(TestKey.all().stream().map(TestKey::name).toList());
         return TestSpec.read(input);

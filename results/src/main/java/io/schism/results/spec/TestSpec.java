@@ -2,6 +2,7 @@ package io.schism.results.spec;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.input.InputValue;
 import io.schism.nemesis.input.Spelling;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ public final class TestSpec {
     /**
      * Parses options of {@code schism test} that are separated by spaces, without quoting.
      *
-     * @throws IllegalArgumentException if an option is unknown or its value is malformed
+     * @throws UsageException if an option is unknown or its value is malformed
      */
     public static TestSpec parse(String options) {
         Map<TestKey<?>, List<String>> arguments = new LinkedHashMap<>();
@@ -57,7 +58,7 @@ public final class TestSpec {
             TestKey<?> key = option(word[0]);
             boolean isSwitch = key.syntax() == TestKey.Syntax.SWITCH;
             if (word.length == 1 && !isSwitch && !words.hasNext()) {
-                throw new IllegalArgumentException(key.option() + " has no value; add one");
+                throw new UsageException(key.option() + " has no value; add one");
             }
             arguments
                     .computeIfAbsent(key, first -> new ArrayList<>())
@@ -72,7 +73,7 @@ public final class TestSpec {
         return options.stream()
                 .filter(key -> key.option().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no option " + name
+                .orElseThrow(() -> new UsageException("there is no option " + name
                         + Spelling.hint(
                                 name, options.stream().map(TestKey::option).toList())));
     }
@@ -81,7 +82,7 @@ public final class TestSpec {
      * Returns the test that a command line describes.
      *
      * @param arguments the argument of each occurrence of each option; {@code true} or {@code false} for a switch
-     * @throws IllegalArgumentException if a value is malformed; the message names the option
+     * @throws UsageException if a value is malformed; the message names the option
      */
     public static TestSpec ofArguments(Map<TestKey<?>, List<String>> arguments) {
         return of(arguments.entrySet().stream().map(option -> Binding.parse(option.getKey(), option.getValue())));
@@ -90,7 +91,7 @@ public final class TestSpec {
     /**
      * The inverse of {@link #toMap}. Ignores members that are null or not keys.
      *
-     * @throws IllegalArgumentException if a value is malformed
+     * @throws UsageException if a value is malformed
      */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static TestSpec fromMap(Map<?, ?> json) {
@@ -131,18 +132,18 @@ public final class TestSpec {
     /**
      * Returns the value of a key, or else its {@linkplain TestKey#defaultValue default}.
      *
-     * @throws IllegalArgumentException if there is neither
+     * @throws UsageException if there is neither
      */
     public <T> T get(TestKey<T> key) {
         return find(key)
                 .or(key::defaultValue)
-                .orElseThrow(() -> new IllegalArgumentException("the test has no " + key + "; set it"));
+                .orElseThrow(() -> new UsageException("the test has no " + key + "; set it"));
     }
 
     /**
      * Returns a copy in which a key has this value.
      *
-     * @throws IllegalArgumentException if a test file could not hold the value, such as a negative duration
+     * @throws UsageException if a test file could not hold the value, such as a negative duration
      */
     public <T> TestSpec with(TestKey<T> key, T value) {
         Binding<?> copied =
@@ -199,12 +200,12 @@ public final class TestSpec {
      * Rejects the keys that a command would ignore.
      *
      * @param where ends the message, such as {@code in lock-step}
-     * @throws IllegalArgumentException if any other key is set
+     * @throws UsageException if any other key is set
      */
     public void requireOnly(String where, TestKey<?>... supported) {
         List<TestKey<?>> others = without(supported).keys();
         if (!others.isEmpty()) {
-            throw new IllegalArgumentException(others.get(0) + " has no effect " + where + "; remove it");
+            throw new UsageException(others.get(0) + " has no effect " + where + "; remove it");
         }
     }
 
@@ -272,13 +273,13 @@ public final class TestSpec {
     /**
      * Checks that the user has given each option that this test lists under {@link TestKey#NEEDS}.
      *
-     * @throws IllegalArgumentException if one is missing
+     * @throws UsageException if one is missing
      */
     public void requireNeedsIn(TestSpec given) {
         for (String name : get(TestKey.NEEDS)) {
             if (TestKey.named(name).filter(given::has).isEmpty()) {
-                throw new IllegalArgumentException("the test needs --" + name
-                        + ", which a reproducer takes only from you; add --" + name + " VALUE");
+                throw new UsageException("the test needs --" + name + ", which a reproducer takes only from you; add --"
+                        + name + " VALUE");
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.schism.results.spec;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.input.InputValue;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.Map;
 /** How the values of a {@link TestKey} are read, written and described. Reading what was written gives an equal value. */
 interface ValueType<T> {
 
-    /** Returns an immutable value, or throws an {@link IllegalArgumentException} that names the input. */
+    /** Returns an immutable value, or throws a {@link UsageException} that names the input. */
     T read(InputValue input);
 
     /** Returns the value as JSON: strings, numbers, booleans, lists and maps. */

@@ -1,5 +1,6 @@
 package io.schism.workloads.catalog;
 
+import io.schism.checkers.UsageException;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.internal.application.ApplicationWorkload;
 import io.schism.workloads.internal.bank.BankWorkload;
@@ -62,13 +63,13 @@ public final class Workloads {
     /**
      * Returns the workload with the given name.
      *
-     * @throws IllegalArgumentException if the name is unknown; the message lists the valid names
+     * @throws UsageException if the name is unknown; the message lists the valid names
      */
     public static SessionWorkload named(String name) {
         return ALL.stream()
                 .filter(workload -> workload.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("workload (" + name + ") is not known; choose one of "
+                .orElseThrow(() -> new UsageException("workload (" + name + ") is not known; choose one of "
                         + ALL.stream().map(SessionWorkload::name).collect(Collectors.joining(", "))));
     }
 }

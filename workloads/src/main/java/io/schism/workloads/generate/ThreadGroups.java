@@ -1,5 +1,6 @@
 package io.schism.workloads.generate;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.history.Operation;
 import java.util.Arrays;
 import java.util.function.IntFunction;
@@ -36,7 +37,7 @@ final class ThreadGroups implements Generator {
      */
     static ThreadGroups of(int width, int threads, LongFunction<@Nullable Generator> supplier) {
         if (threads % width != 0) {
-            throw new IllegalArgumentException("concurrency (" + threads + ") must be a multiple of " + width
+            throw new UsageException("concurrency (" + threads + ") must be a multiple of " + width
                     + ", the number of threads per key; choose another --concurrency");
         }
         Generator[] generators = new Generator[threads / width];
@@ -54,7 +55,7 @@ final class ThreadGroups implements Generator {
     /** Creates one group for the first threads and one for the rest. */
     static ThreadGroups two(int first, int threads, Generator reserved, Generator others) {
         if (threads <= first) {
-            throw new IllegalArgumentException("reserving " + first + " of " + threads
+            throw new UsageException("reserving " + first + " of " + threads
                     + " threads leaves none for the rest; choose a higher concurrency");
         }
         return new ThreadGroups(first, threads - first, new Generator[] {reserved, others}, number -> null, 0);

@@ -1,5 +1,6 @@
 package io.schism.checkers.spi.raft;
 
+import io.schism.checkers.UsageException;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -32,13 +33,13 @@ public enum ProtocolMode {
     /**
      * Returns the mode with this id.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws UsageException if there is none
      */
     public static ProtocolMode parse(String id) {
         return Stream.of(values())
                 .filter(mode -> mode.id().equals(id))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "--protocol (" + id + ") must be off, advisory, auto, enforce or strict"));
+                .orElseThrow(() ->
+                        new UsageException("--protocol (" + id + ") must be off, advisory, auto, enforce or strict"));
     }
 }

@@ -1,6 +1,7 @@
 package io.schism.api.bugs;
 
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.UsageException;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestFile;
 import java.nio.file.Path;
@@ -26,8 +27,8 @@ final class BugLists {
                             .with("system", provider.name())
                             .with("builtin", true))
                     .toList();
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("META-INF/schism/bugs/" + name + ", " + e.getMessage(), e);
+        } catch (UsageException e) {
+            throw new UsageException("META-INF/schism/bugs/" + name + ", " + e.getMessage(), e);
         }
     }
 
@@ -35,8 +36,7 @@ final class BugLists {
         return bug.reproducerFile()
                 .filter(file -> TestFile.hasExtension(Path.of(file)))
                 .map(file -> KnownBugs.resource(provider, file)
-                        .orElseThrow(
-                                () -> new IllegalArgumentException("the reproducer " + file + " is missing; add it")))
+                        .orElseThrow(() -> new UsageException("the reproducer " + file + " is missing; add it")))
                 .map(text -> bug.with("reproducer", TestFile.parse(text).toMap()))
                 .orElse(bug);
     }

@@ -2,6 +2,7 @@ package io.schism.api.bugs;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.UsageException;
 import io.schism.results.Cause;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
@@ -63,7 +64,7 @@ public interface KnownBugs {
      * Reads the bugs of a system from the resource {@code META-INF/schism/bugs/SYSTEM.yaml}, which has the format of a
      * baseline. Their ids must be unique among all systems. A reproducer that names a test file is replaced by its content.
      *
-     * @throws IllegalArgumentException if the resource is malformed
+     * @throws UsageException if the resource is malformed
      */
     static List<KnownBug> listedBy(DatabaseProvider provider) {
         return BugLists.of(provider);

@@ -1,5 +1,6 @@
 package io.schism.api.environment;
 
+import io.schism.checkers.UsageException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -17,12 +18,12 @@ public record Endpoint(Optional<String> scheme, String host, int port) {
     /**
      * Parses {@code HOST:PORT}, optionally preceded by {@code http://} or {@code https://}.
      *
-     * @throws IllegalArgumentException if the text has another form; the message does not quote it, because it may
+     * @throws UsageException if the text has another form; the message does not quote it, because it may
      *     contain a password
      */
     public static Endpoint parse(String text) {
         if (text.contains("@")) {
-            throw new IllegalArgumentException("--endpoints must not contain credentials, because runs record their"
+            throw new UsageException("--endpoints must not contain credentials, because runs record their"
                     + " command line; pass them in environment variables (docs/how-to/test-a-running-cluster.md)");
         }
         try {
@@ -43,8 +44,8 @@ public record Endpoint(Optional<String> scheme, String host, int port) {
         throw malformed();
     }
 
-    private static IllegalArgumentException malformed() {
-        return new IllegalArgumentException(
+    private static UsageException malformed() {
+        return new UsageException(
                 "--endpoints takes HOST:PORT or URLs without a path, such as 10.0.0.1:2379,https://db-2:2379");
     }
 

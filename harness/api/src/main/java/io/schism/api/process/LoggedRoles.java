@@ -2,6 +2,7 @@ package io.schism.api.process;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.system.LogPatterns.RoleChange;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.results.RoleChange.Role;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the leader by matching user-supplied patterns against node logs. Thread-safe. */
@@ -32,7 +34,7 @@ final class LoggedRoles {
     /**
      * Compiles the patterns, which are keyed by role name.
      *
-     * @throws IllegalArgumentException if a role name is unknown or a pattern has no {@code term} group
+     * @throws UsageException if a role name is unknown or a pattern has no {@code term} group
      */
     LoggedRoles(Map<String, String> patternsByRole) {
         patternsByRole.forEach((roleName, pattern) -> {
@@ -40,13 +42,19 @@ final class LoggedRoles {
                     .filter(candidate ->
                             candidate.name().toLowerCase(Locale.ROOT).equals(roleName))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException(
+                    .orElseThrow(() -> new UsageException(
                             "roles() has the unknown key " + roleName + "; use leader, follower or candidate"));
             if (!pattern.contains("(?<" + TERM + ">")) {
-                throw new IllegalArgumentException("the roles() pattern for " + roleName
+                throw new UsageException("the roles() pattern for " + roleName
                         + " does not capture the term; add the group (?<term>\\d+)");
             }
-            patterns.put(role, Pattern.compile(pattern));
+            try {
+                patterns.put(role, Pattern.compile(pattern));
+            } catch (PatternSyntaxException e) {
+                throw new UsageException(
+                        "the roles() pattern for " + roleName + " is not a regular expression: " + e.getDescription(),
+                        e);
+            }
         });
     }
 

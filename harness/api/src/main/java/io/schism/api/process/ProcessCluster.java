@@ -28,6 +28,7 @@ import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
@@ -177,13 +178,12 @@ public abstract class ProcessCluster
     /**
      * Returns the value of one of the {@link #settings} in this run.
      *
-     * @throws IllegalArgumentException if there is no such setting
+     * @throws UsageException if there is no such setting
      */
     public final String setting(String name) {
         String value = overrides.getOrDefault(name, settings().get(name));
         if (value == null) {
-            throw new IllegalArgumentException(
-                    "unknown setting " + name + "; declare it with a default value in settings()");
+            throw new UsageException("unknown setting " + name + "; declare it with a default value in settings()");
         }
         return value;
     }
@@ -263,7 +263,7 @@ public abstract class ProcessCluster
             throw new EnvironmentException(name() + " cannot run here: " + reason);
         });
         if (this instanceof Cluster) {
-            throw new IllegalArgumentException(getClass().getSimpleName() + " is also a Cluster, but Schism starts the"
+            throw new UsageException(getClass().getSimpleName() + " is also a Cluster, but Schism starts the"
                     + " nodes and injects the faults of a ProcessCluster itself; use only one of the two");
         }
         overrides = Settings.of(parameters(), options.settings()).all();
@@ -321,7 +321,7 @@ public abstract class ProcessCluster
     private static String findProgram(String name) {
         return SearchPath.resolve(name)
                 .map(file -> file.toAbsolutePath().toString())
-                .orElseThrow(() -> new IllegalArgumentException("there is no program " + name
+                .orElseThrow(() -> new UsageException("there is no program " + name
                         + "; name an executable file, a jar, or a directory of jars or classes"));
     }
 

@@ -1,6 +1,7 @@
 package io.schism.api.system;
 
 import io.schism.api.environment.Endpoint;
+import io.schism.checkers.UsageException;
 import java.util.List;
 
 /**
@@ -16,7 +17,7 @@ public interface Attachable {
      *
      * @param endpoints one for each node, in order
      * @param rate the operations per second that the workload sends; positive
-     * @throws IllegalArgumentException if the workload or a setting is unsafe or cannot be checked on a shared cluster
+     * @throws UsageException if the workload or a setting is unsafe or cannot be checked on a shared cluster
      * @throws io.schism.api.environment.EnvironmentException if the cluster is unreachable or denies access
      */
     Database attach(SystemOptions options, List<Endpoint> endpoints, double rate);

@@ -1,5 +1,6 @@
 package io.schism.api.system;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ public interface DatabaseProvider {
     /**
      * Creates the database of one run without starting any node. May run a binary or image to read its version.
      *
-     * @throws IllegalArgumentException if the options are invalid; the message is one line with a hint
+     * @throws UsageException if the options are invalid; the message is one line with a hint
      * @throws io.schism.api.environment.EnvironmentException if the binary or image is missing
      * @see Settings#of
      */

@@ -1,6 +1,7 @@
 package io.schism.api.system;
 
 import io.schism.api.system.LockStep.Request;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.statemachine.KeyValueStateMachine;
 import io.schism.statemachine.Replicator;
@@ -91,7 +92,7 @@ public interface EmbeddedNode extends Replicator {
         /**
          * Returns the value of one of the system's settings in this episode.
          *
-         * @throws IllegalArgumentException if there is no such setting
+         * @throws UsageException if there is no such setting
          */
         String setting(String name);
 

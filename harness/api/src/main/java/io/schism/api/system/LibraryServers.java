@@ -2,6 +2,7 @@ package io.schism.api.system;
 
 import io.schism.api.spi.process.LibraryBuild;
 import io.schism.api.system.LockStep.Request;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.nemesis.control.Node;
@@ -38,7 +39,7 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
         build = options.program().map(path -> LibraryBuild.of(Path.of(path), library.nodeClass()));
         build.ifPresent(other -> description.put("sha256", other.sha256()));
         if (tick.isNegative() || tick.isZero() || electionTimeout.compareTo(tick) < 0) {
-            throw new IllegalArgumentException("the heartbeat interval (" + tick.toMillis() + " ms) of "
+            throw new UsageException("the heartbeat interval (" + tick.toMillis() + " ms) of "
                     + library.name() + " must be positive, and at most its election timeout ("
                     + electionTimeout.toMillis() + " ms)");
         }

@@ -2,6 +2,7 @@ package io.schism.api.system;
 
 import io.schism.api.environment.Environment;
 import io.schism.checkers.Checker;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ public interface Lifecycle {
      * Prepares the run, for example by writing certificates to the run directory. Called once, before the first node
      * starts.
      *
-     * @throws IllegalArgumentException if an option of the run is unusable; the run directory is then removed
+     * @throws UsageException if an option of the run is unusable; the run directory is then removed
      * @throws io.schism.api.environment.EnvironmentException if the preparation fails
      */
     default void prepare(Environment environment, Path runDirectory) {}

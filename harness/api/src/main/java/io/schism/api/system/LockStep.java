@@ -1,6 +1,7 @@
 package io.schism.api.system;
 
 import io.schism.api.environment.LaunchSpec;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.nemesis.control.Node;
@@ -26,7 +27,7 @@ public interface LockStep extends VariedSettings {
     /**
      * Selects the servers without starting one. A search calls this for most episodes, so it should be fast.
      *
-     * @throws IllegalArgumentException if the options are invalid or rule out lock-step; the message is one line
+     * @throws UsageException if the options are invalid or rule out lock-step; the message is one line
      */
     Servers lockStep(SystemOptions options);
 

@@ -1,5 +1,6 @@
 package io.schism.api.system;
 
+import io.schism.checkers.UsageException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +44,7 @@ public sealed interface Packaging {
         public NativePrograms {
             programs = List.copyOf(programs);
             if (programs.isEmpty()) {
-                throw new IllegalArgumentException("programs is empty; list the binary that nodes run");
+                throw new UsageException("programs is empty; list the binary that nodes run");
             }
         }
     }

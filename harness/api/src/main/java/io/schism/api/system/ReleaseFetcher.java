@@ -1,6 +1,7 @@
 package io.schism.api.system;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +23,7 @@ public interface ReleaseFetcher {
      * @param version a full version, or a prefix that selects the latest matching release
      * @param mirror the base URL to download from instead of the project's own
      * @param progress receives one line per step
-     * @throws IllegalArgumentException if the version is malformed
+     * @throws UsageException if the version is malformed
      * @throws EnvironmentException if the release cannot be found, verified or installed
      */
     Installed fetch(String version, Optional<URI> mirror, Consumer<String> progress);

@@ -1,6 +1,7 @@
 package io.schism.api.system;
 
 import io.schism.checkers.Checker;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.history.RecordedHistory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ public interface ReportFormat {
      * Returns the report in a file or directory, or empty if the path has another format. Called for every path that
      * is not a run directory, a {@code .jsonl} file or an {@code .edn} file, so it must read little.
      *
-     * @throws IllegalArgumentException if the path has this format but cannot be checked; the message is one line with
+     * @throws UsageException if the path has this format but cannot be checked; the message is one line with
      *     a hint
      */
     Optional<Source> open(Path path);
@@ -37,7 +38,7 @@ public interface ReportFormat {
         /**
          * Reads the history.
          *
-         * @throws IllegalArgumentException if the file turns out to hold no report
+         * @throws UsageException if the file turns out to hold no report
          * @throws io.schism.checkers.history.MalformedHistoryException if the report is corrupt
          */
         RecordedHistory read() throws IOException;

@@ -1,5 +1,6 @@
 package io.schism.api.system;
 
+import io.schism.checkers.UsageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,7 @@ public final class SettingSpace {
         Choice choice =
                 new Choice(optional, alternatives.stream().map(Map::copyOf).toList());
         if (alternatives.isEmpty() || choice.names().anyMatch(names()::contains)) {
-            throw new IllegalArgumentException("add each setting once, with at least one value: " + alternatives);
+            throw new UsageException("add each setting once, with at least one value: " + alternatives);
         }
         return new SettingSpace(
                 Stream.concat(choices.stream(), Stream.of(choice)).toList());

@@ -1,5 +1,6 @@
 package io.schism.api.system;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.input.Spelling;
 import io.schism.nemesis.plan.Parameter;
 import java.util.Collections;
@@ -19,7 +20,7 @@ public final class Settings {
     /**
      * Validates the given values and fills in the defaults.
      *
-     * @throws IllegalArgumentException if a key is unknown or a value is invalid; the message is one line with a hint
+     * @throws UsageException if a key is unknown or a value is invalid; the message is one line with a hint
      */
     public static Settings of(List<Parameter<?>> declared, Map<String, String> overrides) {
         List<String> names = declared.stream().<String>map(Parameter::name).toList();
@@ -44,8 +45,7 @@ public final class Settings {
 
     private void put(Parameter<?> setting, String name, String text) {
         if (!setting.accepts(text)) {
-            throw new IllegalArgumentException(
-                    "--set " + name + "=" + text + " is not allowed; it takes " + setting.range());
+            throw new UsageException("--set " + name + "=" + text + " is not allowed; it takes " + setting.range());
         }
         values.put(name, setting.parse(text));
         texts.put(name, text);
@@ -77,10 +77,10 @@ public final class Settings {
         return Collections.unmodifiableMap(texts);
     }
 
-    private static IllegalArgumentException unknown(String name, List<String> names) {
+    private static UsageException unknown(String name, List<String> names) {
         String hint = Spelling.nearest(name, names)
                 .map(nearest -> "did you mean " + nearest + "? Available settings: " + String.join(", ", names))
                 .orElse("this system has no settings");
-        return new IllegalArgumentException("--set " + name + " is not a setting; " + hint);
+        return new UsageException("--set " + name + " is not a setting; " + hint);
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.api.system;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.nemesis.input.Spelling;
 import io.schism.workloads.SessionWorkload;
@@ -47,14 +48,14 @@ public interface SystemWorkloads {
     /**
      * Returns the provider's workload with the given name.
      *
-     * @throws IllegalArgumentException if there is none; the message lists the provider's workloads
+     * @throws UsageException if there is none; the message lists the provider's workloads
      */
     static SessionWorkload named(DatabaseProvider provider, String name) {
         List<SessionWorkload> all = of(provider).workloads();
         return all.stream()
                 .filter(workload -> workload.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("workload (" + name + ") is not known for --system "
+                .orElseThrow(() -> new UsageException("workload (" + name + ") is not known for --system "
                         + provider.name()
                         + Spelling.hint(
                                 name, all.stream().map(SessionWorkload::name).toList())));

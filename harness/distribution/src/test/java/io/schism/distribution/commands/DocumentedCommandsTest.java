@@ -2,9 +2,9 @@ package io.schism.distribution.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.UsageException;
 import io.schism.cli.Main;
 import io.schism.cli.spi.console.TestOptions;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
@@ -126,7 +126,7 @@ class DocumentedCommandsTest {
             return Optional.empty();
         } catch (MissingParameterException e) {
             return command.inText ? Optional.empty() : Optional.of(e.getMessage());
-        } catch (ParameterException | UsageException | IllegalArgumentException e) {
+        } catch (ParameterException | UsageException e) {
             return Optional.of(e.getMessage());
         }
     }

@@ -2,6 +2,7 @@ package io.schism.explore;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
@@ -63,11 +64,11 @@ public final class Explorer {
     /**
      * Sets the number of voters that each episode starts with.
      *
-     * @throws IllegalArgumentException unless it is from 1 to 5
+     * @throws UsageException unless it is from 1 to 5
      */
     public Explorer nodes(int voters) {
         if (voters < 1 || voters > ClusterShape.MAX_VOTERS) {
-            throw new IllegalArgumentException("nodes (" + voters + ") must be from 1 to " + ClusterShape.MAX_VOTERS);
+            throw new UsageException("nodes (" + voters + ") must be from 1 to " + ClusterShape.MAX_VOTERS);
         }
         nodes = OptionalInt.of(voters);
         return this;
@@ -76,7 +77,7 @@ public final class Explorer {
     /**
      * Runs only one workload, as {@code --workload} does.
      *
-     * @throws IllegalArgumentException unless it is {@code store} or {@code list-append}
+     * @throws UsageException unless it is {@code store} or {@code list-append}
      */
     public Explorer workload(String name) {
         focus = SearchFocus.of(Optional.of(name));
@@ -134,7 +135,7 @@ public final class Explorer {
      * Searches for a failure, and returns the run directory if there is none, or only {@linkplain #against old} ones.
      *
      * @throws AssertionError if a failure is new or undecided, or the verdict is unknown; the message has the story and the path of the schedule
-     * @throws IllegalArgumentException if the system rejects the settings
+     * @throws UsageException if the system rejects the settings
      * @throws UncheckedIOException if the run cannot be stored
      */
     public Path explore() {
@@ -167,14 +168,14 @@ public final class Explorer {
      * Plays a schedule, and returns the run directory if every step applies as recorded, without a violation.
      *
      * @throws AssertionError unless the verdict is valid
-     * @throws IllegalArgumentException if the file is not a schedule of this system
+     * @throws UsageException if the file is not a schedule of this system
      * @throws UncheckedIOException if it cannot be read, or the run cannot be stored
      */
     public Path replay(Path schedule) {
         try {
             ScheduleFile steps = ScheduleFile.parse(Files.readString(schedule));
             if (!steps.system().equals(system.name())) {
-                throw new IllegalArgumentException(
+                throw new UsageException(
                         schedule + " is a schedule of " + steps.system() + ", not of " + system.name());
             }
             ScheduleReplay.Result result = new ScheduleReplay(target(), steps).execute();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
+import io.schism.checkers.UsageException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,7 +31,7 @@ class ExplorerTest {
         @Override
         public Servers lockStep(SystemOptions options) {
             if (selected.getAndSet(true)) {
-                throw new IllegalArgumentException("no such flaw");
+                throw new UsageException("no such flaw");
             }
             return super.lockStep(options);
         }

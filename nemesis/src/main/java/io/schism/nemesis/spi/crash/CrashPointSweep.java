@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.crash;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.DiskControl;
@@ -136,7 +137,7 @@ public final class CrashPointSweep {
         fallbackReason(controls)
                 .flatMap(noFiles -> catalog.source(new Trigger("log", Map.of())).unsupportedReason(controls))
                 .ifPresent(reason -> {
-                    throw new IllegalArgumentException("--faults crash-point needs FUSE or logs, but " + reason);
+                    throw new UsageException("--faults crash-point needs FUSE or logs, but " + reason);
                 });
     }
 

@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
@@ -35,7 +36,7 @@ public interface FaultSource {
      * Fits the faults to the cluster, whose nodes need not be running.
      *
      * @return a phrase for the progress message, such as {@code with 5 faults}
-     * @throws IllegalArgumentException if a fault that the user named is unavailable
+     * @throws UsageException if a fault that the user named is unavailable
      */
     String prepare(Context context);
 

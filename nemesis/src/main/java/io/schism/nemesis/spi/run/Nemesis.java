@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.event.FaultEvent;
@@ -77,7 +78,7 @@ public final class Nemesis implements AutoCloseable {
      * Starts executing the plan in the background. Call this before any other fault is injected, because the plan brings
      * its own IDs.
      *
-     * @throws IllegalArgumentException if the plan has an unknown or unsupported fault; nothing is injected in that
+     * @throws UsageException if the plan has an unknown or unsupported fault; nothing is injected in that
      *     case
      */
     public void start(Plan plan) {
@@ -103,7 +104,7 @@ public final class Nemesis implements AutoCloseable {
      *
      * @param parameters the parameters as in a plan; {@link PlannedFault#LEADER} only applies to a replay
      * @return the id of the fault
-     * @throws IllegalArgumentException if the fault is unknown or unsupported, or a parameter is invalid
+     * @throws UsageException if the fault is unknown or unsupported, or a parameter is invalid
      * @throws IllegalStateException if this nemesis has been stopped
      */
     public int inject(String family, String variantName, Map<String, String> parameters) {

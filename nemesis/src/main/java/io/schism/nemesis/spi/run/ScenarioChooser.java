@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
@@ -144,7 +145,7 @@ final class ScenarioChooser {
     /**
      * Determines which scenarios the controls support. The nodes need not be running yet.
      *
-     * @throws IllegalArgumentException if a trigger names a node that does not exist
+     * @throws UsageException if a trigger names a node that does not exist
      */
     ScenarioChooser(Scenarios scenarios, FaultCatalog catalog, Controls controls, Timing timing, long seed) {
         this.catalog = catalog;

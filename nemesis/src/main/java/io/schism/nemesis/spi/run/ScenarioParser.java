@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.input.InputValue;
@@ -39,7 +40,7 @@ final class ScenarioParser {
     /**
      * Parses and validates the text of a file.
      *
-     * @throws IllegalArgumentException if it is invalid; the message names the file and the line
+     * @throws UsageException if it is invalid; the message names the file and the line
      */
     static List<FaultScenario> parse(String file, String text, FaultCatalog catalog) {
         try {
@@ -48,8 +49,8 @@ final class ScenarioParser {
                 throw root.error("expected a list of scenarios, each starting with '- scenario: NAME'");
             }
             return root.items().stream().map(item -> scenario(item, catalog)).toList();
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
+        } catch (UsageException e) {
+            throw new UsageException(file + ": " + e.getMessage(), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.plan.Plan;
@@ -42,13 +43,13 @@ public record Scenarios(List<FaultScenario> all) {
     /**
      * Returns only the scenarios with the given names.
      *
-     * @throws IllegalArgumentException if a name is unknown
+     * @throws UsageException if a name is unknown
      */
     public Scenarios only(List<String> names) {
         List<String> known = all.stream().map(FaultScenario::name).toList();
         for (String name : names) {
             if (!known.contains(name)) {
-                throw new IllegalArgumentException(
+                throw new UsageException(
                         "--scenarios names no built-in scenario '" + name + "'; use " + String.join(", ", known));
             }
         }
@@ -59,13 +60,13 @@ public record Scenarios(List<FaultScenario> all) {
     /**
      * Reads a user's scenarios.
      *
-     * @throws IllegalArgumentException if the file is unreadable or invalid; the message names the line
+     * @throws UsageException if the file is unreadable or invalid; the message names the line
      */
     public static Scenarios read(Path file, FaultCatalog catalog) {
         try {
             return new Scenarios(ScenarioParser.parse(file.toString(), Files.readString(file), catalog));
         } catch (IOException e) {
-            throw new IllegalArgumentException("--scenarios " + file + " cannot be read; check the path", e);
+            throw new UsageException("--scenarios " + file + " cannot be read; check the path", e);
         }
     }
 

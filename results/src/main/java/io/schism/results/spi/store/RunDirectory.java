@@ -2,6 +2,7 @@ package io.schism.results.spi.store;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
@@ -305,7 +306,7 @@ public final class RunDirectory {
     /**
      * Returns the plan that replays the run's faults.
      *
-     * @throws IllegalArgumentException if {@code faults.jsonl} is unreadable or is not a valid plan
+     * @throws UsageException if {@code faults.jsonl} is unreadable or is not a valid plan
      */
     public Plan readPlan() {
         return FaultPlan.Inline.readLog(faultsFile()).plan();

@@ -1,5 +1,6 @@
 package io.schism.workloads.internal.store;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Acquire;
@@ -84,7 +85,7 @@ final class StoreGenerator implements Generator {
 
     private static int clients(int threads, int nodes, RequestMix mix) {
         if (threads < 2) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "concurrency (" + threads + ") must be at least 2: one process watches while the others write");
         }
         return mix != RequestMix.EVERYTHING

@@ -1,5 +1,6 @@
 package io.schism.api.spi.admin;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Durations;
 import java.time.Duration;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public final class DurationText {
      * milliseconds.
      *
      * @param key a regular expression without capture groups
-     * @throws IllegalArgumentException if the value is not a positive duration
+     * @throws UsageException if the value is not a positive duration
      */
     public static Optional<Duration> configured(String key, String configuration) {
         Matcher matcher = Pattern.compile("(?i)(" + key + ")" + SEPARATOR + "([^\\s\"',<]*)")
@@ -57,7 +58,7 @@ public final class DurationText {
             String value = matcher.group(2).replaceFirst("(?<=\\ds)ec(onds?)?$|(?<=\\dm)in(utes?)?$", "");
             last = parse(value.matches("\\d+") ? value + "ms" : value).filter(time -> !time.isZero());
             if (last.isEmpty()) {
-                throw new IllegalArgumentException(
+                throw new UsageException(
                         matcher.group(1) + " (" + value + ") must be a positive number of milliseconds");
             }
         }

@@ -1,6 +1,7 @@
 package io.schism.api.spi.client;
 
 import io.schism.api.cluster.ClusterClient;
+import io.schism.checkers.UsageException;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.client.WatchableStore;
@@ -82,7 +83,7 @@ public final class ClientWorkloads {
     /**
      * Returns a function from a key prefix to a workload that checks linearizability against a plain Java class.
      *
-     * @throws IllegalArgumentException if the class cannot serve as a sequential specification
+     * @throws UsageException if the class cannot serve as a sequential specification
      */
     public static Function<String, SessionWorkload> specifiedBy(Class<?> sequential) {
         return Specification.of(sequential)::workload;
@@ -91,7 +92,7 @@ public final class ClientWorkloads {
     /**
      * Returns one of the {@link #operations}.
      *
-     * @throws IllegalArgumentException if none has this name
+     * @throws UsageException if none has this name
      */
     public static SessionWorkload operation(String name, String prefix) {
         return Specification.named(name).workload(prefix);

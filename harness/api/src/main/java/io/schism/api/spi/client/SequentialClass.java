@@ -1,5 +1,6 @@
 package io.schism.api.spi.client;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
@@ -31,7 +32,7 @@ final class SequentialClass implements Model {
     /**
      * Inspects the class.
      *
-     * @throws IllegalArgumentException if the class cannot serve as a specification
+     * @throws UsageException if the class cannot serve as a specification
      */
     SequentialClass(Class<?> type) {
         this.type = type;
@@ -39,13 +40,13 @@ final class SequentialClass implements Model {
             this.constructor = type.getDeclaredConstructor();
             constructor.setAccessible(true);
         } catch (NoSuchMethodException e) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     type.getSimpleName()
                             + " must have a no-argument constructor, and must be static if it is a nested class",
                     e);
         }
         if (inheritsFromObject("equals", Object.class) || inheritsFromObject("hashCode")) {
-            throw new IllegalArgumentException(type.getSimpleName()
+            throw new UsageException(type.getSimpleName()
                     + " must override equals and hashCode, which the checker uses to compare states");
         }
         this.methods = Arrays.stream(type.getDeclaredMethods())
@@ -55,14 +56,14 @@ final class SequentialClass implements Model {
                 .sorted(Comparator.comparing(Method::getName))
                 .toList();
         if (methods.isEmpty()) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     type.getSimpleName() + " declares no public instance methods to use as operations");
         }
         for (Method method : methods) {
             method.setAccessible(true);
             for (Class<?> argument : method.getParameterTypes()) {
                 if (!PARAMETER_TYPES.contains(argument)) {
-                    throw new IllegalArgumentException(type.getSimpleName() + "." + method.getName() + " takes a "
+                    throw new UsageException(type.getSimpleName() + "." + method.getName() + " takes a "
                             + argument.getSimpleName() + "; parameters must be long, int, boolean or String");
                 }
             }
@@ -116,7 +117,7 @@ final class SequentialClass implements Model {
         try {
             return constructor.newInstance();
         } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException("new " + name() + "() failed: " + reason(e), e);
+            throw new UsageException("new " + name() + "() failed: " + reason(e), e);
         }
     }
 

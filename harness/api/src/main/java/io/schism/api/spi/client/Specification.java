@@ -1,5 +1,6 @@
 package io.schism.api.spi.client;
 
+import io.schism.checkers.UsageException;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.catalog.Workloads;
 import java.util.List;
@@ -20,7 +21,7 @@ interface Specification {
     /** Returns the specification for one of {@link #NAMES}. */
     static Specification named(String name) {
         if (!NAMES.contains(name)) {
-            throw new IllegalArgumentException("workload (" + name
+            throw new UsageException("workload (" + name
                     + ") is not available for user-defined clusters; use one of " + String.join(", ", NAMES)
                     + ", or provide a specification class");
         }

@@ -2,6 +2,7 @@ package io.schism.api.spi.image;
 
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.system.Packaging;
+import io.schism.checkers.UsageException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ public interface ImageStore {
          * @param nodes the value of {@code --compose-nodes}; empty to infer them
          * @param system the name of the system under test
          * @param defaultPort the port on which that system usually serves clients
-         * @throws IllegalArgumentException if the file is invalid, unsafe or ambiguous
+         * @throws UsageException if the file is invalid, unsafe or ambiguous
          * @throws io.schism.api.environment.EnvironmentException if Compose, the engine or an image is unavailable
          */
         Compose readCompose(Path file, List<String> nodes, String system, OptionalInt defaultPort);

@@ -1,5 +1,6 @@
 package io.schism.api.spi.process;
 
+import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
@@ -26,7 +27,7 @@ public record LibraryBuild(List<Path> classPath, String sha256) {
      * Reads a jar, or a directory of jars or classes. As in Maven's {@code target}, these may be in {@code classes}.
      *
      * @param nodeClass a class whose loader has the usual build of the library
-     * @throws IllegalArgumentException if it cannot be read, or replaces no class that the nodes can load
+     * @throws UsageException if it cannot be read, or replaces no class that the nodes can load
      */
     public static LibraryBuild of(Path path, Class<?> nodeClass) {
         try (Stream<Path> all = Files.walk(path, FileVisitOption.FOLLOW_LINKS)) {
@@ -41,7 +42,7 @@ public record LibraryBuild(List<Path> classPath, String sha256) {
                     .toList();
             // Otherwise the tested build would be its own reference, and every failure would be old.
             if (!replacesAny(classes.isEmpty() ? entriesOf(jars) : classes, nodeClass)) {
-                throw new IllegalArgumentException(
+                throw new UsageException(
                         path + " has no class of the library; name its jar, or a directory with its jars or classes");
             }
             List<Path> content = files.stream()
@@ -52,7 +53,7 @@ public record LibraryBuild(List<Path> classPath, String sha256) {
                             .toList(),
                     Sha256.of(content));
         } catch (IOException | UncheckedIOException e) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "cannot read " + path + "; name the library's jar, or a directory with its jars or classes", e);
         }
     }

@@ -1,5 +1,6 @@
 package io.schism.api.system.timeouts;
 
+import io.schism.checkers.UsageException;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,7 +33,7 @@ public interface DeploymentProfile {
      * Extracts the timeouts from flags, variables or a configuration file. One that the text omits has its default.
      *
      * @return empty if the text sets no timeout
-     * @throws IllegalArgumentException if a value is malformed
+     * @throws UsageException if a value is malformed
      */
     Optional<Timeouts> parse(String configuration);
 

@@ -3,6 +3,7 @@ package io.schism.cli.internal.check;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
@@ -18,7 +19,6 @@ import io.schism.cli.spi.console.BaselineReader;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunVerdict;
@@ -291,16 +291,12 @@ public final class CheckCommand extends Subcommand {
     }
 
     private Optional<Checker> checker(CheckSource source) {
-        try {
-            if (model != null) {
-                return Optional.of(source.adapt(model, CheckerChoice.model(plugins(), model, options())));
-            }
-            return workload != null
-                    ? Optional.of(source.adapt(workload, CheckerChoice.workload(plugins(), workload, options())))
-                    : source.defaultChecker(options());
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
+        if (model != null) {
+            return Optional.of(source.adapt(model, CheckerChoice.model(plugins(), model, options())));
         }
+        return workload != null
+                ? Optional.of(source.adapt(workload, CheckerChoice.workload(plugins(), workload, options())))
+                : source.defaultChecker(options());
     }
 
     private CheckerOptions options() {
@@ -390,12 +386,8 @@ public final class CheckCommand extends Subcommand {
                 : List.of();
         List<CheckOutput.Checked> results = new ArrayList<>();
         for (RecordedHistory run : splitSource.isPresent() ? read(splitSource.get()) : runs) {
-            try {
-                results.add(new HistoryChecking(task.source(), Recording.Loaded.of(run), request, notes)
-                        .check(task.checker(), independent || splitSource.isPresent()));
-            } catch (IllegalArgumentException e) {
-                throw new UsageException(String.valueOf(e.getMessage())); // The options do not fit the guessed model.
-            }
+            results.add(new HistoryChecking(task.source(), Recording.Loaded.of(run), request, notes)
+                    .check(task.checker(), independent || splitSource.isPresent()));
         }
         return results;
     }

@@ -5,13 +5,13 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.HistoryStream.NotStreamableException;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.input.Spelling;
 import io.schism.workloads.SessionWorkload;
@@ -42,7 +42,7 @@ final class CheckerChoice {
     /**
      * Returns the checker with this name, or else the checkers of the workload with this name.
      *
-     * @throws IllegalArgumentException if the name is unknown or the options are invalid
+     * @throws UsageException if the name is unknown or the options are invalid
      */
     static Checker model(Plugins plugins, String name, CheckerOptions options) {
         return CheckerCatalog.names().contains(name) ? checker(name, options) : workload(plugins, name, options);
@@ -51,7 +51,7 @@ final class CheckerChoice {
     /**
      * Returns the checkers of the workload with this name, falling back to the checker catalog.
      *
-     * @throws IllegalArgumentException if the name is unknown or the options are invalid
+     * @throws UsageException if the name is unknown or the options are invalid
      */
     static Checker workload(Plugins plugins, String name, CheckerOptions options) {
         Optional<SessionWorkload> workload = find(plugins, name);
@@ -62,7 +62,7 @@ final class CheckerChoice {
         if (CheckerCatalog.names().contains(name)) {
             return checker(name, options);
         }
-        throw new IllegalArgumentException(
+        throw new UsageException(
                 "there is no workload, model or checker '" + name + "'" + Spelling.hint(name, names(plugins)));
     }
 

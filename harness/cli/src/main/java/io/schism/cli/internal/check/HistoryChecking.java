@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
@@ -14,7 +15,6 @@ import io.schism.checkers.history.HistoryStream.NotStreamableException;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.history.Unmodeled;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.RunVerdict;
 import java.util.ArrayList;
@@ -100,7 +100,7 @@ final class HistoryChecking {
                             && prefix.clues().startsWithEmptyString()
                                     == history.profile().clues().startsWithEmptyString());
             return guessHolds ? checked : new HistoryChecking(source, history, request, List.of()).check(chosen, true);
-        } catch (IllegalArgumentException | UsageException e) {
+        } catch (UsageException e) {
             throw new NotStreamableException("the options do not fit the model guessed from its first operations");
         }
     }

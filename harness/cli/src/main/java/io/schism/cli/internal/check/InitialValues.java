@@ -4,13 +4,13 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.model.NullRead;
-import io.schism.cli.spi.console.UsageException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -62,7 +62,7 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
             CheckResult result;
             try {
                 result = history.check(checkers.apply(value), budget).result();
-            } catch (IllegalArgumentException | UsageException e) {
+            } catch (UsageException e) {
                 continue; // The checker does not accept this initial value.
             }
             if (result.verdict() == Verdict.VALID) {

@@ -2,6 +2,7 @@ package io.schism.cli.internal.check;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.spi.raft.ProtocolMode;
@@ -44,7 +45,7 @@ record RaftTraceFile(Path path) implements CheckSource {
         throw noEffect("the checker " + name);
     }
 
-    private IllegalArgumentException noEffect(String option) {
-        return new IllegalArgumentException(option + " has no effect on the Raft trace " + path + "; remove it");
+    private UsageException noEffect(String option) {
+        return new UsageException(option + " has no effect on the Raft trace " + path + "; remove it");
     }
 }

@@ -2,9 +2,9 @@ package io.schism.cli.internal.check;
 
 import io.schism.api.system.ReportFormat;
 import io.schism.checkers.Checker;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.RecordedHistory;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,26 +24,18 @@ record SystemReport(Path path, Plugins plugins, ReportFormat format, ReportForma
      * @throws UsageException if the report cannot be checked
      */
     static Optional<CheckSource> at(Plugins plugins, Path path) {
-        try {
-            for (ReportFormat format : plugins.services(ReportFormat.class)) {
-                Optional<ReportFormat.Source> source = format.open(path);
-                if (source.isPresent()) {
-                    return Optional.of(new SystemReport(path, plugins, format, source.get()));
-                }
+        for (ReportFormat format : plugins.services(ReportFormat.class)) {
+            Optional<ReportFormat.Source> source = format.open(path);
+            if (source.isPresent()) {
+                return Optional.of(new SystemReport(path, plugins, format, source.get()));
             }
-            return Optional.empty();
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
         }
+        return Optional.empty();
     }
 
     @Override
     public List<RecordedHistory> read() throws IOException {
-        try {
-            return List.of(source.read());
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
+        return List.of(source.read());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.schism.cli.spi.console;
 
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import java.util.List;

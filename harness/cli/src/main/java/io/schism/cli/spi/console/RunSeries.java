@@ -1,6 +1,7 @@
 package io.schism.cli.spi.console;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.options.RunConfiguration;
@@ -69,48 +70,43 @@ public record RunSeries(
      * Executes the runs. The first has the test's seed or a random one, and each further run increments it.
      *
      * @param commandLine the command line, starting with {@code ./schism}
-     * @param check validates a configuration and throws {@link IllegalArgumentException} to reject it
+     * @param check validates a configuration and throws {@link UsageException} to reject it
      * @return the numeric value of the worst run's {@link ExitCode}; unknown if the series was interrupted and no run
      *     was invalid
      */
     public int execute(RunOptions options, List<String> commandLine, Consumer<RunConfiguration> check) {
-        try {
-            long seed =
-                    options.test().find(TestKey.SEED).orElseGet(() -> (long) new SecureRandom().nextInt(SEED_BOUND));
-            if (maxRuns > 1) {
-                options.failFastByDefault();
-            }
-            AtomicBoolean stopped = new AtomicBoolean();
-            RunOutcome worst = null;
-            int completedRuns = 0;
-            while (completedRuns < maxRuns && !stopped.get() && !(worst != null && verdict(worst) == Verdict.INVALID)) {
-                RunConfiguration configuration = options.seed(seed + completedRuns)
-                        .commandLine(singleRunCommand(commandLine, seed + completedRuns))
-                        .build();
-                check.accept(configuration);
-                RunOutcome outcome = run(configuration, stopped);
-                completedRuns++;
-                if (maxRuns > 1 && !json) {
-                    out.println(line(completedRuns, outcome));
-                }
-                out.flush();
-                worst = worst == null || verdict(outcome).compareTo(verdict(worst)) >= 0 ? outcome : worst;
-            }
-            RunOutcome shown = Objects.requireNonNull(worst, "most is positive");
-            if (!json) {
-                printSummary(options.test(), shown);
+        long seed = options.test().find(TestKey.SEED).orElseGet(() -> (long) new SecureRandom().nextInt(SEED_BOUND));
+        if (maxRuns > 1) {
+            options.failFastByDefault();
+        }
+        AtomicBoolean stopped = new AtomicBoolean();
+        RunOutcome worst = null;
+        int completedRuns = 0;
+        while (completedRuns < maxRuns && !stopped.get() && !(worst != null && verdict(worst) == Verdict.INVALID)) {
+            RunConfiguration configuration = options.seed(seed + completedRuns)
+                    .commandLine(singleRunCommand(commandLine, seed + completedRuns))
+                    .build();
+            check.accept(configuration);
+            RunOutcome outcome = run(configuration, stopped);
+            completedRuns++;
+            if (maxRuns > 1 && !json) {
+                out.println(line(completedRuns, outcome));
             }
             out.flush();
-            if (completedRuns < maxRuns && verdict(shown) != Verdict.INVALID) {
-                err.println("schism: stopped after " + completedRuns + " of " + maxRuns
-                        + " runs, so the result is unknown");
-                err.flush();
-                return ExitCode.UNKNOWN.number();
-            }
-            return ExitCode.of(verdict(shown)).number();
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
+            worst = worst == null || verdict(outcome).compareTo(verdict(worst)) >= 0 ? outcome : worst;
         }
+        RunOutcome shown = Objects.requireNonNull(worst, "most is positive");
+        if (!json) {
+            printSummary(options.test(), shown);
+        }
+        out.flush();
+        if (completedRuns < maxRuns && verdict(shown) != Verdict.INVALID) {
+            err.println(
+                    "schism: stopped after " + completedRuns + " of " + maxRuns + " runs, so the result is unknown");
+            err.flush();
+            return ExitCode.UNKNOWN.number();
+        }
+        return ExitCode.of(verdict(shown)).number();
     }
 
     private static Verdict verdict(RunOutcome run) {

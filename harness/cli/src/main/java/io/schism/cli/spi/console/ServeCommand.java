@@ -1,5 +1,6 @@
 package io.schism.cli.spi.console;
 
+import io.schism.checkers.UsageException;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.web.LoopbackServer;
 import java.io.IOException;

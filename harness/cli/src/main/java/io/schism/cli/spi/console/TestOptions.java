@@ -2,6 +2,7 @@ package io.schism.cli.spi.console;
 
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.system.SystemWorkloads;
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.plan.Intensity;
@@ -73,7 +74,7 @@ public final class TestOptions {
                     .ifPresent(key -> arguments.put(
                             key, value instanceof Boolean on ? List.of(on.toString()) : option.originalStringValues()));
         }
-        return UsageException.ifInvalid(() -> TestSpec.ofArguments(arguments));
+        return TestSpec.ofArguments(arguments);
     }
 
     /**
@@ -82,8 +83,7 @@ public final class TestOptions {
      * @throws UsageException if the file or a value is malformed
      */
     public static TestSpec given(CommandSpec command, Optional<Path> file) {
-        return UsageException.ifInvalid(() -> file.map(TestFile::read).orElse(TestSpec.EMPTY))
-                .overriddenBy(given(command));
+        return file.map(TestFile::read).orElse(TestSpec.EMPTY).overriddenBy(given(command));
     }
 
     /** Returns the command that repeats a test. It spells out a test file where possible, because that may change. */

@@ -15,6 +15,7 @@ import io.schism.api.system.Leadership;
 import io.schism.api.system.Membership;
 import io.schism.api.system.Snapshots;
 import io.schism.api.system.Upgrades;
+import io.schism.checkers.UsageException;
 import io.schism.core.internal.progress.IdleControl;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunFacts;
@@ -77,7 +78,7 @@ public final class FaultPlanning {
      * Reads and validates the faults that the options name.
      *
      * @param interactive whether the faults are only offered to the caller
-     * @throws IllegalArgumentException if a fault or parameter is unknown, or a file is invalid
+     * @throws UsageException if a fault or parameter is unknown, or a file is invalid
      */
     public FaultPlanning(RunConfiguration configuration, EventStream events, boolean interactive) {
         this.configuration = configuration;
@@ -210,7 +211,7 @@ public final class FaultPlanning {
     /**
      * Fits the faults to the cluster, and returns a phrase for the progress message, such as {@code with 5 faults}.
      *
-     * @throws IllegalArgumentException if a requested or planned fault is unavailable in this environment
+     * @throws UsageException if a requested or planned fault is unavailable in this environment
      */
     public String prepare(Controls controls, Path directory, Consumer<String> progress) {
         FaultSource.Context context = new FaultSource.Context(

@@ -1,5 +1,6 @@
 package io.schism.core.internal.faults;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.catalog.FaultCatalog;
@@ -44,7 +45,7 @@ public final class PlanFile implements FaultSource {
     /**
      * Reads and validates a plan.
      *
-     * @throws IllegalArgumentException if the file is unreadable, invalid, or empty without being that of a run
+     * @throws UsageException if the file is unreadable, invalid, or empty without being that of a run
      */
     PlanFile(Plugins plugins, FaultPlan source, Duration timeLimit) {
         FaultPlan.Inline faults = source instanceof FaultPlan.Reference file
@@ -75,11 +76,11 @@ public final class PlanFile implements FaultSource {
     private static FaultPlan.Inline read(Plugins plugins, Path file) {
         FaultPlan.Inline faults = testIn(plugins, file)
                 .map(test -> test.inlinePlan()
-                        .orElseThrow(() -> new IllegalArgumentException(
+                        .orElseThrow(() -> new UsageException(
                                 "--plan " + file + " lists no faults under plan; run it with schism test FILE")))
                 .orElseGet(() -> FaultPlan.Inline.readLog(file));
         if (faults.steps().isEmpty() && !RunStore.isFaultLog(file)) {
-            throw new IllegalArgumentException("--plan " + file + " has no faults; add one, or use --faults none");
+            throw new UsageException("--plan " + file + " has no faults; add one, or use --faults none");
         }
         return faults;
     }
@@ -92,7 +93,7 @@ public final class PlanFile implements FaultSource {
         String name = file.toString().substring(TestSpec.BUILTIN.length());
         try (InputStream found = plugins.classLoader().getResourceAsStream("META-INF/schism/plans/" + name + ".yaml")) {
             if (found == null) {
-                throw new IllegalArgumentException(
+                throw new UsageException(
                         file + " does not exist; add the --plugin that has it, or see schism replay --list");
             }
             return Optional.of(TestFile.parse(new String(found.readAllBytes(), StandardCharsets.UTF_8)));

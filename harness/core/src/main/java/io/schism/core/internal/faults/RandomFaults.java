@@ -1,6 +1,7 @@
 package io.schism.core.internal.faults;
 
 import io.schism.api.system.TestDefaults;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.catalog.FaultCatalog;
@@ -47,7 +48,7 @@ final class RandomFaults implements FaultSource {
     /**
      * Parses the fault selection.
      *
-     * @throws IllegalArgumentException if a fault or parameter is unknown
+     * @throws UsageException if a fault or parameter is unknown
      */
     RandomFaults(RunConfiguration configuration) {
         this.configuration = configuration;
@@ -64,7 +65,7 @@ final class RandomFaults implements FaultSource {
                 .anyMatch(item -> item.fault().equals(Family.PARTITION.id())
                         && item.variant().isEmpty());
         if (partitionsNodes && configuration.nodes() < 2 && !selected.everything()) {
-            throw new IllegalArgumentException("--faults partition requires at least 2 nodes; use --nodes 3,"
+            throw new UsageException("--faults partition requires at least 2 nodes; use --nodes 3,"
                     + " or partition:client-node to partition the clients from the node");
         }
         return selected;

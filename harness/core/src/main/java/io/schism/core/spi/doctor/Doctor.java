@@ -9,6 +9,7 @@ import io.schism.api.system.ContractReport;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
+import io.schism.checkers.UsageException;
 import io.schism.core.internal.faults.FaultPlanning;
 import io.schism.core.spi.options.Environments;
 import io.schism.core.spi.options.RunConfiguration;
@@ -131,7 +132,7 @@ public final class Doctor {
                                         variant.summary())));
                 return Stream.concat(packetFindings, faults).toList();
             }
-        } catch (EnvironmentException | IllegalArgumentException unavailable) {
+        } catch (EnvironmentException | UsageException unavailable) {
             return List.of(new DoctorCheck("nodes", false, String.valueOf(unavailable.getMessage())));
         } catch (IOException e) {
             throw new EnvironmentException("cannot create a temporary directory: " + e.getMessage(), e);
@@ -150,7 +151,7 @@ public final class Doctor {
                         provider.create(SystemOptions.local(Map.of(), program)).description();
                 findings.add(new DoctorCheck(
                         provider.name(), true, description.get("software") + " " + description.get("version")));
-            } catch (EnvironmentException | IllegalArgumentException missing) {
+            } catch (EnvironmentException | UsageException missing) {
                 findings.add(new DoctorCheck(provider.name(), false, String.valueOf(missing.getMessage())));
             }
         }
@@ -181,7 +182,7 @@ public final class Doctor {
      *
      * @param progress receives one-line progress messages, including the path of the logs
      * @param listener receives each result as soon as it is known
-     * @throws IllegalArgumentException if the configuration is invalid
+     * @throws UsageException if the configuration is invalid
      * @throws EnvironmentException if the nodes cannot be launched
      */
     public static ContractReport checkContract(

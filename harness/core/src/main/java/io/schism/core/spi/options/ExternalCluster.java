@@ -6,6 +6,7 @@ import io.schism.api.system.Attachable;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
+import io.schism.checkers.UsageException;
 import io.schism.results.spec.TestKey;
 import java.util.stream.Collectors;
 
@@ -25,7 +26,7 @@ final class ExternalCluster {
     /**
      * Creates the system of a run whose placement is {@link Placement#ENDPOINTS}.
      *
-     * @throws IllegalArgumentException if an option is unsafe there, or would be ignored
+     * @throws UsageException if an option is unsafe there, or would be ignored
      */
     static Database attach(RunConfiguration run, SystemOptions options) {
         if (!(run.system() instanceof Attachable system)) {
@@ -33,7 +34,7 @@ final class ExternalCluster {
                     .filter(other -> other instanceof Attachable && !(other instanceof ClientProgramProvider))
                     .map(DatabaseProvider::name)
                     .collect(Collectors.joining(" or "));
-            throw new IllegalArgumentException("--system " + run.system().name() + " does not support --endpoints; "
+            throw new UsageException("--system " + run.system().name() + " does not support --endpoints; "
                     + (others.isEmpty() ? "omit it" : "use --system " + others));
         }
         refuse(
@@ -53,7 +54,7 @@ final class ExternalCluster {
 
     private static void refuse(boolean given, String option, String reason) {
         if (given) {
-            throw new IllegalArgumentException(option + " cannot be used with --endpoints: " + reason);
+            throw new UsageException(option + " cannot be used with --endpoints: " + reason);
         }
     }
 }

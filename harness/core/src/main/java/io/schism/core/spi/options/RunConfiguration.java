@@ -10,6 +10,7 @@ import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Limits;
@@ -61,7 +62,7 @@ public final class RunConfiguration {
     /**
      * Applies the defaults and validates the result.
      *
-     * @throws IllegalArgumentException if a value is not allowed; the message names the option
+     * @throws UsageException if a value is not allowed; the message names the option
      */
     RunConfiguration(Plugins plugins, RunDefaults selection, List<String> commandLine, Optional<String> testName) {
         this.plugins = plugins;
@@ -95,60 +96,57 @@ public final class RunConfiguration {
             require(key, !Duration.ZERO.equals(get(key)), "must be positive, such as 30s");
         }
         if (crashPoints().isPresent() && !faults().equals(CrashPointSweep.ID)) {
-            throw new IllegalArgumentException(
-                    "--crash-points requires --faults crash-point; add that or omit the file");
+            throw new UsageException("--crash-points requires --faults crash-point; add that or omit the file");
         }
         if (scenarios().isPresent() && !targeted()) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "--scenarios runs targeted faults; omit --plan, --endpoints and the options of other faults");
         }
     }
 
     private void require(TestKey<?> key, boolean condition, String problem) {
         if (!condition) {
-            throw new IllegalArgumentException(
-                    key.option() + " (" + effective.toMap().get(key.name()) + ") " + problem);
+            throw new UsageException(key.option() + " (" + effective.toMap().get(key.name()) + ") " + problem);
         }
     }
 
     /**
-     * Throws {@link IllegalArgumentException} if {@code --env}, {@code --hosts} and {@code --nodes} are inconsistent.
+     * Throws {@link UsageException} if {@code --env}, {@code --hosts} and {@code --nodes} are inconsistent.
      */
     public static void checkHosts(Plugins plugins, EnvironmentProvider environment, List<String> hosts, int nodes) {
         boolean usesHosts = environment.placement() == Placement.HOSTS;
         if (usesHosts && hosts.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "--env " + environment.name() + " requires --hosts, such as --hosts a,b,c");
+            throw new UsageException("--env " + environment.name() + " requires --hosts, such as --hosts a,b,c");
         }
         if (!usesHosts && !hosts.isEmpty()) {
             String remote = "--env " + plugins.environmentForHosts().name();
-            throw new IllegalArgumentException("--hosts requires " + remote + ", not --env " + environment.name()
-                    + "; use " + remote + " or omit --hosts");
+            throw new UsageException("--hosts requires " + remote + ", not --env " + environment.name() + "; use "
+                    + remote + " or omit --hosts");
         }
         for (String host : hosts) {
             if (!HOST.matcher(host).matches()) {
-                throw new IllegalArgumentException(
+                throw new UsageException(
                         "--hosts (" + host + ") is not a valid SSH host; use a form such as a,b,c or user@a");
             }
         }
         if (hosts.stream().distinct().count() < hosts.size()) {
-            throw new IllegalArgumentException("--hosts contains a duplicate; each host runs one node");
+            throw new UsageException("--hosts contains a duplicate; each host runs one node");
         }
         if (!hosts.isEmpty() && nodes > hosts.size()) {
-            throw new IllegalArgumentException("--nodes (" + nodes + ") exceeds the number of --hosts (" + hosts.size()
+            throw new UsageException("--nodes (" + nodes + ") exceeds the number of --hosts (" + hosts.size()
                     + "); each host runs one node");
         }
     }
 
     private static void checkEndpoints(EnvironmentProvider environment, List<Endpoint> endpoints) {
         if (endpoints.isEmpty() == (environment.placement() == Placement.ENDPOINTS)) {
-            throw new IllegalArgumentException("--env " + environment.name()
+            throw new UsageException("--env " + environment.name()
                     + (endpoints.isEmpty()
                             ? " requires --endpoints, such as --endpoints a:2379,b:2379"
                             : " starts its own cluster; omit --env or --endpoints"));
         }
         if (endpoints.stream().map(Endpoint::address).distinct().count() < endpoints.size()) {
-            throw new IllegalArgumentException("--endpoints contains a duplicate; list each member once");
+            throw new UsageException("--endpoints contains a duplicate; list each member once");
         }
     }
 

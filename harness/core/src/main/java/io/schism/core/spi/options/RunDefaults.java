@@ -8,6 +8,7 @@ import io.schism.api.spi.client.ClientProgramProvider;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.system.VariedSettings;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
@@ -118,7 +119,7 @@ record RunDefaults(
                 || test.has(TestKey.FAULT_INTERVAL)
                 || test.get(TestKey.KEEP_QUORUM);
         if ((faultsAre(Scenarios.ID) || faultsAre(CrashPointSweep.ID)) && randomFaultsConfigured) {
-            throw new IllegalArgumentException("--faults " + test.get(TestKey.FAULTS)
+            throw new UsageException("--faults " + test.get(TestKey.FAULTS)
                     + " chooses its own targets and timing; omit --intensity, --targets,"
                     + " --fault-interval and --keep-quorum");
         }

@@ -10,6 +10,7 @@ import io.schism.api.system.Packaged;
 import io.schism.api.system.StoreFeatures;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.load.Preload;
 import io.schism.nemesis.control.Node;
@@ -38,7 +39,7 @@ public final class RunFacts {
     /**
      * Returns the options of the workload.
      *
-     * @throws IllegalArgumentException if an option is out of range
+     * @throws UsageException if an option is out of range
      */
     public static WorkloadOptions workload(RunConfiguration configuration, Database system) {
         WorkloadOptions.Builder builder = WorkloadOptions.builder()
@@ -67,7 +68,7 @@ public final class RunFacts {
      *
      * @param versionsChange whether a fault upgrades or downgrades nodes
      * @param progress receives progress messages about slow steps
-     * @throws IllegalArgumentException if a setting is invalid or the system lacks a capability that the workload needs
+     * @throws UsageException if a setting is invalid or the system lacks a capability that the workload needs
      * @throws io.schism.api.environment.EnvironmentException if the binary or image is missing
      */
     public static Database system(
@@ -77,18 +78,18 @@ public final class RunFacts {
                 .program()
                 .flatMap(Binaries.of(configuration.system())::unsupportedReason)
                 .ifPresent(reason -> {
-                    throw new IllegalArgumentException("--binary: " + reason);
+                    throw new UsageException("--binary: " + reason);
                 });
         Database system = configuration.createSystem(versionsChange, progress);
         requireCapabilities(workload, system);
         if (configuration.get(TestKey.PRELOAD) > 0 && !system.capabilities().contains(KeyValue.class)) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "--preload writes keys and values, which " + system.name() + " does not support; omit it");
         }
         return system;
     }
 
-    /** Throws an {@link IllegalArgumentException} if the system lacks a capability that the workload needs. */
+    /** Throws a {@link UsageException} if the system lacks a capability that the workload needs. */
     public static void requireCapabilities(Workload workload, Database system) {
         List<Class<?>> missing = workload.requiredCapabilities().stream()
                 .filter(capability -> !system.capabilities().contains(capability))
@@ -96,7 +97,7 @@ public final class RunFacts {
         if (!missing.isEmpty()) {
             String missingCapabilities =
                     missing.stream().map(Class::getSimpleName).collect(Collectors.joining(" and "));
-            throw new IllegalArgumentException("workload (" + workload.name() + ") requires " + missingCapabilities
+            throw new UsageException("workload (" + workload.name() + ") requires " + missingCapabilities
                     + ", which "
                     + system.capabilitiesLimitedBy(missing)
                             .map(option -> option + " does not support; change that option or choose another")
@@ -125,7 +126,7 @@ public final class RunFacts {
             ignored.add("--keep-data");
         }
         if (!ignored.isEmpty()) {
-            throw new IllegalArgumentException(type.name() + " always starts "
+            throw new UsageException(type.name() + " always starts "
                     + Formats.count(TestDefaults.of(type).defaultNodeCount(), "node")
                     + " of its own and would ignore " + String.join(" and ", ignored) + "; omit "
                     + (ignored.size() == 1 ? "that option" : "these options"));

@@ -8,6 +8,7 @@ import io.schism.api.spi.image.ImageStore;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spec.FaultPlan;
@@ -39,16 +40,15 @@ public final class RunOptions {
     /**
      * Builds the configuration.
      *
-     * @throws IllegalArgumentException if a value is not allowed
+     * @throws UsageException if a value is not allowed
      */
     public RunConfiguration build() {
         if (test.isScripted()) {
-            throw new IllegalArgumentException(
-                    "a test with steps or a case has no workload; run it with schism replay FILE");
+            throw new UsageException("a test with steps or a case has no workload; run it with schism replay FILE");
         }
         test.requireNeedsIn(test);
         if (test.has(TestKey.AGAINST)) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "one real-time run cannot compare builds; remove the key against, or use explore or nightly");
         }
         Plugins registry = Objects.requireNonNullElseGet(plugins, Plugins::installed);
@@ -70,15 +70,14 @@ public final class RunOptions {
     private Optional<Compose> readCompose(EnvironmentProvider environment, DatabaseProvider system) {
         if (!test.has(TestKey.COMPOSE)) {
             if (test.has(TestKey.COMPOSE_NODES)) {
-                throw new IllegalArgumentException("--compose-nodes requires --compose FILE");
+                throw new UsageException("--compose-nodes requires --compose FILE");
             }
             return Optional.empty();
         }
         if (test.has(TestKey.IMAGE)
                 || test.has(TestKey.BINARY)
                 || !(environment instanceof ImageStore.Provider reader)) {
-            throw new IllegalArgumentException(
-                    "--compose defines the nodes and their images; omit --env, --image and --binary");
+            throw new UsageException("--compose defines the nodes and their images; omit --env, --image and --binary");
         }
         Path file = Path.of(test.get(TestKey.COMPOSE));
         Compose compose = reader.readCompose(
@@ -88,7 +87,7 @@ public final class RunOptions {
                 TestDefaults.of(system).defaultClientPort());
         int nodes = test.find(TestKey.NODES).orElse(compose.nodes());
         if (nodes != compose.nodes()) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "--nodes (" + nodes + ") differs from the " + compose.nodes() + " in " + file + "; omit it");
         }
         return Optional.of(compose);

@@ -5,6 +5,7 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftRule;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.input.InputValue;
@@ -34,7 +35,7 @@ public final class TestNames {
      * Reads a real-time test, and leaves its paths as they are.
      *
      * @param overrides the user's options; a value that they replace is not checked
-     * @throws IllegalArgumentException if it is malformed or has an unknown name; the message names the line
+     * @throws UsageException if it is malformed or has an unknown name; the message names the line
      */
     public static TestSpec read(InputValue file, TestSpec overrides, Plugins plugins) {
         TestSpec written = TestFile.read(file);
@@ -81,7 +82,7 @@ public final class TestNames {
                 .map(KnownBug::id)
                 .toList();
         if (!known.contains(expected.bug())) {
-            throw new IllegalArgumentException("bug (" + expected.bug() + ") is not a known bug; "
+            throw new UsageException("bug (" + expected.bug() + ") is not a known bug; "
                     + Spelling.nearest(expected.bug(), known)
                             .map(id -> "did you mean " + id + "? See schism replay --list")
                             .orElse("remove it"));
@@ -102,10 +103,9 @@ public final class TestNames {
                 && !name.contains(": ")
                 && expected.violation().isEmpty()) {
             known.remove(Anomaly.UNSPECIFIED.id());
-            throw new IllegalArgumentException(
-                    "expect (" + name + ") is not a known guarantee or anomaly; did you mean "
-                            + Spelling.nearest(name, known).orElseThrow()
-                            + "? Write that of a particular checker as \"CHECKER: ANOMALY\"");
+            throw new UsageException("expect (" + name + ") is not a known guarantee or anomaly; did you mean "
+                    + Spelling.nearest(name, known).orElseThrow()
+                    + "? Write that of a particular checker as \"CHECKER: ANOMALY\"");
         }
     }
 }

@@ -21,6 +21,7 @@ import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.plan.FaultLabel;
@@ -99,7 +100,7 @@ public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunni
     /**
      * Validates fault names and returns them in the syntax of {@code --faults}.
      *
-     * @throws IllegalArgumentException if the cluster does not support one of the faults
+     * @throws UsageException if the cluster does not support one of the faults
      */
     public String faults(List<String> names) {
         if (cluster instanceof OwnEnvironment && !names.isEmpty()) {
@@ -109,11 +110,11 @@ public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunni
         for (String fault : names) {
             Class<?> required = FAULTS.get(fault);
             if (required == null) {
-                throw new IllegalArgumentException("fault (" + fault + ") is not supported by the Cluster interface;"
+                throw new UsageException("fault (" + fault + ") is not supported by the Cluster interface;"
                         + " use kill, pause or partition, or extend ProcessCluster");
             }
             if (!supports(fault)) {
-                throw new IllegalArgumentException("fault " + fault + " " + requires(cluster, required));
+                throw new UsageException("fault " + fault + " " + requires(cluster, required));
             }
             labels.addAll(fault.equals("partition") ? nodePartitions() : List.of(fault));
         }

@@ -1,5 +1,6 @@
 package io.schism.core.spi.plugin;
 
+import io.schism.checkers.UsageException;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
 import java.io.IOException;
@@ -51,7 +52,7 @@ final class PluginClassLoader extends URLClassLoader {
     /**
      * Creates a loader from a class path; see {@link #resolve}.
      *
-     * @throws IllegalArgumentException if an entry does not exist or is the root of a Maven project
+     * @throws UsageException if an entry does not exist or is the root of a Maven project
      */
     static PluginClassLoader of(String paths) {
         Plugins.ClassPath classPath = resolve(paths);
@@ -68,7 +69,7 @@ final class PluginClassLoader extends URLClassLoader {
         for (String entry : paths.split(File.pathSeparator)) {
             Path path = Path.of(entry).toAbsolutePath().normalize();
             if (!Files.exists(path)) {
-                throw new IllegalArgumentException(
+                throw new UsageException(
                         "--plugin (" + entry + ") does not exist; specify a jar or a directory of classes");
             }
             if (Files.isRegularFile(path)) {
@@ -77,7 +78,7 @@ final class PluginClassLoader extends URLClassLoader {
                 continue;
             }
             if (Files.isRegularFile(path.resolve("pom.xml"))) {
-                throw new IllegalArgumentException("--plugin (" + entry + ") is a Maven project; build it and specify "
+                throw new UsageException("--plugin (" + entry + ") is a Maven project; build it and specify "
                         + Path.of(entry, "target"));
             }
             List<Path> classDirectories = Stream.of("classes", "test-classes")
@@ -107,14 +108,14 @@ final class PluginClassLoader extends URLClassLoader {
         try {
             return path.toUri().toURL();
         } catch (MalformedURLException e) {
-            throw new IllegalArgumentException("--plugin (" + path + ") is not a valid class path entry", e);
+            throw new UsageException("--plugin (" + path + ") is not a valid class path entry", e);
         }
     }
 
     /**
      * Returns the plug-in's concrete classes that match the filter and have a no-argument constructor.
      *
-     * @throws IllegalArgumentException if there are none and some class failed to load
+     * @throws UsageException if there are none and some class failed to load
      */
     List<Class<?>> instantiable(Predicate<Class<?>> filter) {
         List<Class<?>> found = new ArrayList<>();
@@ -135,7 +136,7 @@ final class PluginClassLoader extends URLClassLoader {
             }
         }
         if (found.isEmpty() && !loadErrors.isEmpty()) {
-            throw new IllegalArgumentException("--plugin contains no usable system: " + loadErrors.get(0)
+            throw new UsageException("--plugin contains no usable system: " + loadErrors.get(0)
                     + "; put its dependencies in a lib directory next to it, or run mvn dependency:copy-dependencies");
         }
         return found;
@@ -160,8 +161,7 @@ final class PluginClassLoader extends URLClassLoader {
                 return reader.read(jar.getPath("/"));
             }
         } catch (IOException | ProviderNotFoundException e) {
-            throw new IllegalArgumentException(
-                    "--plugin (" + entry + ") is neither a jar nor a directory of classes", e);
+            throw new UsageException("--plugin (" + entry + ") is neither a jar nor a directory of classes", e);
         }
     }
 

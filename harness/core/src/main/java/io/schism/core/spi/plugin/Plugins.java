@@ -8,6 +8,7 @@ import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.catalog.FaultProvider;
 import io.schism.nemesis.input.Spelling;
@@ -70,7 +71,7 @@ public final class Plugins {
         Set<String> names = new HashSet<>();
         for (DatabaseProvider system : systems) {
             if (!names.add(system.name())) {
-                throw new IllegalArgumentException(
+                throw new UsageException(
                         "two systems have the name " + system.name() + "; rename your class or override name()");
             }
         }
@@ -86,7 +87,7 @@ public final class Plugins {
      * Loads the plug-ins that a class loader and its parents provide.
      *
      * @param unlisted further systems, which have no entry in {@code META-INF/services}
-     * @throws IllegalArgumentException if two systems have the same name
+     * @throws UsageException if two systems have the same name
      * @throws java.util.ServiceConfigurationError if a listed class cannot be instantiated
      */
     public static Plugins load(ClassLoader loader, List<DatabaseProvider> unlisted) {
@@ -120,7 +121,7 @@ public final class Plugins {
     /**
      * Returns the built-in faults and those of every {@link FaultProvider}.
      *
-     * @throws IllegalArgumentException if two faults have the same name
+     * @throws UsageException if two faults have the same name
      */
     public FaultCatalog faults() {
         return FaultCatalog.standardWith(providers().faults);
@@ -136,7 +137,7 @@ public final class Plugins {
     /**
      * Returns the environment that {@code --hosts} implies.
      *
-     * @throws IllegalArgumentException if no installed environment runs nodes on hosts
+     * @throws UsageException if no installed environment runs nodes on hosts
      */
     public EnvironmentProvider environmentForHosts() {
         return environmentFor(Placement.HOSTS, "runs nodes on other hosts; omit --hosts");
@@ -145,7 +146,7 @@ public final class Plugins {
     /**
      * Returns the environment that {@code --endpoints} implies.
      *
-     * @throws IllegalArgumentException if no installed environment tests a running cluster
+     * @throws UsageException if no installed environment tests a running cluster
      */
     public EnvironmentProvider environmentForEndpoints() {
         return environmentFor(Placement.ENDPOINTS, "tests a running cluster; omit --endpoints");
@@ -154,7 +155,7 @@ public final class Plugins {
     /**
      * Returns the environment that {@code --compose} implies.
      *
-     * @throws IllegalArgumentException if no installed environment runs containers
+     * @throws UsageException if no installed environment runs containers
      */
     public EnvironmentProvider environmentForContainers() {
         return environmentFor(Placement.CONTAINERS, "runs containers; omit --compose");
@@ -164,13 +165,13 @@ public final class Plugins {
         return environments().stream()
                 .filter(provider -> provider.placement() == placement)
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no installed environment " + purpose));
+                .orElseThrow(() -> new UsageException("no installed environment " + purpose));
     }
 
     /**
      * Returns the environment to use when {@code --env} is omitted.
      *
-     * @throws IllegalArgumentException if there is no environment
+     * @throws UsageException if there is no environment
      */
     public EnvironmentProvider defaultEnvironment() {
         return environments().stream()
@@ -182,7 +183,7 @@ public final class Plugins {
     /**
      * Returns the environment with the given name.
      *
-     * @throws IllegalArgumentException if there is none; the message lists the installed environments
+     * @throws UsageException if there is none; the message lists the installed environments
      */
     public EnvironmentProvider environment(String name) {
         List<EnvironmentProvider> all = environments();
@@ -191,7 +192,7 @@ public final class Plugins {
                 .findFirst()
                 .orElseThrow(() -> all.isEmpty()
                         ? noEnvironment()
-                        : new IllegalArgumentException("--env (" + name + ") is unknown or not installed; use "
+                        : new UsageException("--env (" + name + ") is unknown or not installed; use "
                                 + all.stream()
                                         .map(EnvironmentProvider::name)
                                         .collect(Collectors.joining(", "))
@@ -216,7 +217,7 @@ public final class Plugins {
     /**
      * Returns the system to test when {@code --system} is omitted.
      *
-     * @throws IllegalArgumentException if there is no system
+     * @throws UsageException if there is no system
      */
     public DatabaseProvider defaultSystem() {
         return systems().stream().findFirst().orElseThrow(Plugins::noSystem);
@@ -225,14 +226,13 @@ public final class Plugins {
     /**
      * Returns the system that {@code --client} implies.
      *
-     * @throws IllegalArgumentException if no installed system runs client programs
+     * @throws UsageException if no installed system runs client programs
      */
     public DatabaseProvider systemForClientPrograms() {
         return systems().stream()
                 .filter(ClientProgramProvider.class::isInstance)
                 .findFirst()
-                .orElseThrow(
-                        () -> new IllegalArgumentException("no installed system runs client programs; omit --client"));
+                .orElseThrow(() -> new UsageException("no installed system runs client programs; omit --client"));
     }
 
     /** Returns the system with the given name. */
@@ -243,13 +243,13 @@ public final class Plugins {
     /**
      * Returns the system with the given name.
      *
-     * @throws IllegalArgumentException if there is none; the message lists the known systems
+     * @throws UsageException if there is none; the message lists the known systems
      */
     public DatabaseProvider system(String name) {
         return findSystem(name)
                 .orElseThrow(() -> systems().isEmpty()
                         ? noSystem()
-                        : new IllegalArgumentException(
+                        : new UsageException(
                                 "--system " + name + " is not known" + Spelling.hint(name, systemNames())));
     }
 
@@ -264,7 +264,7 @@ public final class Plugins {
     /**
      * Returns the first of the {@link #workloads} with the given name.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws UsageException if there is none
      */
     public SessionWorkload workload(String name) {
         return workloads().stream()
@@ -277,13 +277,12 @@ public final class Plugins {
         return !Objects.equals(system.getClass().getClassLoader(), Plugins.class.getClassLoader());
     }
 
-    private static IllegalArgumentException noEnvironment() {
-        return new IllegalArgumentException(
-                "no environment is installed; add io.schism:schism-local to the class path");
+    private static UsageException noEnvironment() {
+        return new UsageException("no environment is installed; add io.schism:schism-local to the class path");
     }
 
-    private static IllegalArgumentException noSystem() {
-        return new IllegalArgumentException("no system is installed; load one with --plugin PATH");
+    private static UsageException noSystem() {
+        return new UsageException("no system is installed; load one with --plugin PATH");
     }
 
     /**
@@ -292,7 +291,7 @@ public final class Plugins {
      * {@code META-INF/services}.
      *
      * @param path jars or class directories, separated as in a class path
-     * @throws IllegalArgumentException if the path provides nothing or a class cannot be instantiated
+     * @throws UsageException if the path provides nothing or a class cannot be instantiated
      */
     public static Plugins withUsers(String path) {
         return UserPlugins.load(path);
@@ -301,7 +300,7 @@ public final class Plugins {
     /**
      * Returns the files that {@link #withUsers} would use.
      *
-     * @throws IllegalArgumentException if an entry of the path does not exist or is the root of a Maven project
+     * @throws UsageException if an entry of the path does not exist or is the root of a Maven project
      */
     public static ClassPath classPath(String path) {
         return PluginClassLoader.resolve(path);

@@ -3,6 +3,7 @@ package io.schism.core.spi.plugin;
 import io.schism.api.cluster.Cluster;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.UsageException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
@@ -22,14 +23,13 @@ final class UserPlugins {
                             .map(UserPlugins::provider)
                             .toList());
             if (plugins.userSystems().isEmpty() && !classes.listsServices()) {
-                throw new IllegalArgumentException("--plugin (" + path + ") contains no system; add a public class with"
+                throw new UsageException("--plugin (" + path + ") contains no system; add a public class with"
                         + " a no-argument constructor that extends ProcessCluster or implements Database");
             }
             var unused = plugins.faults(); // rejects duplicate names
             return plugins;
         } catch (ServiceConfigurationError e) {
-            throw new IllegalArgumentException(
-                    "--plugin (" + path + "): " + e.getMessage() + "; check its META-INF/services", e);
+            throw new UsageException("--plugin (" + path + "): " + e.getMessage() + "; check its META-INF/services", e);
         }
     }
 
@@ -58,9 +58,9 @@ final class UserPlugins {
             constructor.setAccessible(true);
             return constructor.newInstance();
         } catch (InvocationTargetException e) {
-            throw new IllegalArgumentException(type.getName() + " cannot be instantiated: " + e.getCause(), e);
+            throw new UsageException(type.getName() + " cannot be instantiated: " + e.getCause(), e);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException(type.getName() + " cannot be instantiated: " + e, e);
+            throw new UsageException(type.getName() + " cannot be instantiated: " + e, e);
         }
     }
 }

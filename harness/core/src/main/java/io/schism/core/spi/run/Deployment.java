@@ -14,6 +14,7 @@ import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Lifecycle;
 import io.schism.checkers.Checker;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.event.EventBus;
@@ -210,7 +211,7 @@ final class Deployment implements AutoCloseable {
             close();
         }
         boolean stopped = run.progress().stopped();
-        if (stopped || (failure instanceof IllegalArgumentException && !prepared)) {
+        if (stopped || (failure instanceof UsageException && !prepared)) {
             RunStore.at(configuration.runs()).discard(directory);
         }
         if (stopped) {

@@ -4,6 +4,7 @@ import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.Environment;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.core.internal.cause.Causes;
 import io.schism.core.spi.protocol.MessageGate;
@@ -42,14 +43,14 @@ public final class LiveCluster {
         return deployment.environment();
     }
 
-    /** Returns the node with a name, or throws an {@link IllegalArgumentException}. */
+    /** Returns the node with a name, or throws a {@link UsageException}. */
     public Node member(String name) {
         List<Node> nodes = environment().nodes();
         return nodes.stream()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
-                .orElseThrow(() ->
-                        new IllegalArgumentException("node (" + name + ") is not in the cluster; use one of " + nodes));
+                .orElseThrow(
+                        () -> new UsageException("node (" + name + ") is not in the cluster; use one of " + nodes));
     }
 
     /** Returns where clients reach a node, or throws an {@link IllegalStateException} if that is not known. */
@@ -122,12 +123,12 @@ public final class LiveCluster {
      * Injects a fault into an {@linkplain TestRun#interactive interactive} run; see {@link Nemesis#inject}.
      *
      * @return the id of the fault
-     * @throws IllegalArgumentException if the fault is unavailable or a parameter is invalid
+     * @throws UsageException if the fault is unavailable or a parameter is invalid
      * @throws IllegalStateException if the workload has ended
      */
     public int inject(String family, String variant, Map<String, String> parameters) {
         unavailableReason(family, variant).ifPresent(reason -> {
-            throw new IllegalArgumentException(reason);
+            throw new UsageException(reason);
         });
         return nemesis.inject(family, variant, parameters);
     }

@@ -1,6 +1,7 @@
 package io.schism.core.spi.run;
 
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.internal.faults.PlanFile;
 import io.schism.core.spi.plugin.Plugins;
@@ -39,14 +40,14 @@ public interface Replayer {
      *
      * @param path {@code builtin:NAME}, a run directory, or a regular file of at most {@link #MAX_FILE_BYTES}
      * @return empty if it is of another kind
-     * @throws IllegalArgumentException if it is damaged, or needs something that the options lack
+     * @throws UsageException if it is damaged, or needs something that the options lack
      */
     Optional<Recording> read(Path path, Options options) throws IOException;
 
     /**
      * Reads a recording with the installed replayer of its kind.
      *
-     * @throws IllegalArgumentException if that fails; the message is one line that starts with the path
+     * @throws UsageException if that fails; the message is one line that starts with the path
      */
     static Recording open(Path given, Options options) {
         Path path = RunStore.directoryOf(given);
@@ -62,18 +63,18 @@ public interface Replayer {
                 }
             }
         } catch (IOException e) {
-            throw new IllegalArgumentException(path + " cannot be read (" + e + "); check its permissions", e);
-        } catch (IllegalArgumentException | RunStoreException e) {
-            throw new IllegalArgumentException(path + ": " + e.getMessage(), e);
+            throw new UsageException(path + " cannot be read (" + e + "); check its permissions", e);
+        } catch (UsageException | RunStoreException e) {
+            throw new UsageException(path + ": " + e.getMessage(), e);
         }
-        throw new IllegalArgumentException(path + " is nothing that this Schism can replay; specify a run directory,"
+        throw new UsageException(path + " is nothing that this Schism can replay; specify a run directory,"
                 + " a test file, a plan or a schedule");
     }
 
     /**
      * Returns the content of a test file, or of that of a run; empty if the path is neither.
      *
-     * @throws IllegalArgumentException if it is not YAML
+     * @throws UsageException if it is not YAML
      */
     static Optional<InputValue> testAt(Path path) throws IOException {
         Path file = Files.isDirectory(path) ? path.resolve(TestFile.NAME) : path;
@@ -86,7 +87,7 @@ public interface Replayer {
      * Returns the test that injects a plan and lasts until all of its faults have ended.
      *
      * @param plan a value of {@code --plan}
-     * @throws IllegalArgumentException if it is missing or invalid
+     * @throws UsageException if it is missing or invalid
      */
     static TestSpec testOfPlan(Plugins plugins, Path plan) {
         return PlanFile.asTest(plugins, plan);
@@ -147,7 +148,7 @@ public interface Replayer {
          * Plays it once, and stores that run.
          *
          * @param binary the value of {@code --binary}
-         * @throws IllegalArgumentException if the binary, a setting or an option is rejected
+         * @throws UsageException if the binary, a setting or an option is rejected
          */
         Trial play(Optional<String> binary);
 
@@ -219,7 +220,7 @@ public interface Replayer {
         /**
          * Returns the installed one.
          *
-         * @throws IllegalArgumentException if there is none
+         * @throws UsageException if there is none
          */
         static Stepwise installed() {
             return ServiceLoader.load(Replayer.class).stream()
@@ -227,8 +228,7 @@ public interface Replayer {
                     .filter(Stepwise.class::isInstance)
                     .map(Stepwise.class::cast)
                     .findFirst()
-                    .orElseThrow(
-                            () -> new IllegalArgumentException("lock-step needs the module schism-explore; add it"));
+                    .orElseThrow(() -> new UsageException("lock-step needs the module schism-explore; add it"));
         }
 
         /**
@@ -240,7 +240,7 @@ public interface Replayer {
          * @param settings the values of {@code --set}, which override those of the schedule
          * @param next returns the next step, or empty to end; it may block
          * @return the last state
-         * @throws IllegalArgumentException if the schedule, a step or an option is invalid, or rules out lock-step
+         * @throws UsageException if the schedule, a step or an option is invalid, or rules out lock-step
          * @throws IOException if the harness or the machine fails; the message is one line
          */
         State play(
@@ -255,7 +255,7 @@ public interface Replayer {
          * Stops the leader of a new cluster again and again, with all timers and messages on one virtual clock, and checks
          * the history and the rules of Raft.
          *
-         * @throws IllegalArgumentException if the system, a setting or this machine rules out lock-step
+         * @throws UsageException if the system, a setting or this machine rules out lock-step
          * @throws IOException if the harness or the machine fails, or the thread is interrupted; the message is one line
          */
         Failovers measure(DatabaseProvider system, FailoverPlan plan) throws IOException;

@@ -1,6 +1,7 @@
 package io.schism.core.spi.run;
 
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.results.RunInfo;
 import java.io.IOException;
@@ -48,7 +49,7 @@ public interface ScheduleSearch {
      * @param limit the time for searching; shrinking can take as long again
      * @param started receives a thread-safe action that stops the search
      * @return empty if no episode violated the same guarantee
-     * @throws IllegalArgumentException if the system or its settings rule out lock-step; the message is one line
+     * @throws UsageException if the system or its settings rule out lock-step; the message is one line
      */
     Optional<Found> search(DatabaseProvider system, Clues clues, Path runs, Duration limit, Consumer<Runnable> started)
             throws IOException;

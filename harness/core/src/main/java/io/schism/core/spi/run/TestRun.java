@@ -4,6 +4,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.event.EventStream;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.core.internal.faults.CoverageFeedback;
 import io.schism.core.internal.replica.ReplicaWatch;
@@ -52,7 +53,7 @@ public final class TestRun {
      * Prepares a run without starting nodes or writing files. It may pull an image and query its version.
      *
      * @param progressLog receives one-line progress messages
-     * @throws IllegalArgumentException if the configuration is invalid
+     * @throws UsageException if the configuration is invalid
      * @throws EnvironmentException if a required binary or image is missing
      */
     public TestRun(RunConfiguration configuration, Consumer<String> progressLog) {
@@ -79,7 +80,7 @@ public final class TestRun {
     /**
      * Executes the run and returns after teardown and checking.
      *
-     * @throws IllegalArgumentException if a fault is unavailable; the run directory is then removed
+     * @throws UsageException if a fault is unavailable; the run directory is then removed
      * @throws EnvironmentException if the cluster cannot be set up or does not become ready; the node logs remain in
      *     the run directory
      */

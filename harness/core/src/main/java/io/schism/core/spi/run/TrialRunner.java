@@ -1,5 +1,6 @@
 package io.schism.core.spi.run;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Recording;
@@ -80,8 +81,8 @@ public final class TrialRunner {
     }
 
     /**
-     * Returns a series that plays a recording on a build, starting with its logged trials. Playing throws an
-     * {@link IllegalArgumentException} if the binary, a setting or an option is rejected.
+     * Returns a series that plays a recording on a build, starting with its logged trials. Playing throws a
+     * {@link UsageException} if the binary, a setting or an option is rejected.
      *
      * @param key identifies the recording and the build in the log
      * @param label starts each line of progress

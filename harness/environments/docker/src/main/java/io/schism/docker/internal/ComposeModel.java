@@ -3,6 +3,7 @@ package io.schism.docker.internal;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.DockerClient;
+import io.schism.checkers.UsageException;
 import io.schism.linux.spi.image.ImageSpec;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
@@ -235,7 +236,7 @@ final class ComposeModel {
      * Returns a copy that shares nothing with the machine or with another instance of the file: it publishes no ports, has
      * no fixed names, and uses only new volumes and networks. Everything in it has the given labels.
      *
-     * @throws IllegalArgumentException if a service cannot be isolated
+     * @throws UsageException if a service cannot be isolated
      */
     ObjectNode isolated(Map<String, String> labels) {
         ObjectNode copy = root.deepCopy();
@@ -332,7 +333,7 @@ final class ComposeModel {
 
     private void refuseIf(boolean condition, String reason) {
         if (condition) {
-            throw new IllegalArgumentException(file + ": " + reason);
+            throw new UsageException(file + ": " + reason);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.spi.process.SearchPath;
 import io.schism.api.spi.process.Subprocess;
+import io.schism.checkers.UsageException;
 import io.schism.docker.internal.ComposeModel.NodeService;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
@@ -253,14 +254,14 @@ final class ComposeProject implements UserContainers {
 
     private static ComposeModel read(Path file) {
         if (!Files.isRegularFile(file)) {
-            throw new IllegalArgumentException("--compose (" + file + ") is not a file; check the path");
+            throw new UsageException("--compose (" + file + ") is not a file; check the path");
         }
         try {
             Subprocess.Result result = Subprocess.run(
                     TIMEOUT, command("--file", file.toAbsolutePath().toString(), "config", "--format", "json"));
             int json = ("\n" + result.output()).indexOf("\n{"); // warnings come first
             if (result.exitCode() != 0 || json < 0) {
-                throw new IllegalArgumentException(file + " is not a valid Compose file: " + lastLine(result));
+                throw new UsageException(file + " is not a valid Compose file: " + lastLine(result));
             }
             return new ComposeModel(
                     file, new ObjectMapper().readValue(result.output().substring(json), ObjectNode.class));

@@ -1,6 +1,7 @@
 package io.schism.docker.internal;
 
 import io.schism.api.environment.LaunchSpec;
+import io.schism.checkers.UsageException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -33,7 +34,7 @@ public record DockerOptions(
 
     public DockerOptions {
         if (nodes < 1) {
-            throw new IllegalArgumentException("nodes (" + nodes + ") must be at least 1");
+            throw new UsageException("nodes (" + nodes + ") must be at least 1");
         }
     }
 }

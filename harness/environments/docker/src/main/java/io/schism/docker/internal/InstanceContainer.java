@@ -4,6 +4,7 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HostConfig;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.docker.internal.sidecar.PortForwarder;
 import io.schism.nemesis.ActiveFault;
@@ -52,7 +53,7 @@ public final class InstanceContainer implements AutoCloseable {
     /** Starts the container, and a gateway on its network that forwards the ports to this machine's loopback interface. */
     public void start(Set<Integer> ports) {
         if (container.getContainerId() != null) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "the container has been started; leave that to Schism, or use ApplicationContainer.running");
         }
         container.withExtraHost(GATEWAY, startGateway(ports));
@@ -67,7 +68,7 @@ public final class InstanceContainer implements AutoCloseable {
         String network =
                 shared == null ? Objects.requireNonNullElse(container.getNetworkMode(), "bridge") : shared.getId();
         if (network.matches("host|none|container:.*")) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "the container's network mode (" + network + ") is not supported; use withNetwork");
         }
         String id = client.createContainerCmd(engine.sidecarImage(Optional.empty(), line -> {}))

@@ -20,6 +20,7 @@ import io.schism.api.system.TestDefaults;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.bugs.EtcdMatchers;
 import io.schism.etcd.internal.bugs.LeaseExpiryCause;
 import io.schism.etcd.internal.bugs.SerializableReads;
@@ -194,13 +195,12 @@ public final class EtcdProvider
     public Database create(SystemOptions options) {
         var settings = EtcdSettings.of(options.settings());
         if (options.settings().containsKey(EtcdSettings.PREFIX.name())) {
-            throw new IllegalArgumentException(
-                    "--set prefix applies only to a running cluster; add --endpoints or omit it");
+            throw new UsageException("--set prefix applies only to a running cluster; add --endpoints or omit it");
         }
         EtcdRelease release = EtcdRelease.of(options);
         if (settings.get(EtcdSettings.PROXY) == EtcdSettings.Proxy.GRPC
                 && release.image().isPresent()) {
-            throw new IllegalArgumentException("--set proxy=grpc runs etcd on this machine, so it cannot use the image "
+            throw new UsageException("--set proxy=grpc runs etcd on this machine, so it cannot use the image "
                     + release.image().get() + "; select a local binary with --binary");
         }
         return new EtcdSystem(release, settings, options.versionsChange());

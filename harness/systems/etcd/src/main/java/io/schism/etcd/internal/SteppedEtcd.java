@@ -4,6 +4,7 @@ import io.schism.api.system.LockStep;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SteppedStore;
+import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.client.EtcdStore;
 import io.schism.etcd.internal.raft.EtcdDriver;
 import io.schism.etcd.internal.release.EtcdRelease;
@@ -51,7 +52,7 @@ final class SteppedEtcd implements LockStep.Servers {
         for (Parameter<?> parameter : EtcdSettings.ALL) {
             if (!SUPPORTED.contains(parameter.name())
                     && !settings.text(parameter).equals(parameter.defaultValue())) {
-                throw new IllegalArgumentException("--set " + parameter.name() + " is not supported in lock-step, which"
+                throw new UsageException("--set " + parameter.name() + " is not supported in lock-step, which"
                         + " needs plain connections and its own client; remove it, or use schism test");
             }
         }

@@ -9,6 +9,7 @@ import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.maelstrom.internal.bus.Latency.Distribution;
 import io.schism.maelstrom.internal.workload.MaelstromWorkloads;
@@ -154,7 +155,7 @@ public final class MaelstromProvider implements DatabaseProvider, Documented, Te
     @Override
     public Database create(SystemOptions options) {
         if (options.containers().isPresent()) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "--system maelstrom communicates with its nodes over standard input and output; use --env local");
         }
         // Fail fast on an unknown consistency model.

@@ -16,6 +16,7 @@ import io.schism.api.system.Lifecycle;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.Checker;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.RaftTraceReader;
@@ -104,17 +105,17 @@ final class MaelstromSystem
     /**
      * {@inheritDoc}
      *
-     * @throws IllegalArgumentException if no program was specified, or it cannot be executed
+     * @throws UsageException if no program was specified, or it cannot be executed
      */
     @Override
     public void prepare(Environment environment, Path runDirectory) {
         String program = program()
-                .orElseThrow(() -> new IllegalArgumentException(
+                .orElseThrow(() -> new UsageException(
                         "--system maelstrom needs a program to test; specify one, e.g. --binary ./my_node.py"));
         Path file = Path.of(program);
         if (program.contains("/") && Files.isRegularFile(file)) {
             Scripts.launchError(file).ifPresent(reason -> {
-                throw new IllegalArgumentException(reason);
+                throw new UsageException(reason);
             });
         }
         try {

@@ -1,5 +1,6 @@
 package io.schism.ratis.internal;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.input.Spelling;
 import io.schism.nemesis.plan.Parameter;
 import java.io.File;
@@ -42,26 +43,24 @@ final class NativeProperties {
     /**
      * Checks that the bundled release or the tested build has each property, and can parse its value.
      *
-     * @throws IllegalArgumentException otherwise, or if Schism must choose the value
+     * @throws UsageException otherwise, or if Schism must choose the value
      */
     static void validate(Map<String, String> properties, RatisBuild build) {
         properties.forEach((name, value) -> {
             Parameter<?> named = NAMED.get(name);
             if (named != null || LOCATION.matcher(name).matches()) {
-                throw new IllegalArgumentException("--set " + name + " is managed by Schism; "
+                throw new UsageException("--set " + name + " is managed by Schism; "
                         + (named == null ? "remove it" : "use --set " + named.name()));
             }
             Class<?> type = (BUNDLED.containsKey(name) ? BUNDLED : declaredIn(build)).get(name);
             if (type == null) {
-                throw new IllegalArgumentException(
-                        "--set " + name + " is not a server property of Ratis " + build.version()
-                                + Spelling.nearest(name, List.copyOf(BUNDLED.keySet()))
-                                        .map(nearest -> "; did you mean " + nearest + "?")
-                                        .orElse(""));
+                throw new UsageException("--set " + name + " is not a server property of Ratis " + build.version()
+                        + Spelling.nearest(name, List.copyOf(BUNDLED.keySet()))
+                                .map(nearest -> "; did you mean " + nearest + "?")
+                                .orElse(""));
             }
             expected(type, value).ifPresent(range -> {
-                throw new IllegalArgumentException(
-                        "--set " + name + "=" + value + " is not allowed; it takes " + range);
+                throw new UsageException("--set " + name + "=" + value + " is not allowed; it takes " + range);
             });
         });
     }
@@ -122,7 +121,7 @@ final class NativeProperties {
             collect(loader.loadClass(RaftServerConfigKeys.class.getName()), types);
             collect(loader.loadClass(GrpcConfigKeys.class.getName()), types);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException("cannot list the properties of Ratis (" + e + ")", e);
+            throw new UsageException("cannot list the properties of Ratis (" + e + ")", e);
         }
         return types;
     }

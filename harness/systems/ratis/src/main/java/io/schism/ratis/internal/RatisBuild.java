@@ -4,6 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.JvmOptions;
 import io.schism.api.spi.process.Sha256;
 import io.schism.api.spi.process.Subprocess;
+import io.schism.checkers.UsageException;
 import io.schism.ratis.internal.node.Rehearsal;
 import java.io.File;
 import java.io.IOException;
@@ -61,7 +62,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
     /**
      * Returns the build that a value of {@code --binary} selects.
      *
-     * @throws IllegalArgumentException if a jar is missing or incompatible
+     * @throws UsageException if a jar is missing or incompatible
      * @throws EnvironmentException if a release cannot be downloaded
      */
     static RatisBuild select(Optional<String> program, Consumer<String> progress) {
@@ -87,7 +88,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
             return new RatisBuild(
                     selected.version(), sha256, selected.downloaded() || sha256.equals(RELEASE), jars, classPath);
         } catch (IOException e) {
-            throw new IllegalArgumentException("--binary: cannot read a jar (" + e + ")", e);
+            throw new UsageException("--binary: cannot read a jar (" + e + ")", e);
         }
     }
 
@@ -169,7 +170,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
                             .map(line -> line.replaceFirst("^Exception in thread \\S+ ", ""))
                             .findFirst()
                             .orElse("exit status " + result.exitCode());
-                    throw new IllegalArgumentException("--binary: " + program + " is incompatible with Schism's node ("
+                    throw new UsageException("--binary: " + program + " is incompatible with Schism's node ("
                             + reason.strip() + "); use a build with the API of Ratis "
                             + current().version()
                             + ", together with its ratis-thirdparty-misc jar");

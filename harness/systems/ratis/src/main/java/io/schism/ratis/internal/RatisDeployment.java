@@ -3,6 +3,7 @@ package io.schism.ratis.internal;
 import io.schism.api.spi.admin.DurationText;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -154,9 +155,8 @@ enum RatisDeployment implements DeploymentProfile {
         Timeouts stated = new Timeouts(shortest.dividedBy(2), max.orElse(Duration.ofMillis(maxMillis)));
         Timeouts timeouts = derivesMaximum() ? nearest(stated) : stated;
         if (shortest.compareTo(timeouts.election()) > 0) {
-            throw new IllegalArgumentException(
-                    suffix.formatted("min") + " (" + Timeouts.format(shortest) + ") must not exceed "
-                            + suffix.formatted("max") + " (" + Timeouts.format(timeouts.election()) + ")");
+            throw new UsageException(suffix.formatted("min") + " (" + Timeouts.format(shortest) + ") must not exceed "
+                    + suffix.formatted("max") + " (" + Timeouts.format(timeouts.election()) + ")");
         }
         return Optional.of(timeouts);
     }

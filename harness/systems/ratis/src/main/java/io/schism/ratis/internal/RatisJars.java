@@ -2,6 +2,7 @@ package io.schism.ratis.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.SearchPath;
+import io.schism.checkers.UsageException;
 import io.schism.maven.spi.MavenRepositories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,12 +51,12 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
     /**
      * Finds the jars, and downloads those of a release once.
      *
-     * @throws IllegalArgumentException if a jar is missing or ambiguous
+     * @throws UsageException if a jar is missing or ambiguous
      * @throws EnvironmentException if the release cannot be downloaded
      */
     static RatisJars select(String program, Consumer<String> progress) {
         unsupportedReason(program).ifPresent(reason -> {
-            throw new IllegalArgumentException("--binary: " + reason);
+            throw new UsageException("--binary: " + reason);
         });
         if (!RELEASE.matcher(program).matches()) {
             return below(Path.of(program).toAbsolutePath().normalize());
@@ -93,7 +94,7 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
                 .map(module -> "ratis-" + module)
                 .toList();
         if (!missing.isEmpty()) {
-            throw new IllegalArgumentException("--binary: " + directory + " has no jar of " + String.join(", ", missing)
+            throw new UsageException("--binary: " + directory + " has no jar of " + String.join(", ", missing)
                     + "; build Ratis there with mvn package -DskipTests, or copy the jars into it");
         }
         String version = versions.getOrDefault("server", "");
@@ -105,9 +106,9 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
         return new RatisJars(version, files, false);
     }
 
-    private static IllegalArgumentException ambiguous(Path directory, Path one, Path other) {
-        return new IllegalArgumentException("--binary: " + directory + " mixes versions (" + directory.relativize(one)
-                + ", " + directory.relativize(other) + "); delete the old jars");
+    private static UsageException ambiguous(Path directory, Path one, Path other) {
+        return new UsageException("--binary: " + directory + " mixes versions (" + directory.relativize(one) + ", "
+                + directory.relativize(other) + "); delete the old jars");
     }
 
     private static List<Path> walk(Path directory) {
@@ -118,7 +119,7 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
                     .sorted(Comparator.comparingInt(Path::getNameCount).thenComparing(Comparator.naturalOrder()))
                     .toList();
         } catch (IOException | UncheckedIOException e) {
-            throw new IllegalArgumentException("--binary: cannot read " + directory + " (" + e + ")", e);
+            throw new UsageException("--binary: cannot read " + directory + " (" + e + ")", e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.system.Settings;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.ratis.internal.node.LibraryUsage;
 import io.schism.ratis.internal.node.NodeOptions;
@@ -158,12 +159,12 @@ final class RatisSettings {
     /**
      * Parses and validates the settings, filling in defaults.
      *
-     * @throws IllegalArgumentException if a key is unknown, a value is invalid, or two values conflict
+     * @throws UsageException if a key is unknown, a value is invalid, or two values conflict
      */
     static Settings of(Map<String, String> overrides) {
         Settings settings = Settings.of(ALL, overrides);
         if (settings.get(ELECTION_TIMEOUT).compareTo(settings.get(HEARTBEAT).multipliedBy(2)) <= 0) {
-            throw new IllegalArgumentException("--set election-timeout=" + settings.text(ELECTION_TIMEOUT)
+            throw new UsageException("--set election-timeout=" + settings.text(ELECTION_TIMEOUT)
                     + " must be more than twice the heartbeat (" + settings.text(HEARTBEAT)
                     + "), because Ratis picks a random timeout between these two bounds");
         }

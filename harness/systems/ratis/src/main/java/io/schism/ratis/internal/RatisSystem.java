@@ -24,6 +24,7 @@ import io.schism.api.system.Packaging;
 import io.schism.api.system.RaftProtocol;
 import io.schism.api.system.Settings;
 import io.schism.api.system.Snapshots;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.AdminControl;
@@ -153,7 +154,7 @@ final class RatisSystem
     @Override
     public void prepare(Environment environment, Path runDirectory) {
         if (runDirectory.toAbsolutePath().toString().contains(",")) {
-            throw new IllegalArgumentException("Ratis cannot store its data in " + runDirectory.toAbsolutePath()
+            throw new UsageException("Ratis cannot store its data in " + runDirectory.toAbsolutePath()
                     + " because the path contains a comma; choose another directory with --runs");
         }
     }

@@ -7,6 +7,7 @@ import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.NodeIsolation;
 import io.schism.api.system.Settings;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Node;
 import io.schism.ratis.internal.node.EmbeddedRatis;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ final class SteppedRatis implements EmbeddedServers {
 
     SteppedRatis(RatisSystem system, Settings settings) {
         if (settings.get(RatisSettings.CLIENT) != RatisSettings.ClientMode.PINNED) {
-            throw new IllegalArgumentException("--set client is not supported in lock-step, which has its own client;"
+            throw new UsageException("--set client is not supported in lock-step, which has its own client;"
                     + " remove it, or use schism test");
         }
 

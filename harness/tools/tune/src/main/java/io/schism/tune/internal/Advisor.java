@@ -1,6 +1,7 @@
 package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.FailoverStatistics;
 import io.schism.simulation.FailoverStatistics.Way;
@@ -63,7 +64,7 @@ public final class Advisor {
     /**
      * Simulates the candidate settings and decides.
      *
-     * @throws IllegalArgumentException if the system rejects the current setting
+     * @throws UsageException if the system rejects the current setting
      */
     public Advice advise() {
         Forecast current = simulate(goals.current());

@@ -1,6 +1,7 @@
 package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.simulation.FailoverStatistics.Way;
@@ -76,7 +77,7 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         }
         try {
             var unused = conditions.model(timeouts, Duration.ZERO);
-        } catch (IllegalArgumentException rejection) {
+        } catch (UsageException rejection) {
             String reason = String.valueOf(rejection.getMessage());
             problems.add(Character.toUpperCase(reason.charAt(0)) + reason.substring(1) + ".");
         }

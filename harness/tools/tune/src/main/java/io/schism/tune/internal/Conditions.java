@@ -11,6 +11,7 @@ import io.schism.api.system.SystemOptions;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.api.system.timeouts.Tunable;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
@@ -73,23 +74,23 @@ public record Conditions(
     public Conditions {
         DatabaseProvider provider = plugins.system(system);
         if (!(provider instanceof Tunable) && !plugins.userSystems().contains(provider)) {
-            throw new IllegalArgumentException("--system (" + system + ") must be "
+            throw new UsageException("--system (" + system + ") must be "
                     + String.join(", ", tunableSystems(plugins).keySet()) + " or a system from --plugin");
         }
         system = provider.name();
         if (topology.nodes() < 3 || topology.nodes() > 9) {
-            throw new IllegalArgumentException("--nodes (" + topology.nodes() + ") must be 3 to 9");
+            throw new UsageException("--nodes (" + topology.nodes() + ") must be 3 to 9");
         }
         if (!(loss >= 0 && loss < 0.5)) {
-            throw new IllegalArgumentException("--loss must be at least 0% and below 50%");
+            throw new UsageException("--loss must be at least 0% and below 50%");
         }
         program.flatMap(Binaries.of(provider)::unsupportedReason).ifPresent(reason -> {
-            throw new IllegalArgumentException("--binary: " + reason);
+            throw new UsageException("--binary: " + reason);
         });
         settings = Collections.unmodifiableMap(new TreeMap<>(settings)); // sorted, for a stable plan.txt
         for (String tunedSetting : List.of("heartbeat", "election-timeout", "pre-vote")) {
             if (provider instanceof Tunable && settings.containsKey(tunedSetting)) {
-                throw new IllegalArgumentException("--set " + tunedSetting + " is not allowed: tune sets it");
+                throw new UsageException("--set " + tunedSetting + " is not allowed: tune sets it");
             }
         }
     }
@@ -139,13 +140,13 @@ public record Conditions(
     /**
      * Returns the system's timeout model.
      *
-     * @throws IllegalArgumentException if it {@linkplain #isPlugin has none}
+     * @throws UsageException if it {@linkplain #isPlugin has none}
      */
     public TimeoutModel timeouts() {
         if (plugins.system(system) instanceof Tunable tunable) {
             return tunable.timeoutModel();
         }
-        throw new IllegalArgumentException(system + " does not implement Tunable; use --set or --try to measure it");
+        throw new UsageException(system + " does not implement Tunable; use --set or --try to measure it");
     }
 
     /** Formats timeouts in the system's own terms. */
@@ -225,7 +226,7 @@ public record Conditions(
     /**
      * Returns the system's name and version, such as {@code etcd 3.5.16}.
      *
-     * @throws IllegalArgumentException if the system rejects the timeouts
+     * @throws UsageException if the system rejects the timeouts
      * @throws EnvironmentException if the system is not installed
      */
     public String software(Timeouts timeouts) {
@@ -233,7 +234,7 @@ public record Conditions(
         return description.get("software") + " " + description.get("version");
     }
 
-    /** Creates the system. Throws {@link IllegalArgumentException} if it rejects a setting. */
+    /** Creates the system. Throws {@link UsageException} if it rejects a setting. */
     public Database create(Timeouts timeouts) {
         return provider().create(SystemOptions.local(settings(timeouts), program));
     }
@@ -306,12 +307,18 @@ public record Conditions(
      * Returns the simulation model of this cluster, with pre-vote.
      *
      * @param disk the mean disk write latency of the measured cluster
-     * @throws IllegalArgumentException if the system rejects the timeouts
+     * @throws UsageException if the system rejects the timeouts
      */
     ClusterModel model(Timeouts timeouts, Duration disk) {
-        ClusterModel model = timeouts().timer() == TimeoutModel.Timer.TICKING
-                ? ClusterModel.etcd(nodes(), timeouts.heartbeat(), timeouts.election())
-                : ClusterModel.ratis(nodes(), timeouts.heartbeat(), timeouts.election());
+        ClusterModel model;
+        try {
+            model = timeouts().timer() == TimeoutModel.Timer.TICKING
+                    ? ClusterModel.etcd(nodes(), timeouts.heartbeat(), timeouts.election())
+                    : ClusterModel.ratis(nodes(), timeouts.heartbeat(), timeouts.election());
+        } catch (IllegalArgumentException rejected) {
+            // The simulation depends only on the JDK, so it cannot throw a UsageException itself.
+            throw new UsageException(String.valueOf(rejected.getMessage()), rejected);
+        }
         return topology.applyTo(model, this::oneWay)
                 .withLoss(loss)
                 .withDisk(Delay.atLeast(Duration.ZERO, disk.plus(diskDelay)));

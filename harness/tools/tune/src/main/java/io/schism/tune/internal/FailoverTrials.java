@@ -2,6 +2,7 @@ package io.schism.tune.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.run.Replayer.Stepwise;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.TrialLog.Event;
@@ -83,15 +84,15 @@ public record FailoverTrials(Conditions conditions, Timeouts timeouts, Way way, 
     /**
      * Measures the same failovers with real servers on a virtual clock.
      *
-     * @throws IllegalArgumentException if the conditions or this machine rule that out; the message says why
+     * @throws UsageException if the conditions or this machine rule that out; the message says why
      */
     Measurement measureVirtually(int maxFailovers, Duration budget) throws IOException {
         // A frozen leader stands in for a killed one only if candidates do not wait for its response.
         if (way == Way.TERMINATE || (way == Way.KILL && conditions.followersSleep())) {
-            throw new IllegalArgumentException("it does not support this --leader-fault");
+            throw new UsageException("it does not support this --leader-fault");
         }
         if (conditions.loss() > 0 || conditions.machines().isPresent()) {
-            throw new IllegalArgumentException("it supports neither --loss nor --env ssh");
+            throw new UsageException("it supports neither --loss nor --env ssh");
         }
         List<List<Duration>> latencies = IntStream.range(0, conditions.nodes())
                 .mapToObj(from -> IntStream.range(0, conditions.nodes())

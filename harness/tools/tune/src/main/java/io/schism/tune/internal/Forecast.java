@@ -1,6 +1,7 @@
 package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.FailoverStatistics;
 import io.schism.simulation.FailoverStatistics.Way;
@@ -32,7 +33,7 @@ public record Forecast(Timeouts timeouts, Duration median, Duration p90, Duratio
      *
      * @param way the leader fault
      * @param disk the mean disk write latency
-     * @throws IllegalArgumentException if the system rejects the timeouts
+     * @throws UsageException if the system rejects the timeouts
      */
     public static Forecast of(Conditions conditions, Timeouts timeouts, Way way, Duration disk, long seed) {
         return CACHE.computeIfAbsent(

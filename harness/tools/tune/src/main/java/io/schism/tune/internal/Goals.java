@@ -2,6 +2,7 @@ package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +46,7 @@ public record Goals(
 
     public Goals {
         if (!(margin >= 1 && margin <= 100)) {
-            throw new IllegalArgumentException("--margin must be a factor from 1x to 100x, such as 2x");
+            throw new UsageException("--margin must be a factor from 1x to 100x, such as 2x");
         }
     }
 

@@ -2,6 +2,7 @@ package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.tune.internal.Check.Result;
 import io.schism.tune.internal.KeepAliveClients.Disruption;
@@ -28,7 +29,7 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
                     .filter(system -> hasLeases(system.getValue()))
                     .map(system -> "--system " + system.getKey())
                     .collect(Collectors.joining(" or "));
-            throw new IllegalArgumentException("session-timeout needs "
+            throw new UsageException("session-timeout needs "
                     + (supported.isEmpty() ? "a system with leases" : supported + ", whose leases it models")
                     + "; omit it for " + conditions.system());
         }

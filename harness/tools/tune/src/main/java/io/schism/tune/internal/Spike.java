@@ -1,5 +1,6 @@
 package io.schism.tune.internal;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Durations;
 import io.schism.simulation.Delay;
 import java.time.Duration;
@@ -20,7 +21,7 @@ public record Spike(Duration shortest, Duration longest, Duration interval) {
     /**
      * Parses a length or a range of lengths, and an interval: {@code 300ms/10s} or {@code 1s-3s/1h}.
      *
-     * @throws IllegalArgumentException if the text is malformed, or the spikes would never end
+     * @throws UsageException if the text is malformed, or the spikes would never end
      */
     public static Spike parse(String text) {
         Matcher parts = SYNTAX.matcher(text.strip());
@@ -34,8 +35,7 @@ public record Spike(Duration shortest, Duration longest, Duration interval) {
             throw malformed(text);
         }
         if (interval.compareTo(longest) <= 0) {
-            throw new IllegalArgumentException(
-                    "--fsync-spikes (" + text + "): the interval must be longer than the spike");
+            throw new UsageException("--fsync-spikes (" + text + "): the interval must be longer than the spike");
         }
         return new Spike(shortest, longest, interval);
     }
@@ -57,8 +57,8 @@ public record Spike(Duration shortest, Duration longest, Duration interval) {
                 .orElseThrow(() -> malformed(text));
     }
 
-    private static IllegalArgumentException malformed(String text) {
-        return new IllegalArgumentException(
+    private static UsageException malformed(String text) {
+        return new UsageException(
                 "--fsync-spikes (" + text + ") must be a length and a mean interval, such as 300ms/10s or 1s-3s/1h");
     }
 }

@@ -3,6 +3,7 @@ package io.schism.tune.internal;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Durations;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.Delay;
@@ -33,21 +34,21 @@ import java.util.stream.IntStream;
 public record Topology(List<String> zones, Map<Set<String>, Duration> roundTrips) {
     private static final Pattern PAIR = Pattern.compile("([\\w.-]+):([\\w.-]+)=(.+)");
 
-    /** Validates that every pair of zones has a round trip, and throws {@link IllegalArgumentException} otherwise. */
+    /** Validates that every pair of zones has a round trip, and throws {@link UsageException} otherwise. */
     public Topology {
         zones = List.copyOf(zones);
         roundTrips = Map.copyOf(roundTrips);
         for (String one : zones) {
             for (String other : zones) {
                 if (!one.equals(other) && !roundTrips.containsKey(pair(one, other))) {
-                    throw new IllegalArgumentException("the round trip between zones " + one + " and " + other
+                    throw new UsageException("the round trip between zones " + one + " and " + other
                             + " is missing; add one, such as " + one + ":" + other + "=20ms");
                 }
             }
         }
         for (Set<String> pair : roundTrips.keySet()) {
             if (!zones.containsAll(pair)) {
-                throw new IllegalArgumentException("a round trip is given for " + String.join(":", new TreeSet<>(pair))
+                throw new UsageException("a round trip is given for " + String.join(":", new TreeSet<>(pair))
                         + ", but the nodes are in " + String.join(", ", new TreeSet<>(zones)));
             }
         }
@@ -65,7 +66,7 @@ public record Topology(List<String> zones, Map<Set<String>, Duration> roundTrips
      * @param zones the zone of each node. If empty, nodes are spread over the named zones in turn or, given only two
      *     durations, the largest minority is in a second zone.
      * @param nodes the cluster size, if {@code zones} is empty
-     * @throws IllegalArgumentException if a value is malformed or missing
+     * @throws UsageException if a value is malformed or missing
      */
     public static Topology parse(List<String> roundTrips, List<String> zones, int nodes) {
         List<Duration> plain = new ArrayList<>();
@@ -81,7 +82,7 @@ public record Topology(List<String> zones, Map<Set<String>, Duration> roundTrips
             }
         }
         if (plain.size() > 2) {
-            throw new IllegalArgumentException("--rtt takes one round trip within zones and one between them; name"
+            throw new UsageException("--rtt takes one round trip within zones and one between them; name"
                     + " the zones of any others, as in 1ms,a:b=12ms,a:c=70ms,b:c=60ms");
         }
         List<String> order = List.copyOf(named);
@@ -107,17 +108,17 @@ public record Topology(List<String> zones, Map<Set<String>, Duration> roundTrips
      * Reads a YAML file with the keys {@code zones} (a list with the zone of each node) and {@code rtt} (a map from
      * zone to zone to duration; either direction is enough).
      *
-     * @throws IllegalArgumentException if the file cannot be read or is malformed
+     * @throws UsageException if the file cannot be read or is malformed
      */
     public static Topology read(Path file) {
         JsonNode root;
         try {
             root = new YAMLMapper().readTree(file.toFile());
         } catch (IOException e) {
-            throw new IllegalArgumentException("--topology (" + file + ") is not a readable YAML file", e);
+            throw new UsageException("--topology (" + file + ") is not a readable YAML file", e);
         }
         if (!root.path("zones").isArray() || !root.path("rtt").isObject() || root.size() != 2) {
-            throw new IllegalArgumentException("--topology (" + file
+            throw new UsageException("--topology (" + file
                     + ") must have exactly the keys zones and rtt, as in {zones: [a, a, b], rtt: {a: {b: 70ms}}}");
         }
         List<String> zones = new ArrayList<>();
@@ -209,7 +210,7 @@ public record Topology(List<String> zones, Map<Set<String>, Duration> roundTrips
         return Durations.parse(text.strip())
                 .filter(time ->
                         !time.isNegative() && (time.isZero() || !text.strip().matches("[\\d.]+")))
-                .orElseThrow(() -> new IllegalArgumentException(
+                .orElseThrow(() -> new UsageException(
                         "round trip (" + text + ") is not a duration; write it as " + Durations.EXAMPLES));
     }
 }

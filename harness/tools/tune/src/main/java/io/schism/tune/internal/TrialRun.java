@@ -8,6 +8,7 @@ import io.schism.api.system.ClientContext;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.run.LiveCluster;
 import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
@@ -62,7 +63,7 @@ final class TrialRun {
     /** How long the script ran, the role changes meanwhile, why it was aborted, and the verdict of the run. */
     record Ending(Duration duration, List<RoleChange> roles, Optional<String> problem, Consistency consistency) {}
 
-    /** Prepares a run below the directory. Throws {@link IllegalArgumentException} if the timeouts are rejected. */
+    /** Prepares a run below the directory. Throws {@link UsageException} if the timeouts are rejected. */
     TrialRun(Conditions conditions, Timeouts timeouts, Path directory, long seed) {
         this.conditions = conditions.supportedLocally();
         this.timeouts = timeouts;

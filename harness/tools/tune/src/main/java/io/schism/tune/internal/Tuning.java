@@ -2,6 +2,7 @@ package io.schism.tune.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.simulation.FailoverStatistics;
 import io.schism.simulation.FailoverStatistics.Way;
@@ -196,7 +197,7 @@ public final class Tuning {
                 withVirtual = real ->
                         real.withVirtual(virtual, conditions.meanRoundTrip().plus(trials.extraLatency()));
             }
-        } catch (IllegalArgumentException | IOException e) {
+        } catch (UsageException | IOException e) {
             requireNoInterrupt();
             virtualClock = false;
             progress.accept("continuing without the virtual clock: " + e.getMessage());

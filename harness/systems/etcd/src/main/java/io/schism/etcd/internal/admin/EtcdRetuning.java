@@ -1,6 +1,7 @@
 package io.schism.etcd.internal.admin;
 
 import io.schism.api.system.Settings;
+import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.release.EtcdVersion;
 import io.schism.etcd.internal.settings.EtcdFeature;
 import io.schism.etcd.internal.settings.EtcdSettings;
@@ -84,7 +85,7 @@ public final class EtcdRetuning implements SettingsControl {
         });
         try {
             var unused = apply(settings, changes);
-        } catch (IllegalArgumentException e) {
+        } catch (UsageException e) {
             throw new FaultException(String.valueOf(e.getMessage()), e);
         }
         synchronized (roster.settingsLock) {

@@ -6,6 +6,7 @@ import io.schism.api.spi.process.SearchPath;
 import io.schism.api.system.Database;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,11 +79,11 @@ public final class EtcdApiProvider extends CompatibleProvider {
                 .map(match -> match.group(1))
                 .toList();
         used.stream().filter(name -> !PLACEHOLDERS.contains(name)).findFirst().ifPresent(name -> {
-            throw new IllegalArgumentException("--set command has an unknown placeholder {" + name + "}; choose one of "
+            throw new UsageException("--set command has an unknown placeholder {" + name + "}; choose one of "
                     + String.join(", ", PLACEHOLDERS));
         });
         if (!used.contains("client") && !used.contains("client-port")) {
-            throw new IllegalArgumentException("--system etcd-api needs a command that says where to listen, such as"
+            throw new UsageException("--system etcd-api needs a command that says where to listen, such as"
                     + " --set command='my-server --listen {client} --data {data}'");
         }
         List<String> words = List.of(template.split("\\s+"));

@@ -7,6 +7,7 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.system.Database;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
+import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.bugs.EtcdMatchers;
 import io.schism.etcd.internal.client.OptionalApi;
 import io.schism.etcd.internal.release.KineReleases;
@@ -98,8 +99,7 @@ public final class KineProvider extends CompatibleProvider implements KnownBugs 
 
     private static List<String> command(String program, Settings settings, NodeConfig node, int nodes) {
         if (nodes > 1) {
-            throw new IllegalArgumentException(
-                    "--nodes (" + nodes + ") must be 1 for kine, because SQLite is not replicated");
+            throw new UsageException("--nodes (" + nodes + ") must be 1 for kine, because SQLite is not replicated");
         }
         List<String> command = new ArrayList<>(List.of(
                 program,

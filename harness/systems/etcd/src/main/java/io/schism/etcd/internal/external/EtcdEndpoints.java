@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.netty.handler.ssl.SslContext;
 import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.client.Bytes;
 import io.schism.etcd.internal.client.EtcdErrors;
 import io.schism.etcd.internal.client.EtcdLeases;
@@ -60,7 +61,7 @@ public final class EtcdEndpoints implements AutoCloseable {
      * Reads the credentials without connecting.
      *
      * @param variables the environment variables
-     * @throws IllegalArgumentException if the credentials are unusable, or the endpoints mix HTTP and HTTPS
+     * @throws UsageException if the credentials are unusable, or the endpoints mix HTTP and HTTPS
      */
     public EtcdEndpoints(List<Endpoint> endpoints, String prefix, Map<String, String> variables) {
         List<Boolean> encrypted = endpoints.stream()
@@ -69,7 +70,7 @@ public final class EtcdEndpoints implements AutoCloseable {
                 .distinct()
                 .toList();
         if (encrypted.size() > 1) {
-            throw new IllegalArgumentException("--endpoints mixes http and https; use one scheme");
+            throw new UsageException("--endpoints mixes http and https; use one scheme");
         }
         boolean useTls = encrypted.isEmpty() ? ClientTls.configured(variables) : encrypted.get(0);
         this.prefix = prefix;
@@ -171,7 +172,7 @@ public final class EtcdEndpoints implements AutoCloseable {
     /**
      * Sends the request of the cleanup to the members in turn until it succeeds. Call it while the prefix is empty.
      *
-     * @throws IllegalArgumentException if the server does not implement the request
+     * @throws UsageException if the server does not implement the request
      * @throws EnvironmentException if every attempt fails
      */
     public void requireRemoval(List<Endpoint> endpoints) {
@@ -182,7 +183,7 @@ public final class EtcdEndpoints implements AutoCloseable {
                 return;
             } catch (StoreException e) {
                 if (e.kind() == Kind.UNSUPPORTED) {
-                    throw new IllegalArgumentException(
+                    throw new UsageException(
                             "--endpoints " + endpoint
                                     + " does not implement DeleteRange, so the run could not remove its keys; nothing was written;"
                                     + " let Schism start such a server with --system kine or --system etcd-api",

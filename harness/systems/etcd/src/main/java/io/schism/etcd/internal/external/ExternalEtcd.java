@@ -25,6 +25,7 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.etcd.internal.client.EtcdLeases;
 import io.schism.etcd.internal.client.EtcdStore;
@@ -94,12 +95,12 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
         Settings settings = EtcdSettings.of(options.settings());
         for (String name : options.settings().keySet()) {
             if (!name.equals(EtcdSettings.READ.name()) && !name.equals(EtcdSettings.PREFIX.name())) {
-                throw new IllegalArgumentException("--set " + name
+                throw new UsageException("--set " + name
                         + " cannot be used with --endpoints: only read and prefix apply to a running cluster; omit it");
             }
         }
         if (!WORKLOADS.contains(options.workload())) {
-            throw new IllegalArgumentException("--workload " + options.workload()
+            throw new UsageException("--workload " + options.workload()
                     + " cannot be used with --endpoints: it needs a cluster of its own; choose one of "
                     + String.join(", ", WORKLOADS));
         }
@@ -140,7 +141,7 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
             ResponseHeader first = cluster.greet(endpoints.get(0), true);
             for (Endpoint other : endpoints.subList(1, endpoints.size())) {
                 if (cluster.greet(other, false).getClusterId() != first.getClusterId()) {
-                    throw new IllegalArgumentException("--endpoints " + endpoints.get(0) + " and " + other
+                    throw new UsageException("--endpoints " + endpoints.get(0) + " and " + other
                             + " belong to different clusters; list the members of one cluster");
                 }
             }

@@ -3,6 +3,7 @@ package io.schism.etcd.internal.jetcd;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.ReleaseFetcher;
+import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.release.EtcdReleases;
 import io.schism.etcd.internal.release.Staging;
 import io.schism.etcd.internal.settings.EtcdSettings;
@@ -91,7 +92,7 @@ public final class JetcdFetcher implements ReleaseFetcher {
     @Override
     public Installed fetch(String version, Optional<URI> mirror, Consumer<String> progress) {
         if (!version.equals(VERSION)) {
-            throw new IllegalArgumentException("jetcd " + version + " cannot be fetched; use " + VERSION
+            throw new UsageException("jetcd " + version + " cannot be fetched; use " + VERSION
                     + ", or --set client=jetcd for the bundled release");
         }
         try (Staging staging = new Staging(directory);

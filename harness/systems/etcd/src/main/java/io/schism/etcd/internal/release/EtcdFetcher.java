@@ -2,6 +2,7 @@ package io.schism.etcd.internal.release;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.ReleaseFetcher;
+import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -57,7 +58,7 @@ public final class EtcdFetcher implements ReleaseFetcher {
     public Installed fetch(String requested, Optional<URI> mirror, Consumer<String> progress) {
         String selector = requested.replaceFirst("^v", "");
         if (!selector.matches(MINOR) && !selector.matches(FULL)) {
-            throw new IllegalArgumentException("'" + requested + "' is not an etcd version; write 3.7 or 3.7.4");
+            throw new UsageException("'" + requested + "' is not an etcd version; write 3.7 or 3.7.4");
         }
         if (releases.versions().contains(selector)) {
             return installed(selector);

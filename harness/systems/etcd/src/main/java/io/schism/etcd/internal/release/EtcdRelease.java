@@ -3,6 +3,7 @@ package io.schism.etcd.internal.release;
 import io.schism.api.environment.ContainerImages;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.SystemOptions;
+import io.schism.checkers.UsageException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -68,7 +69,7 @@ public record EtcdRelease(String program, EtcdVersion version, Optional<String> 
         Optional<String> program = options.program().filter(name -> !name.equals(PROGRAM));
         if (options.image().isPresent()) {
             if (program.isPresent()) {
-                throw new IllegalArgumentException("--image (" + options.image().get()
+                throw new UsageException("--image (" + options.image().get()
                         + ") already contains etcd; remove --binary (" + program.get() + ")");
             }
             return options.image();

@@ -4,6 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.SearchPath;
 import io.schism.api.spi.process.Subprocess;
 import io.schism.api.system.ReleaseFetcher;
+import io.schism.checkers.UsageException;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.net.URI;
@@ -93,10 +94,10 @@ public final class KineReleases implements ReleaseFetcher {
     public Installed fetch(String requested, Optional<URI> mirror, Consumer<String> progress) {
         String selector = requested.replaceFirst("^v", "");
         if (!selector.matches(MINOR) && !selector.matches(FULL)) {
-            throw new IllegalArgumentException("'" + requested + "' is not a kine version; write 0.17 or " + TESTED);
+            throw new UsageException("'" + requested + "' is not a kine version; write 0.17 or " + TESTED);
         }
         if (mirror.isPresent()) {
-            throw new IllegalArgumentException("kine is built from its Go module; set GOPROXY instead of --mirror");
+            throw new UsageException("kine is built from its Go module; set GOPROXY instead of --mirror");
         }
         if (installed().anyMatch(selector::equals)) {
             return new Installed(selector, directory.resolve(selector));

@@ -1,6 +1,7 @@
 package io.schism.etcd.internal.report;
 
 import io.schism.api.system.ReportFormat;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.history.BoundedGzipStream;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
@@ -35,7 +36,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
     /**
      * Returns the report at this path, or empty if there is none.
      *
-     * @throws IllegalArgumentException if the path holds only part of a report, or several reports
+     * @throws UsageException if the path holds only part of a report, or several reports
      */
     static Optional<ReportFormat.Source> at(Path path) {
         try {
@@ -52,7 +53,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
             rejectPartialReport(path, files);
             return Optional.of(new EtcdReportFiles(path, files));
         } catch (IOException | UncheckedIOException e) {
-            throw new IllegalArgumentException(path + " cannot be read: " + e.getMessage());
+            throw new UsageException(path + " cannot be read: " + e.getMessage());
         }
     }
 
@@ -91,7 +92,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
         List<String> reports =
                 files.stream().map(EtcdReportFiles::directory).distinct().toList();
         if (reports.size() > 1) {
-            throw new IllegalArgumentException(path + " contains " + reports.size()
+            throw new UsageException(path + " contains " + reports.size()
                     + " etcd robustness reports; specify one of them, such as " + reports.get(0));
         }
     }
@@ -115,7 +116,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
             return;
         }
         if (findReportFiles(report).size() > files.size()) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     path + " covers only one client of an etcd robustness report; specify the whole report: " + report);
         }
     }
@@ -152,7 +153,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
             }
         }
         if (!found) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     path + " contains no etcd robustness report; extract it and specify the history file");
         }
     }

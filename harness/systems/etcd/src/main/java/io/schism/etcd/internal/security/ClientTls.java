@@ -4,6 +4,7 @@ import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.schism.checkers.UsageException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,7 +50,7 @@ public final class ClientTls {
     /**
      * Returns the context. Without a CA file, it trusts the JDK's authorities. Host names are always verified.
      *
-     * @throws IllegalArgumentException if a file is unusable; the message names the variable, but not its value
+     * @throws UsageException if a file is unusable; the message names the variable, but not its value
      */
     public static SslContext of(Map<String, String> variables) {
         SslContextBuilder builder = SslContextBuilder.forClient();
@@ -76,7 +77,7 @@ public final class ClientTls {
         try {
             return Files.readAllBytes(Path.of(variables.getOrDefault(name, "")));
         } catch (IOException e) {
-            throw new IllegalArgumentException(name + " does not name a readable file; set it as for etcdctl", e);
+            throw new UsageException(name + " does not name a readable file; set it as for etcdctl", e);
         }
     }
 
@@ -90,11 +91,11 @@ public final class ClientTls {
                             .map(X509Certificate.class::cast)
                             .toArray(X509Certificate[]::new);
             if (all.length == 0) {
-                throw new IllegalArgumentException(problem);
+                throw new UsageException(problem);
             }
             return all;
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException(problem, e);
+            throw new UsageException(problem, e);
         }
     }
 
@@ -103,14 +104,14 @@ public final class ClientTls {
         String problem = KEY + " has no private key for " + CERTIFICATE + "; set it to an unencrypted PEM file";
         Matcher block = PEM_KEY.matcher(new String(pem, StandardCharsets.ISO_8859_1));
         if (!block.find()) {
-            throw new IllegalArgumentException(problem);
+            throw new UsageException(problem);
         }
         byte[] key = Base64.getMimeDecoder().decode(block.group(2));
         try {
             return KeyFactory.getInstance(publicKey.getAlgorithm())
                     .generatePrivate(new PKCS8EncodedKeySpec(block.group(1) == null ? key : pkcs8(key, publicKey)));
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException(problem, e);
+            throw new UsageException(problem, e);
         }
     }
 

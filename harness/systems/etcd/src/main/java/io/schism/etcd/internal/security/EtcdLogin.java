@@ -13,6 +13,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.schism.checkers.UsageException;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.StoreException;
 import java.util.Map;
@@ -40,14 +41,14 @@ public final class EtcdLogin implements ClientInterceptor {
     /**
      * Reads the user and password as etcdctl does.
      *
-     * @throws IllegalArgumentException if there is a user without a password
+     * @throws UsageException if there is a user without a password
      */
     public EtcdLogin(Map<String, String> variables) {
         String name = variables.getOrDefault("ETCDCTL_USER", "");
         String password = variables.getOrDefault("ETCDCTL_PASSWORD", "");
         String[] parts = password.isEmpty() ? name.split(":", 2) : new String[] {name, password};
         if (!name.isEmpty() && parts.length < 2) {
-            throw new IllegalArgumentException("ETCDCTL_USER has no password; set ETCDCTL_PASSWORD");
+            throw new UsageException("ETCDCTL_USER has no password; set ETCDCTL_PASSWORD");
         }
         user = name.isEmpty()
                 ? Optional.empty()

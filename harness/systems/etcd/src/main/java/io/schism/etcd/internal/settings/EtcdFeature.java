@@ -1,5 +1,6 @@
 package io.schism.etcd.internal.settings;
 
+import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.release.EtcdVersion;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -40,7 +41,7 @@ public enum EtcdFeature {
      * Parses a value in the syntax of etcd's {@code --feature-gates} flag, such as
      * {@code FastLeaseKeepAlive=false,InitialCorruptCheck=true}.
      *
-     * @throws IllegalArgumentException if a gate is unknown or a value is not {@code true} or {@code false}
+     * @throws UsageException if a gate is unknown or a value is not {@code true} or {@code false}
      */
     static Map<EtcdFeature, Boolean> parse(String text) {
         Map<EtcdFeature, Boolean> gates = new LinkedHashMap<>();
@@ -49,13 +50,13 @@ public enum EtcdFeature {
             EtcdFeature feature = Arrays.stream(values())
                     .filter(candidate -> candidate.gate.equals(keyAndValue[0]))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("--set feature-gates has no gate '" + keyAndValue[0]
+                    .orElseThrow(() -> new UsageException("--set feature-gates has no gate '" + keyAndValue[0]
                             + "'; choose one of "
                             + Arrays.stream(values())
                                     .map(candidate -> candidate.gate)
                                     .collect(Collectors.joining(", "))));
             if (keyAndValue.length < 2 || !keyAndValue[1].matches("true|false")) {
-                throw new IllegalArgumentException("--set feature-gates has an invalid entry '" + part + "'; write "
+                throw new UsageException("--set feature-gates has an invalid entry '" + part + "'; write "
                         + feature.gate + "=true or =false");
             }
             gates.put(feature, Boolean.valueOf(keyAndValue[1]));

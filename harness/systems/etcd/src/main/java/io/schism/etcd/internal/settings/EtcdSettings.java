@@ -2,6 +2,7 @@ package io.schism.etcd.internal.settings;
 
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
 import java.time.Duration;
 import java.util.List;
@@ -140,7 +141,7 @@ public final class EtcdSettings {
     public static void requireOnly(List<String> allowed, SystemOptions options) {
         for (String name : options.settings().keySet()) {
             if (!allowed.contains(name)) {
-                throw new IllegalArgumentException("--set " + name
+                throw new UsageException("--set " + name
                         + " has no effect with --compose or your own containers; configure the servers there");
             }
         }
@@ -202,34 +203,34 @@ public final class EtcdSettings {
     /**
      * Validates the given values and returns the effective settings.
      *
-     * @throws IllegalArgumentException if a key is unknown, a value is invalid, or two values conflict
+     * @throws UsageException if a key is unknown, a value is invalid, or two values conflict
      */
     public static Settings of(Map<String, String> overrides) {
         Settings settings = Settings.of(ALL, overrides);
         if (settings.get(ELECTION_TIMEOUT).compareTo(settings.get(HEARTBEAT).multipliedBy(5)) < 0) {
-            throw new IllegalArgumentException("--set election-timeout=" + settings.text(ELECTION_TIMEOUT)
+            throw new UsageException("--set election-timeout=" + settings.text(ELECTION_TIMEOUT)
                     + " must be at least five times the heartbeat (" + settings.text(HEARTBEAT)
                     + "); etcd requires this");
         }
         boolean defaultReadAndTls = settings.get(READ) == Read.LINEARIZABLE && settings.get(TLS) == Tls.NONE;
         if (settings.get(CLIENT) != Client.PINNED && !defaultReadAndTls) {
-            throw new IllegalArgumentException("--set client=" + settings.text(CLIENT)
+            throw new UsageException("--set client=" + settings.text(CLIENT)
                     + " supports only linearizable reads without TLS; remove --set read and --set tls, or use client="
                     + Client.PINNED);
         }
         if (settings.get(PROXY) == Proxy.GRPC
                 && (settings.get(TLS) != Tls.NONE || settings.get(CLIENT) != Client.PINNED)) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "--set proxy=grpc cannot be combined with --set tls or client; remove those settings");
         }
         if (settings.get(AUTH) && !clientsUseMembers(settings)) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "--set auth=on cannot be combined with --set client or proxy; remove those settings");
         }
         for (String name : settings.matching(NATIVE).keySet()) {
             // A replayed file may set these without asking, so they must not reach the file system.
             if (name.matches(".*(-dir|-file|-outputs?)")) {
-                throw new IllegalArgumentException("--set " + name + " names a file; use --set flag=--NAME=PATH");
+                throw new UsageException("--set " + name + " names a file; use --set flag=--NAME=PATH");
             }
         }
         var unused = EtcdFeature.parse(settings.get(FEATURE_GATES));

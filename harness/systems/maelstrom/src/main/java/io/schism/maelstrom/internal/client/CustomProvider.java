@@ -11,6 +11,7 @@ import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.maelstrom.internal.Scripts;
 import io.schism.nemesis.plan.Parameter;
@@ -84,7 +85,7 @@ public final class CustomProvider
 
     @Override
     public Database create(SystemOptions options) {
-        throw new IllegalArgumentException("--client needs a cluster; add --compose FILE or --endpoints LIST");
+        throw new UsageException("--client needs a cluster; add --compose FILE or --endpoints LIST");
     }
 
     @Override
@@ -106,12 +107,11 @@ public final class CustomProvider
     /** Splits the text at whitespace, unless it names a file, and checks that the program can be executed. */
     private static List<String> command(String text) {
         if (text.isBlank()) {
-            throw new IllegalArgumentException("--system custom needs a client; add --client PROGRAM");
+            throw new UsageException("--system custom needs a client; add --client PROGRAM");
         }
         if (CREDENTIAL.matcher(text).find()) {
-            throw new IllegalArgumentException(
-                    "--client must not contain credentials, because runs record their command"
-                            + " line; let the program read them from an environment variable or a file");
+            throw new UsageException("--client must not contain credentials, because runs record their command"
+                    + " line; let the program read them from an environment variable or a file");
         }
         List<String> command = new ArrayList<>(
                 Files.isRegularFile(Path.of(text))
@@ -120,10 +120,10 @@ public final class CustomProvider
         String name = Scripts.resolve(command.get(0), Path.of("."));
         Path file = (name.contains("/") ? Optional.of(Path.of(name)) : SearchPath.find(name))
                 .filter(Files::isRegularFile)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "--client (" + name + ") was not found; give a path such as ./client.py"));
+                .orElseThrow(() ->
+                        new UsageException("--client (" + name + ") was not found; give a path such as ./client.py"));
         Scripts.launchError(file, "--client 'python3 " + file + "'").ifPresent(reason -> {
-            throw new IllegalArgumentException(reason);
+            throw new UsageException(reason);
         });
         command.set(0, name);
         return command;

@@ -2,6 +2,7 @@ package io.schism.maelstrom.spi.raft;
 
 import static java.util.stream.Collectors.joining;
 
+import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,13 +66,13 @@ public final class RaftVocabulary {
     /**
      * Reads a mapping file.
      *
-     * @throws IllegalArgumentException if it cannot be read or has a mistake
+     * @throws UsageException if it cannot be read or has a mistake
      */
     public static RaftVocabulary read(Path file) {
         try {
             return parse(file.toString(), Files.readAllLines(file));
         } catch (IOException e) {
-            throw new IllegalArgumentException("cannot read the mapping " + file + "; check its path", e);
+            throw new UsageException("cannot read the mapping " + file + "; check its path", e);
         }
     }
 
@@ -88,7 +89,7 @@ public final class RaftVocabulary {
                     .filter(known -> normalize(known.id).equals(normalize(sides[0])))
                     .filter(known -> sides.length == 2 && !sides[1].isBlank())
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException(source + ": \"" + text
+                    .orElseThrow(() -> new UsageException(source + ": \"" + text
                             + "\" must be KEY = YOUR_NAME, where KEY is one of "
                             + Stream.of(MappingKey.values())
                                     .map(known -> known.id)

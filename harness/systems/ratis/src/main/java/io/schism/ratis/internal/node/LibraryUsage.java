@@ -1,6 +1,7 @@
 package io.schism.ratis.internal.node;
 
 import io.schism.api.system.EmbeddedNode;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
 import java.util.Map;
 import java.util.TreeMap;
@@ -76,7 +77,7 @@ public final class LibraryUsage {
     /**
      * Checks the settings of a real-time run.
      *
-     * @throws IllegalArgumentException if one of them needs lock-step
+     * @throws UsageException if one of them needs lock-step
      */
     public static void requireUsual(Map<String, String> settings) {
         Map<String, String> usual =
@@ -85,7 +86,7 @@ public final class LibraryUsage {
                 .forEach(setting -> usual.put(setting.name(), setting.defaultValue()));
         usual.forEach((name, value) -> {
             if (!settings.getOrDefault(name, value).equals(value)) {
-                throw new IllegalArgumentException("--set " + name + "=" + settings.get(name)
+                throw new UsageException("--set " + name + "=" + settings.get(name)
                         + " needs lock-step; remove it, or use schism explore");
             }
         });

@@ -2,13 +2,13 @@ package io.schism.explore.internal.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.ProgressLine;
 import io.schism.cli.spi.console.TestOptions;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.compare.Classifier;

@@ -2,11 +2,11 @@ package io.schism.explore.internal.command;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
+import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.BaselineReader;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.TestOptions;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
@@ -36,19 +36,15 @@ abstract class LockStepCommand extends Subcommand {
 
     @Override
     public final Integer call() throws IOException {
-        try {
-            RunOutcome outcome = run();
-            out().flush();
-            return ExitCode.of(outcome.verdict().verdict()).number();
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
+        RunOutcome outcome = run();
+        out().flush();
+        return ExitCode.of(outcome.verdict().verdict()).number();
     }
 
-    /** Runs the command and prints its result. An {@link IllegalArgumentException} is a usage error. */
+    /** Runs the command and prints its result. A {@link UsageException} is a usage error. */
     abstract RunOutcome run() throws IOException;
 
-    /** Throws an {@link IllegalArgumentException} if a system cannot run in lock-step. */
+    /** Throws a {@link UsageException} if a system cannot run in lock-step. */
     static void requireLockStep(Plugins plugins, DatabaseProvider system) {
 
         if (!(system instanceof LockStep)) {
@@ -56,7 +52,7 @@ abstract class LockStepCommand extends Subcommand {
                     .filter(LockStep.class::isInstance)
                     .map(DatabaseProvider::name)
                     .toList();
-            throw new IllegalArgumentException(system.name() + " cannot run in lock-step; use schism test"
+            throw new UsageException(system.name() + " cannot run in lock-step; use schism test"
                     + (able.isEmpty() ? "" : ", or --system " + String.join(" or ", able)));
         }
     }

@@ -5,6 +5,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.options.TestNames;
 import io.schism.core.spi.plugin.Plugins;
@@ -67,7 +68,7 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
     @Override
     public Failovers measure(DatabaseProvider provider, FailoverPlan plan) throws IOException {
         if (!(provider instanceof LockStep system)) {
-            throw new IllegalArgumentException(provider.name() + " cannot run in lock-step");
+            throw new UsageException(provider.name() + " cannot run in lock-step");
         }
         ClusterShape shape = new ClusterShape(plan.latencies().size(), 0, false, plan.settings());
         try (EpisodePool pool = new EpisodePool(system, plan.binary(), 1)) {
@@ -105,8 +106,7 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
         List<TestKey<?>> unsupported =
                 options.overrides().without(TestKey.SET, TestKey.TARGET_NAME).keys();
         if (!unsupported.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "a schedule takes no " + unsupported.get(0).option() + "; remove it");
+            throw new UsageException("a schedule takes no " + unsupported.get(0).option() + "; remove it");
         }
         return new RecordedSchedule(schedule, test, options);
     }

@@ -3,6 +3,7 @@ package io.schism.explore.internal.compare;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.LockStep;
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -81,7 +82,7 @@ public final class Reference implements AutoCloseable {
      * @param program names it as {@code --binary} does; empty for the default build
      * @param defaults the usual settings of an episode
      * @param tested the description of the tested build with those settings; empty if the user has changed any
-     * @throws IllegalArgumentException if the build is missing or incompatible
+     * @throws UsageException if the build is missing or incompatible
      */
     public Reference(
             LockStep system, Optional<String> program, Map<String, String> defaults, Map<String, String> tested) {
@@ -89,8 +90,8 @@ public final class Reference implements AutoCloseable {
         this.defaults = defaults;
         try {
             description = pool.describe(defaults);
-        } catch (IllegalArgumentException | EnvironmentException e) {
-            throw new IllegalArgumentException(
+        } catch (UsageException | EnvironmentException e) {
+            throw new UsageException(
                     "the reference " + program.orElse("build") + " cannot be used: " + e.getMessage(), e);
         }
         String digest = description.getOrDefault("sha256", "");
@@ -150,7 +151,7 @@ public final class Reference implements AutoCloseable {
             List<Occurrence> violations = steps.violationsOf(episode);
             violations.forEach(violation -> shown.add(violation.anomaly()));
             return new Outcome(episode, steps, violations);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | UsageException e) {
             throw new IOException("the reference cannot be used: " + e.getMessage(), e);
         }
     }

@@ -8,6 +8,7 @@ import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Response;
 import io.schism.api.system.RaftProtocol;
 import io.schism.api.system.SteppedStore;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.store.KeyRange;
@@ -339,7 +340,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         public String setting(String name) {
             String value = servers.nodeSettings().get(name);
             if (value == null) {
-                throw new IllegalArgumentException("unknown setting " + name + "; declare it in the system");
+                throw new UsageException("unknown setting " + name + "; declare it in the system");
             }
             return value;
         }

@@ -3,6 +3,7 @@ package io.schism.explore.internal.engine;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.SteppedStore.Support;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.store.Keep;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
@@ -50,20 +51,20 @@ public final class StoreLimits {
     /**
      * Checks that servers can play a schedule.
      *
-     * @throws IllegalArgumentException if they cannot; the message is one line
+     * @throws UsageException if they cannot; the message is one line
      */
     public static void require(LockStep.Servers servers, EpisodeKind kind, List<ScheduleStep> steps) {
         if (servers.needsSharedClock() && !kind.sharedClock()) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "these settings rely on bounded clock drift; add clock=shared to the cluster line");
         }
         if (kind.store() && servers.storeSupport().isEmpty()) {
-            throw new IllegalArgumentException("this system has no store workload in lock-step; use list-append");
+            throw new UsageException("this system has no store workload in lock-step; use list-append");
         }
         for (int i = 0; i < steps.size(); i++) {
             Optional<String> problem = problem(servers, kind, steps.get(i));
             if (problem.isPresent()) {
-                throw new IllegalArgumentException("step " + (i + 1) + " needs " + problem.get());
+                throw new UsageException("step " + (i + 1) + " needs " + problem.get());
             }
         }
     }

@@ -4,6 +4,7 @@ import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.SettingSpace;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -191,7 +192,7 @@ public final class Exploration {
     /**
      * Runs the search. A failure of the harness makes it unknown, unless it has found a violation.
      *
-     * @throws IllegalArgumentException if the system rejects the options; nothing has been created then
+     * @throws UsageException if the system rejects the options; nothing has been created then
      */
     public Result execute() throws IOException {
         SettingSpace variants = target.lockStep().lockStepSettings(target.settings());
@@ -226,7 +227,7 @@ public final class Exploration {
             pool.unmodeledFile()
                     .ifPresent(file -> skipped.add("power failures for files that bypass the disk model, such as "
                             + CrashReport.printable(file)));
-        } catch (IOException | IllegalArgumentException | OutOfMemoryError e) {
+        } catch (IOException | UsageException | OutOfMemoryError e) {
             // A rejected drawn setting makes the run unknown. After a usage error, a campaign would skip lock-step.
             problem = Optional.of(Heap.exhaustion(e).orElse(String.valueOf(e.getMessage())));
         }
@@ -263,8 +264,8 @@ public final class Exploration {
             String reason = pool.unsupportedSteps(settings).get(extra);
             if (reason != null) {
                 pool.close();
-                throw new IllegalArgumentException(target.system().name() + " does not support " + extra.id() + " ("
-                        + reason + "); remove it from --extra-steps");
+                throw new UsageException(target.system().name() + " does not support " + extra.id() + " (" + reason
+                        + "); remove it from --extra-steps");
             }
         }
     }
@@ -295,7 +296,7 @@ public final class Exploration {
                     .releaseOf(target.program())
                     .map(release -> select.apply(Optional.of(release)))
                     .orElse(null);
-        } catch (IllegalArgumentException missing) {
+        } catch (UsageException missing) {
             progress.accept("every failure counts as new, because " + missing.getMessage());
             if (options.acceptsOld()) {
                 missingReference = Optional.ofNullable(missing.getMessage());

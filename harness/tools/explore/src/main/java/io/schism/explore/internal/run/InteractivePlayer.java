@@ -1,6 +1,7 @@
 package io.schism.explore.internal.run;
 
 import io.schism.api.system.LockStep;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -66,10 +67,10 @@ public final class InteractivePlayer {
             throws IOException {
         ScheduleFile schedule = ScheduleFile.parsePrefix(text);
         SteppedProcess.unsupportedReason().ifPresent(reason -> {
-            throw new IllegalArgumentException(reason);
+            throw new UsageException(reason);
         });
         if (!(plugins.system(schedule.system()) instanceof LockStep system)) {
-            throw new IllegalArgumentException(schedule.system() + " cannot run in lock-step; choose another --system");
+            throw new UsageException(schedule.system() + " cannot run in lock-step; choose another --system");
         }
         ScheduleReplay.requirePlainSettings(schedule, settings);
         Map<String, String> all = new HashMap<>(schedule.shape().settings());

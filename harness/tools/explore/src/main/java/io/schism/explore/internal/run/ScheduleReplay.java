@@ -1,6 +1,7 @@
 package io.schism.explore.internal.run;
 
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Baseline.Decision;
@@ -55,7 +56,7 @@ public final class ScheduleReplay {
     /**
      * Prepares a replay.
      *
-     * @throws IllegalArgumentException if the schedule has a setting of free text that the user has not given too
+     * @throws UsageException if the schedule has a setting of free text that the user has not given too
      */
     public ScheduleReplay(LockStepTarget target, ScheduleFile schedule) {
         this.target = target;
@@ -67,7 +68,7 @@ public final class ScheduleReplay {
     static void requirePlainSettings(ScheduleFile schedule, Map<String, String> trusted) {
         schedule.shape().settings().forEach((name, value) -> {
             if (!PLAIN_VALUE.matcher(value).matches() && !trusted.containsKey(name)) {
-                throw new IllegalArgumentException("the schedule sets " + name + " to a value that could name a file;"
+                throw new UsageException("the schedule sets " + name + " to a value that could name a file;"
                         + " read it, and repeat it with --set " + name + "=VALUE if you trust it");
             }
         });
@@ -76,7 +77,7 @@ public final class ScheduleReplay {
     /**
      * Plays the schedule. A failure of the harness makes the run unknown, unless it has found a violation.
      *
-     * @throws IllegalArgumentException if the system rejects the settings; nothing has been created then
+     * @throws UsageException if the system rejects the settings; nothing has been created then
      */
     public Result execute() throws IOException {
         ClusterShape recorded = schedule.shape();

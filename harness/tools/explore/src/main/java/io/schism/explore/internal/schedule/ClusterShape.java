@@ -1,5 +1,6 @@
 package io.schism.explore.internal.schedule;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Node;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +21,7 @@ public record ClusterShape(int voters, int learners, boolean disks, Map<String, 
 
     public ClusterShape {
         if (voters < 1 || voters > MAX_VOTERS || learners < 0 || learners > 1) {
-            throw new IllegalArgumentException("a cluster has 1 to " + MAX_VOTERS + " voters, and 0 or 1 learners");
+            throw new UsageException("a cluster has 1 to " + MAX_VOTERS + " voters, and 0 or 1 learners");
         }
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
     }

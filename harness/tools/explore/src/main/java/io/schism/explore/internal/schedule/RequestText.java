@@ -1,5 +1,6 @@
 package io.schism.explore.internal.schedule;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.store.StoreRequest;
@@ -28,7 +29,7 @@ public final class RequestText {
     /**
      * Parses the text of a request.
      *
-     * @throws IllegalArgumentException if it is malformed, or has a field that would be ignored
+     * @throws UsageException if it is malformed, or has a field that would be ignored
      */
     public static StoreRequest parse(String text) {
         String[] parts = text.split(" ", 2);
@@ -36,11 +37,16 @@ public final class RequestText {
         try {
             json = OperationJson.readValue(parts[parts.length - 1]);
         } catch (MalformedHistoryException e) {
-            throw new IllegalArgumentException("the request is not valid JSON; write it like get {\"key\":\"k00\"}", e);
+            throw new UsageException("the request is not valid JSON; write it like get {\"key\":\"k00\"}", e);
         }
-        StoreRequest request = StoreRequest.of(parts[0], json);
+        StoreRequest request;
+        try {
+            request = StoreRequest.of(parts[0], json);
+        } catch (IllegalArgumentException malformed) {
+            throw new UsageException(String.valueOf(malformed.getMessage()), malformed);
+        }
         if (!request.json().equals(json)) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "the request has an unknown field, or one with its default value; write " + format(request));
         }
         return request;

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.schedule;
 
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.input.InputValue;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
@@ -80,12 +81,12 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
     /**
      * Parses the text of a file.
      *
-     * @throws IllegalArgumentException if it is malformed; the message names the line, but does not quote it
+     * @throws UsageException if it is malformed; the message names the line, but does not quote it
      */
     public static ScheduleFile parse(String text) {
         ScheduleFile schedule = parsePrefix(text);
         if (schedule.lines().isEmpty()) {
-            throw new IllegalArgumentException(INCOMPLETE);
+            throw new UsageException(INCOMPLETE);
         }
         return schedule;
     }
@@ -97,8 +98,8 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
         for (int i = 0; i < all.size(); i++) {
             try {
                 parser.add(all.get(i));
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("line " + (i + 1) + ": " + e.getMessage(), e);
+            } catch (UsageException e) {
+                throw new UsageException("line " + (i + 1) + ": " + e.getMessage(), e);
             }
         }
         return parser.finish();
@@ -107,7 +108,7 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
     /**
      * Reads the steps of a test file. They may start with the lines that precede the steps in a schedule file.
      *
-     * @throws IllegalArgumentException if they are malformed; the message names the line
+     * @throws UsageException if they are malformed; the message names the line
      */
     public static ScheduleFile of(InputValue test) {
         Parser parser = new Parser();
@@ -190,14 +191,14 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
         private Matcher header(Pattern pattern, String line, boolean first, String form) {
             Matcher matcher = pattern.matcher(line);
             if (!matcher.matches() || !first || !lines.isEmpty()) {
-                throw new IllegalArgumentException("expected \"" + form + "\", once and before the first step");
+                throw new UsageException("expected \"" + form + "\", once and before the first step");
             }
             return matcher;
         }
 
         ScheduleFile finish() {
             if (system.isEmpty() || cluster.isEmpty()) {
-                throw new IllegalArgumentException(INCOMPLETE);
+                throw new UsageException(INCOMPLETE);
             }
             ClusterShape shape = cluster.get();
             return new ScheduleFile(system.get(), shape.withSettings(settings), lines, old);

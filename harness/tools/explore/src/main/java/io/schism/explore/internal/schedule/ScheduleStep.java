@@ -1,5 +1,6 @@
 package io.schism.explore.internal.schedule;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
     public ScheduleStep {
         nodes = List.copyOf(nodes);
         if (nodes.size() != kind.nodes()) {
-            throw new IllegalArgumentException(kind.id() + " takes "
+            throw new UsageException(kind.id() + " takes "
                     + List.of("no node", "one node", "two nodes", "three nodes").get(kind.nodes()));
         }
     }
@@ -42,14 +43,14 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
     /**
      * Parses the form that {@link #toString} returns.
      *
-     * @throws IllegalArgumentException if the text is no step
+     * @throws UsageException if the text is no step
      */
     public static ScheduleStep parse(String text) {
         String[] words = text.strip().split("\\s+");
         StepKind kind = Stream.of(StepKind.values())
                 .filter(candidate -> candidate.id().equals(words[0]))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("unknown step; use one of "
+                .orElseThrow(() -> new UsageException("unknown step; use one of "
                         + Stream.of(StepKind.values()).map(StepKind::id).collect(Collectors.joining(", "))));
         if (!kind.namesMessage()) {
             int end = kind.example().isEmpty() ? words.length : Math.min(words.length, 1 + kind.nodes());
@@ -59,14 +60,13 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
                     String.join(" ", List.of(words).subList(end, words.length)),
                     0);
             if (!kind.accepts(step.argument())) {
-                throw new IllegalArgumentException(kind.id() + " has the form " + step.with(kind.example()));
+                throw new UsageException(kind.id() + " has the form " + step.with(kind.example()));
             }
             return step.request().map(RequestText::format).map(step::with).orElse(step);
         }
         Matcher delivery = DELIVERY.matcher(String.join(" ", words));
         if (!delivery.matches()) {
-            throw new IllegalArgumentException(
-                    kind.id() + " has the form " + kind.id() + " vote n1>n2, optionally with newer=1");
+            throw new UsageException(kind.id() + " has the form " + kind.id() + " vote n1>n2, optionally with newer=1");
         }
         return new ScheduleStep(
                 kind,
@@ -77,7 +77,7 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
 
     private static Node node(String name) {
         if (!NODE.matcher(name).matches()) {
-            throw new IllegalArgumentException("nodes are named n1 to n" + MAX_NODES);
+            throw new UsageException("nodes are named n1 to n" + MAX_NODES);
         }
         return new Node(name);
     }

@@ -6,6 +6,7 @@ import io.schism.api.system.LockStep;
 import io.schism.api.system.NodeIsolation;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.explore.internal.engine.ClassLoading;
 import io.schism.explore.internal.engine.Episode;
@@ -80,7 +81,7 @@ public final class EpisodePool implements AutoCloseable {
     /**
      * Returns the servers with the given settings.
      *
-     * @throws IllegalArgumentException if the system rejects the settings
+     * @throws UsageException if the system rejects the settings
      */
     public LockStep.Servers servers(Map<String, String> settings) {
         if (servers.size() > MAX_CACHED_SERVERS) {
@@ -92,7 +93,7 @@ public final class EpisodePool implements AutoCloseable {
             LockStep.Servers selected = system.lockStep(SystemOptions.local(all, program));
             Optional<String> unsupported = SteppedProcess.unsupportedReason();
             if (unsupported.isPresent() && !(selected instanceof EmbeddedServers)) {
-                throw new IllegalArgumentException(unsupported.get() + "; use schism test here");
+                throw new UsageException(unsupported.get() + "; use schism test here");
             }
             return selected;
         });

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.checkers.UsageException;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
@@ -23,7 +24,7 @@ public enum ExtraSteps {
     /**
      * Parses {@code none}, or names that are separated by commas.
      *
-     * @throws IllegalArgumentException if a name is unknown
+     * @throws UsageException if a name is unknown
      */
     public static Set<ExtraSteps> parse(String list) {
         Set<ExtraSteps> parsed = EnumSet.noneOf(ExtraSteps.class);
@@ -31,9 +32,8 @@ public enum ExtraSteps {
             parsed.add(Stream.of(values())
                     .filter(extra -> extra.id().equals(name))
                     .findFirst()
-                    .orElseThrow(
-                            () -> new IllegalArgumentException("--extra-steps (" + list + ") must be none, or some of "
-                                    + Stream.of(values()).map(ExtraSteps::id).collect(Collectors.joining(",")))));
+                    .orElseThrow(() -> new UsageException("--extra-steps (" + list + ") must be none, or some of "
+                            + Stream.of(values()).map(ExtraSteps::id).collect(Collectors.joining(",")))));
         }
         return parsed;
     }

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.search;
 
 import io.schism.api.system.LockStep;
+import io.schism.checkers.UsageException;
 import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.schedule.EpisodeKind;
 import io.schism.explore.internal.schedule.StepKind;
@@ -22,10 +23,10 @@ public record SearchFocus(Optional<String> workload, Set<Family> requests, Set<S
     /** The default mix. */
     public static final SearchFocus NONE = of(Optional.empty());
 
-    /** Throws an {@link IllegalArgumentException} if lock-step has no such workload. */
+    /** Throws a {@link UsageException} if lock-step has no such workload. */
     public SearchFocus {
         if (!workload.stream().allMatch(Set.of(EpisodeKind.STORE, EpisodeKind.LIST_APPEND)::contains)) {
-            throw new IllegalArgumentException("--workload " + workload.orElseThrow()
+            throw new UsageException("--workload " + workload.orElseThrow()
                     + " does not run in lock-step; use store or list-append, or schism test");
         }
         requests = Set.copyOf(requests);
@@ -37,7 +38,7 @@ public record SearchFocus(Optional<String> workload, Set<Family> requests, Set<S
         return new SearchFocus(workload, Set.of(), Set.of());
     }
 
-    /** Throws an {@link IllegalArgumentException} if the servers lack the workload. */
+    /** Throws a {@link UsageException} if the servers lack the workload. */
     public void requireSupport(LockStep.Servers servers) {
         StoreLimits.require(servers, new EpisodeKind(workload.equals(Optional.of(EpisodeKind.STORE)), true), List.of());
     }

@@ -2,11 +2,11 @@ package io.schism.learn.internal.command;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.SearchPath;
+import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.learn.internal.lessons.Experiment;
 import io.schism.learn.internal.lessons.Lesson;
 import io.schism.learn.internal.lessons.LessonCatalog;
@@ -107,7 +107,7 @@ public final class LearnCommand extends Subcommand {
             listWorkloads(out);
             return ExitCode.VALID.number();
         }
-        LessonCatalog catalog = UsageException.ifInvalid(() -> new LessonCatalog(Optional.ofNullable(lessons)));
+        LessonCatalog catalog = new LessonCatalog(Optional.ofNullable(lessons));
         if (export != null) {
             if (web || number != null) {
                 throw new UsageException("--export writes all lessons; remove " + (web ? "--web" : "the number"));
@@ -130,7 +130,7 @@ public final class LearnCommand extends Subcommand {
         Recordings recordings = recordings(catalog, phrases, out);
         lesson.experiments().stream()
                 .filter(Experiment.Stepped.class::isInstance)
-                .forEach(schedule -> UsageException.ifInvalid(() -> recordings.of(schedule)));
+                .forEach(schedule -> recordings.of(schedule));
         return play(lesson, phrases, scores, out);
     }
 
@@ -186,7 +186,7 @@ public final class LearnCommand extends Subcommand {
     }
 
     private Map<String, Supplier<String>> site(LessonCatalog catalog, Phrases phrases, PrintWriter out) {
-        return UsageException.ifInvalid(new LessonSite(catalog, recordings(catalog, phrases, out))::files);
+        return new LessonSite(catalog, recordings(catalog, phrases, out)).files();
     }
 
     private Recordings recordings(LessonCatalog catalog, Phrases phrases, PrintWriter out) {
@@ -256,7 +256,7 @@ public final class LearnCommand extends Subcommand {
     }
 
     private static Lesson lesson(LessonCatalog catalog, int number) {
-        return UsageException.ifInvalid(() -> catalog.byNumber(number));
+        return catalog.byNumber(number);
     }
 
     private String list(LessonCatalog catalog, Phrases phrases, Scores scores) {

@@ -4,12 +4,12 @@ import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.TestDefaults;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.play.PlayOptions;
@@ -105,24 +105,20 @@ public final class PlayCommand extends Subcommand {
     @Override
     public Integer call() {
         checkPort(port);
-        try {
-            if (lockStep || schedule != null) {
-                return ExitCode.of(playInLockStep()).number();
+        if (lockStep || schedule != null) {
+            return ExitCode.of(playInLockStep()).number();
+        }
+        PlayRun first = new PlayRun(options(), this::progress);
+        try (Stage stage = new Stage(Stage.Mode.PLAY, LearnCommand.language(language), port)) {
+            Playground playground = new Playground(stage, first, this::progress);
+            Runnable stop = () -> {
+                progress("finishing (press Ctrl-C again to exit immediately)");
+                playground.stop();
+            };
+            try (Interrupts interrupts = Interrupts.handledBy(stop)) {
+                announce(stage.address());
+                playground.run(this::print);
             }
-            PlayRun first = new PlayRun(options(), this::progress);
-            try (Stage stage = new Stage(Stage.Mode.PLAY, LearnCommand.language(language), port)) {
-                Playground playground = new Playground(stage, first, this::progress);
-                Runnable stop = () -> {
-                    progress("finishing (press Ctrl-C again to exit immediately)");
-                    playground.stop();
-                };
-                try (Interrupts interrupts = Interrupts.handledBy(stop)) {
-                    announce(stage.address());
-                    playground.run(this::print);
-                }
-            }
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
         }
         return ExitCode.of(verdict).number();
     }
@@ -181,7 +177,7 @@ public final class PlayCommand extends Subcommand {
             if (file.toString().matches("[\\w-]+\\.schedule")) {
                 return LessonCatalog.builtIn().schedule(file.toString());
             }
-        } catch (IOException | IllegalArgumentException missing) {
+        } catch (IOException | UsageException missing) {
             // Reported below.
         }
         throw new UsageException(file + " is neither a readable schedule nor that of a lesson");

@@ -1,5 +1,6 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.checkers.UsageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -22,7 +23,7 @@ record Commentary(List<String> steps, List<Remark> remarks, List<Mark> marks) {
     /**
      * Reads what follows the header, in a language as far as it is translated.
      *
-     * @throws IllegalArgumentException if a mark is malformed; the message names its line
+     * @throws UsageException if a mark is malformed; the message names its line
      */
     static Commentary of(String schedule, String language) {
         List<String> steps = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.TrialSeries;
 import io.schism.results.spec.TestKey;
@@ -106,12 +107,12 @@ public sealed interface Experiment {
             return "./schism play --lock-step " + name;
         }
 
-        /** Returns what to draw, or throws an {@link IllegalArgumentException} that names the file and the line. */
+        /** Returns what to draw, or throws a {@link UsageException} that names the file and the line. */
         Storyboard storyboard(Recordings.Recorded recorded, String language) {
             try {
                 return Storyboard.of(Commentary.of(schedule, language), recorded);
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(name + ": " + e.getMessage(), e);
+            } catch (UsageException e) {
+                throw new UsageException(name + ": " + e.getMessage(), e);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.checkers.UsageException;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestSpec;
 import java.io.IOException;
@@ -29,12 +30,12 @@ public final class LessonCatalog {
     /**
      * Reads the lessons.
      *
-     * @throws IllegalArgumentException if a file is malformed; the message names it
+     * @throws UsageException if a file is malformed; the message names it
      */
     public LessonCatalog(Optional<Path> directory) {
         this.directory = directory;
         if (directory.filter(path -> !Files.isDirectory(path)).isPresent()) {
-            throw new IllegalArgumentException("--lessons (" + directory.get() + ") must be a directory");
+            throw new UsageException("--lessons (" + directory.get() + ") must be a directory");
         }
         for (int number = 1; number <= MAX_NUMBER; number++) {
             int known = number;
@@ -58,21 +59,21 @@ public final class LessonCatalog {
         }
         try {
             return new Lesson(number, english.scenes(this), texts);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(number + ".md: " + e.getMessage(), e);
+        } catch (UsageException e) {
+            throw new UsageException(number + ".md: " + e.getMessage(), e);
         }
     }
 
     /**
      * Returns the text of a schedule file.
      *
-     * @throws IllegalArgumentException if there is no such file
+     * @throws UsageException if there is no such file
      */
     public String schedule(String name) {
-        return text(name).orElseThrow(() -> new IllegalArgumentException("the lessons have no file " + name));
+        return text(name).orElseThrow(() -> new UsageException("the lessons have no file " + name));
     }
 
-    /** Reads a test file, or throws an {@link IllegalArgumentException}. */
+    /** Reads a test file, or throws a {@link UsageException}. */
     TestSpec test(String name) {
         return own(name).map(TestFile::read).orElseGet(() -> TestFile.parse(schedule(name)));
     }
@@ -116,13 +117,13 @@ public final class LessonCatalog {
     /**
      * Returns the lesson with the given number.
      *
-     * @throws IllegalArgumentException if there is no such lesson; the message lists the valid numbers
+     * @throws UsageException if there is no such lesson; the message lists the valid numbers
      */
     public Lesson byNumber(int number) {
         return lessons.stream()
                 .filter(lesson -> lesson.number() == number)
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no lesson " + number + "; choose one of "
+                .orElseThrow(() -> new UsageException("there is no lesson " + number + "; choose one of "
                         + lessons.stream()
                                 .map(lesson -> Integer.toString(lesson.number()))
                                 .collect(Collectors.joining(", "))));

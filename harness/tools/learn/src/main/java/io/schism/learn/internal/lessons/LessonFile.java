@@ -1,5 +1,6 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.checkers.UsageException;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
 import io.schism.learn.internal.lessons.Experiment.Outcome;
@@ -101,7 +102,7 @@ final class LessonFile {
      * Returns the questions.
      *
      * @param files the source of the tests and schedules that the lesson names
-     * @throws IllegalArgumentException if a part of the lesson is missing
+     * @throws UsageException if a part of the lesson is missing
      */
     List<Scene> scenes(LessonCatalog files) {
         Stream.of("title", "chapter", "introduction", "summary")
@@ -136,7 +137,7 @@ final class LessonFile {
     private Experiment experiment(String key, String where, LessonCatalog files) {
         Matcher line = experiments.get(key);
         if (line == null) {
-            throw new IllegalArgumentException("expected an experiment for the question, or for each choice" + where);
+            throw new UsageException("expected an experiment for the question, or for each choice" + where);
         }
         Outcome expected = line.group(1) == null ? Outcome.VALID : constant(Outcome.values(), line.group(1));
         String what = line.group(3);
@@ -166,13 +167,12 @@ final class LessonFile {
                 .filter(constant ->
                         constant.name().equals(id.toUpperCase(Locale.ROOT).replace('-', '_')))
                 .findFirst()
-                .orElseThrow(() ->
-                        new IllegalArgumentException("an experiment cannot expect " + id + "; use valid or invalid"));
+                .orElseThrow(() -> new UsageException("an experiment cannot expect " + id + "; use valid or invalid"));
     }
 
     private static void require(boolean present, String what) {
         if (!present) {
-            throw new IllegalArgumentException("expected " + what);
+            throw new UsageException("expected " + what);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.checkers.UsageException;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -40,13 +41,13 @@ record Mark(int line, int step, Kind kind, List<String> arguments) {
         }
     }
 
-    /** Parses the text after {@code #:}, or throws an {@link IllegalArgumentException}. */
+    /** Parses the text after {@code #:}, or throws a {@link UsageException}. */
     static Mark parse(int line, int step, String text) {
         List<String> words = List.of(text.strip().split("\\s+"));
         Kind kind = Stream.of(Kind.values())
                 .filter(known -> known.id().equals(words.get(0)))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("line " + line + ": unknown mark; use one of "
+                .orElseThrow(() -> new UsageException("line " + line + ": unknown mark; use one of "
                         + Stream.of(Kind.values()).map(Kind::id).collect(Collectors.joining(", "))));
         Mark mark = new Mark(line, step, kind, words.subList(1, words.size()));
         if (!kind.arguments.matcher(String.join(" ", mark.arguments)).matches()) {
@@ -60,7 +61,7 @@ record Mark(int line, int step, Kind kind, List<String> arguments) {
         return arguments.get(0);
     }
 
-    IllegalArgumentException error(String problem) {
-        return new IllegalArgumentException("line " + line + ": " + problem);
+    UsageException error(String problem) {
+        return new UsageException("line " + line + ": " + problem);
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -69,7 +70,7 @@ public final class Phrases {
         String file = "general." + language + ".txt";
         try (InputStream source = Phrases.class.getResourceAsStream(file)) {
             if (source == null) {
-                throw new IllegalArgumentException(
+                throw new UsageException(
                         "lesson text " + file + " not found; the supported languages are " + LANGUAGES);
             }
             String text = new String(source.readAllBytes(), StandardCharsets.UTF_8);
@@ -107,7 +108,7 @@ public final class Phrases {
     /**
      * Returns the message for a key with its placeholders replaced by the arguments.
      *
-     * @throws IllegalArgumentException if the key is unknown
+     * @throws UsageException if the key is unknown
      */
     public String format(String key, Object... arguments) {
         return format(Phrase.of(key, arguments));
@@ -117,7 +118,7 @@ public final class Phrases {
     public String format(Phrase phrase) {
         String text = texts.get(phrase.key);
         if (text == null) {
-            throw new IllegalArgumentException("missing lesson text [" + phrase.key + "] for language " + language);
+            throw new UsageException("missing lesson text [" + phrase.key + "] for language " + language);
         }
         return phrase.arguments.isEmpty()
                 ? text

@@ -1,5 +1,6 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreResponse;
@@ -79,7 +80,7 @@ final class RecordedFacts {
     /**
      * Returns the facts after a step. Must be called for each step in order, from 0 on.
      *
-     * @throws IllegalArgumentException if a mark contradicts the recording
+     * @throws UsageException if a mark contradicts the recording
      */
     Map<String, String> after(int step) {
         Moment moment = recorded.moments().get(step);

@@ -1,6 +1,7 @@
 package io.schism.learn.internal.lessons;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer.Stepwise;
@@ -100,7 +101,7 @@ public final class Recordings {
      * Returns the recording of an experiment. If there is none, runs it and saves one in the lecturer's directory.
      *
      * @throws EnvironmentException if the experiment does not have its expected outcome, or cannot be run or saved
-     * @throws IllegalArgumentException if the comments of a schedule contradict its recording
+     * @throws UsageException if the comments of a schedule contradict its recording
      */
     public Recorded of(Experiment experiment) {
         Recorded recorded = load(experiment);

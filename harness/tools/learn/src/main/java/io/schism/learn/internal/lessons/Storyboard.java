@@ -1,5 +1,6 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.checkers.UsageException;
 import io.schism.learn.internal.lessons.Commentary.Remark;
 import io.schism.learn.internal.lessons.Mark.Kind;
 import io.schism.learn.internal.lessons.Recordings.Recorded;
@@ -38,7 +39,7 @@ record Storyboard(
     /**
      * Combines a schedule with its recording.
      *
-     * @throws IllegalArgumentException if a mark contradicts the recording; the message names its line
+     * @throws UsageException if a mark contradicts the recording; the message names its line
      */
     static Storyboard of(Commentary commentary, Recorded recorded) {
         RecordedFacts follower = new RecordedFacts(commentary, recorded);

@@ -1,5 +1,6 @@
 package io.schism.learn.internal.play;
 
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.plan.PlannedFault;
 import java.util.Arrays;
@@ -47,7 +48,7 @@ enum FaultAction {
         return Arrays.stream(values())
                 .filter(action -> action.id().equals(id))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("action (" + id + ") must be one of "
+                .orElseThrow(() -> new UsageException("action (" + id + ") must be one of "
                         + Arrays.stream(values()).map(FaultAction::id).collect(Collectors.joining(", "))));
     }
 
@@ -72,7 +73,7 @@ enum FaultAction {
      * Returns the parameters of the fault.
      *
      * @param leader the current leader, which lets a replay choose the nodes with the same roles
-     * @throws IllegalArgumentException if the number of nodes is wrong, or the type of message is missing
+     * @throws UsageException if the number of nodes is wrong, or the type of message is missing
      */
     Map<String, String> parameters(PageRequest request, Optional<String> leader) {
         List<String> nodes = request.texts("nodes");
@@ -81,7 +82,7 @@ enum FaultAction {
         }
         int expected = arity == ANY_ARITY ? Math.min(2, nodes.size()) : arity;
         if (nodes.size() != expected || nodes.stream().distinct().count() != expected) {
-            throw new IllegalArgumentException(id() + " needs " + (arity == 1 ? "one node" : "two different nodes"));
+            throw new UsageException(id() + " needs " + (arity == 1 ? "one node" : "two different nodes"));
         }
         Map<String, String> parameters = new LinkedHashMap<>();
         parameters.put(PlannedFault.NODES.name(), String.join(",", nodes));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.web.LoopbackServer;
 import java.io.IOException;
@@ -109,7 +110,7 @@ public final class LiveServer implements AutoCloseable {
     }
 
     /**
-     * Accepts a command. It may throw {@link IllegalArgumentException} or {@link IllegalStateException} with a message
+     * Accepts a command. It may throw {@link UsageException} or {@link IllegalStateException} with a message
      * for the user.
      */
     void command(String name, Consumer<PageRequest> command) {
@@ -179,7 +180,7 @@ public final class LiveServer implements AutoCloseable {
             return Reply.text(200, "accepted");
         } catch (JsonProcessingException e) {
             return Reply.text(400, "a command must be a JSON object");
-        } catch (IllegalArgumentException e) {
+        } catch (UsageException e) {
             return Reply.text(400, String.valueOf(e.getMessage()));
         } catch (IllegalStateException | EnvironmentException e) {
             return Reply.text(409, String.valueOf(e.getMessage()));

@@ -1,12 +1,13 @@
 package io.schism.learn.internal.play;
 
+import io.schism.checkers.UsageException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON body of a command from the page. Each accessor throws {@link IllegalArgumentException} if its member is
+ * The JSON body of a command from the page. Each accessor throws {@link UsageException} if its member is
  * missing or has another type.
  */
 public record PageRequest(Map<String, @Nullable Object> members) {
@@ -52,7 +53,7 @@ public record PageRequest(Map<String, @Nullable Object> members) {
         throw invalid(name, "an object");
     }
 
-    private IllegalArgumentException invalid(String name, String expected) {
-        return new IllegalArgumentException(name + " (" + members.get(name) + ") must be " + expected);
+    private UsageException invalid(String name, String expected) {
+        return new UsageException(name + " (" + members.get(name) + ") must be " + expected);
     }
 }

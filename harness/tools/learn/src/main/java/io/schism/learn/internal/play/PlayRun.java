@@ -1,5 +1,6 @@
 package io.schism.learn.internal.play;
 
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.run.LiveCluster;
@@ -48,7 +49,7 @@ public final class PlayRun {
      * Prepares a run without starting nodes or writing files.
      *
      * @param progressLog receives one-line progress messages
-     * @throws IllegalArgumentException if an option is invalid
+     * @throws UsageException if an option is invalid
      * @throws io.schism.api.environment.EnvironmentException if the system's binary is missing
      */
     public PlayRun(PlayOptions options, Consumer<String> progressLog) {
@@ -95,14 +96,14 @@ public final class PlayRun {
     /**
      * Prepares the next run, with the same load and the settings of a request.
      *
-     * @throws IllegalArgumentException if a setting is invalid or cannot be changed from the page
+     * @throws UsageException if a setting is invalid or cannot be changed from the page
      */
     PlayRun next(PageRequest request, Consumer<String> progressLog) {
         Map<String, String> changes = request.textsByName("settings");
         List<Setting> changeable = Setting.of(test.configuration());
         for (String name : changes.keySet()) {
             if (changeable.stream().noneMatch(setting -> setting.name().equals(name))) {
-                throw new IllegalArgumentException("setting (" + name + ") cannot be changed here; use --set");
+                throw new UsageException("setting (" + name + ") cannot be changed here; use --set");
             }
         }
         changeable.forEach(setting -> changes.remove(setting.name(), setting.value()));
@@ -149,7 +150,7 @@ public final class PlayRun {
         switch (f) {
             case PlayWorkload.READ -> requests.read(node);
             case PlayWorkload.WRITE -> requests.write(node);
-            default -> throw new IllegalArgumentException("f (" + f + ") must be read or write");
+            default -> throw new UsageException("f (" + f + ") must be read or write");
         }
     }
 
@@ -160,7 +161,7 @@ public final class PlayRun {
     private int indexOf(String node) {
         List<String> nodes = cluster().info().nodes();
         if (!nodes.contains(node)) {
-            throw new IllegalArgumentException("node (" + node + ") must be one of " + String.join(", ", nodes));
+            throw new UsageException("node (" + node + ") must be one of " + String.join(", ", nodes));
         }
         return nodes.indexOf(node);
     }

@@ -3,6 +3,7 @@ package io.schism.learn.internal.play;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.Checker;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.workloads.DerivedWorkload;
 import io.schism.workloads.FinalPhase;
@@ -43,7 +44,7 @@ final class PlayWorkload implements SessionWorkload {
     /**
      * Returns a system's {@code register} workload, which may have another name there.
      *
-     * @throws IllegalArgumentException if it has none
+     * @throws UsageException if it has none
      */
     static SessionWorkload registerOf(DatabaseProvider system) {
         List<SessionWorkload> all = SystemWorkloads.of(system).workloads();

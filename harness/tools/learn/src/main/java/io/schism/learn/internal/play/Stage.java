@@ -1,5 +1,6 @@
 package io.schism.learn.internal.play;
 
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.Polling;
@@ -134,7 +135,7 @@ public final class Stage implements AutoCloseable {
     }
 
     /**
-     * Accepts a command from the page. It may throw {@link IllegalArgumentException} or {@link IllegalStateException}
+     * Accepts a command from the page. It may throw {@link UsageException} or {@link IllegalStateException}
      * with a message for the user.
      */
     void addCommand(String name, Consumer<PageRequest> command) {

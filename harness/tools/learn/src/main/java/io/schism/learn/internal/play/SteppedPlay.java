@@ -1,6 +1,7 @@
 package io.schism.learn.internal.play;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer.Stepwise;
@@ -75,7 +76,7 @@ public final class SteppedPlay implements AutoCloseable {
      * Runs the cluster until {@link #stop}, and returns the verdict of its last steps.
      *
      * @param ready receives the URL of the page, once the cluster has started
-     * @throws IllegalArgumentException if the schedule or an option is invalid
+     * @throws UsageException if the schedule or an option is invalid
      * @throws EnvironmentException if the harness or the machine fails
      */
     public Verdict run(Consumer<URI> ready) {
@@ -121,7 +122,7 @@ public final class SteppedPlay implements AutoCloseable {
         int after = request.number("after", settled().steps().size());
         String step = request.text("step");
         if (!STEP.matcher(step).matches()) {
-            throw new IllegalArgumentException("step (" + step + ") is not one that this page offers");
+            throw new UsageException("step (" + step + ") is not one that this page offers");
         }
         choice = new Choice(after, step);
         busy = true;

@@ -1,10 +1,10 @@
 package io.schism.maelstromcli.internal.command;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.maelstromcli.internal.lab.CaseOutcome;
 import io.schism.maelstromcli.internal.lab.LabCase;
 import io.schism.maelstromcli.internal.lab.LabSearch;
@@ -117,9 +117,9 @@ final class RaftLabCommand extends Subcommand {
             throw new UsageException("--episodes (" + episodes + ") must be at least 1, and --shrink-time ("
                     + shrinkTime + ") at least 0; use --skip search for no search");
         }
-        List<LabCase> cases = UsageException.ifInvalid(this::cases);
+        List<LabCase> cases = this.cases();
         RaftLab lab = new RaftLab(plugins(), setup());
-        List<CaseOutcome> outcomes = UsageException.ifInvalid(() -> run(lab, cases));
+        List<CaseOutcome> outcomes = run(lab, cases);
         lab.warnings().forEach(this::progress);
         List<LabCase> notRun = cases.stream()
                 .filter(labCase -> outcomes.stream().noneMatch(outcome -> outcome.labCase() == labCase))
@@ -159,7 +159,7 @@ final class RaftLabCommand extends Subcommand {
                 .distinct()
                 .toList();
         if (cases.isEmpty()) {
-            throw new IllegalArgumentException("--skip leaves no case to run; remove one of its names");
+            throw new UsageException("--skip leaves no case to run; remove one of its names");
         }
         return cases;
     }

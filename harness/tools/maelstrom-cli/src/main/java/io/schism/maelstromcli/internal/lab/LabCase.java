@@ -1,5 +1,6 @@
 package io.schism.maelstromcli.internal.lab;
 
+import io.schism.checkers.UsageException;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -48,13 +49,13 @@ public enum LabCase {
     /**
      * Returns the case with this id.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws UsageException if there is none
      */
     public static LabCase named(String id) {
         return Stream.of(values())
                 .filter(known -> known.id().equals(id))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("case (" + id + ") is not known; use "
+                .orElseThrow(() -> new UsageException("case (" + id + ") is not known; use "
                         + Stream.of(values()).map(LabCase::id).collect(Collectors.joining(", "))));
     }
 

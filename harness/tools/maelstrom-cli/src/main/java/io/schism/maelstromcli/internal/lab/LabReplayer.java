@@ -1,5 +1,6 @@
 package io.schism.maelstromcli.internal.lab;
 
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.run.Replayer;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
@@ -37,7 +38,7 @@ public final class LabReplayer implements Replayer {
                     .requireOnly("in the Raft lab", TestKey.CASE, TestKey.SET, TestKey.TIME_LIMIT, TestKey.NEEDS);
             recorded.get(TestKey.SET).forEach((name, value) -> {
                 if (!options.settings().containsKey(name)) {
-                    throw new IllegalArgumentException(
+                    throw new UsageException(
                             "it sets " + name + ", which could name a file; read it, and repeat it with --set " + name
                                     + "=VALUE if you trust it");
                 }
@@ -56,8 +57,8 @@ public final class LabReplayer implements Replayer {
 
         @Override
         public Trial play(Optional<String> binary) {
-            String program = binary.orElseThrow(
-                    () -> new IllegalArgumentException("the case needs your node; add --binary FILE"));
+            String program =
+                    binary.orElseThrow(() -> new UsageException("the case needs your node; add --binary FILE"));
             RaftLab lab = new RaftLab(
                     options.plugins(),
                     new RaftLab.Setup(

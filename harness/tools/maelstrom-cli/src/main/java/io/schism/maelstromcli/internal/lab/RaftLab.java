@@ -13,6 +13,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
@@ -112,7 +113,7 @@ public final class RaftLab {
     /**
      * Runs one case.
      *
-     * @throws IllegalArgumentException if the program cannot be executed, or the mapping cannot be read
+     * @throws UsageException if the program cannot be executed, or the mapping cannot be read
      */
     public CaseOutcome run(LabCase labCase) {
         return run(new Script(labCase, labCase.nodes(), TestSpec.EMPTY, labCase::play, List::of), () -> false);
@@ -165,7 +166,7 @@ public final class RaftLab {
             if (labCase.needsPersistence() && !cluster.storesData()) {
                 hints.add(NO_PERSISTENCE);
             }
-        } catch (IllegalArgumentException e) {
+        } catch (UsageException e) {
             close(environment);
             store.discard(directory);
             throw e;

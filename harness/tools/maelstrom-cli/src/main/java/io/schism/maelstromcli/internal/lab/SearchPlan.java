@@ -2,6 +2,7 @@ package io.schism.maelstromcli.internal.lab;
 
 import static io.schism.maelstromcli.internal.lab.SearchStep.LEADER;
 
+import io.schism.checkers.UsageException;
 import io.schism.maelstromcli.internal.lab.SearchStep.Kind;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -86,12 +87,12 @@ record SearchPlan(int nodes, long seed, List<SearchStep> steps) {
     /**
      * Reads the plan of a stored episode.
      *
-     * @throws IllegalArgumentException if it is damaged
+     * @throws UsageException if it is damaged
      */
     static SearchPlan of(TestSpec test) {
         int nodes = test.find(TestKey.NODES).orElse(3);
         if (nodes != 3 && nodes != 5) {
-            throw new IllegalArgumentException("nodes (" + nodes + ") must be 3 or 5 in the Raft lab");
+            throw new UsageException("nodes (" + nodes + ") must be 3 or 5 in the Raft lab");
         }
         return new SearchPlan(
                 nodes,

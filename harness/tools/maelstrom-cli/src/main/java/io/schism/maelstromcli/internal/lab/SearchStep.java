@@ -1,5 +1,6 @@
 package io.schism.maelstromcli.internal.lab;
 
+import io.schism.checkers.UsageException;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -55,7 +56,7 @@ record SearchStep(Kind kind, List<String> targets) {
     /**
      * Reads a step for a cluster of this size.
      *
-     * @throws IllegalArgumentException if its kind or a target is not known
+     * @throws UsageException if its kind or a target is not known
      */
     static SearchStep parse(String line, int nodes) {
         List<String> words = List.of(line.strip().split("\\s+", -1));
@@ -67,12 +68,11 @@ record SearchStep(Kind kind, List<String> targets) {
                                 target.equals(LEADER) || letters(nodes).contains(target)))
                 .findFirst()
                 .map(kind -> new SearchStep(kind, targets))
-                .orElseThrow(() ->
-                        new IllegalArgumentException("step (%s) must be one of %s, followed by any of leader, %s"
-                                .formatted(
-                                        line,
-                                        Stream.of(Kind.values()).map(Kind::id).collect(Collectors.joining(", ")),
-                                        String.join(", ", letters(nodes)))));
+                .orElseThrow(() -> new UsageException("step (%s) must be one of %s, followed by any of leader, %s"
+                        .formatted(
+                                line,
+                                Stream.of(Kind.values()).map(Kind::id).collect(Collectors.joining(", ")),
+                                String.join(", ", letters(nodes)))));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.bugs.KnownBugs;
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.input.InputValue;
@@ -54,15 +55,14 @@ public final class BaselineFile {
      * Combines baselines. An earlier one overrides a later one, and files override the shipped baseline.
      *
      * @param sources file names, or {@value Baseline#KNOWN_BUGS}
-     * @throws IllegalArgumentException if a file is unreadable or invalid; the message names the line or the entry
+     * @throws UsageException if a file is unreadable or invalid; the message names the line or the entry
      */
     public static Baseline load(Plugins plugins, List<String> sources) {
         BugCatalog catalog = BugCatalog.of(plugins);
         Baseline baseline = Baseline.EMPTY;
         for (String source : sources) {
             if (source.startsWith(TestSpec.BUILTIN) && !source.equals(Baseline.KNOWN_BUGS)) {
-                throw new IllegalArgumentException(
-                        "--baseline (" + source + ") is not built in; use " + Baseline.KNOWN_BUGS);
+                throw new UsageException("--baseline (" + source + ") is not built in; use " + Baseline.KNOWN_BUGS);
             }
             if (!source.equals(Baseline.KNOWN_BUGS)) {
                 Path path = Path.of(source);
@@ -77,14 +77,14 @@ public final class BaselineFile {
     /**
      * Returns the entries of a file as they are written.
      *
-     * @throws IllegalArgumentException if it is unreadable or malformed
+     * @throws UsageException if it is unreadable or malformed
      */
     public static List<KnownBug> read(Path path) {
         String text = text(path);
         try {
             return KnownBug.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(path + ", " + e.getMessage(), e);
+        } catch (UsageException e) {
+            throw new UsageException(path + ", " + e.getMessage(), e);
         }
     }
 
@@ -92,8 +92,7 @@ public final class BaselineFile {
         try {
             return Files.readString(path);
         } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    "--baseline " + path + " cannot be read; check the path and its permissions", e);
+            throw new UsageException("--baseline " + path + " cannot be read; check the path and its permissions", e);
         }
     }
 
@@ -102,8 +101,8 @@ public final class BaselineFile {
         try {
             requireKnownNames(plugins, catalog, entry);
             return withTest(path, entry);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(path + ", entry " + entry.id() + ": " + e.getMessage(), e);
+        } catch (UsageException e) {
+            throw new UsageException(path + ", entry " + entry.id() + ": " + e.getMessage(), e);
         }
     }
 
@@ -125,7 +124,7 @@ public final class BaselineFile {
     /**
      * Rejects an entry that misspells a bug, a system, a fault, a cause or a matcher, or has a bound that would be ignored.
      *
-     * @throws IllegalArgumentException in that case
+     * @throws UsageException in that case
      */
     public static void requireKnownNames(Plugins plugins, BugCatalog catalog, KnownBug entry) {
         entry.faults().forEach(fault -> requireFault(plugins, fault));
@@ -133,19 +132,17 @@ public final class BaselineFile {
             List<String> bugs =
                     catalog.recognizable().stream().map(KnownBug::id).toList();
             if (!entry.id().matches(FINGERPRINT) && !bugs.contains(entry.id())) {
-                throw new IllegalArgumentException("id (" + entry.id()
+                throw new UsageException("id (" + entry.id()
                         + ") is neither a fingerprint such as 3fa9c2d1 nor a known bug, and has no match"
                         + "; copy the id from the failure, or see schism replay --list");
             }
             DEFINITION.stream().filter(entry.toMap()::containsKey).findFirst().ifPresent(key -> {
-                throw new IllegalArgumentException(
-                        key + " applies only together with match; add that, or remove " + key);
+                throw new UsageException(key + " applies only together with match; add that, or remove " + key);
             });
             return;
         }
         if (entry.id().matches(FINGERPRINT) || entry.system().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "an entry with match defines a bug; give it a name as its id, and a system");
+            throw new UsageException("an entry with match defines a bug; give it a name as its id, and a system");
         }
         Set<String> matchers =
                 KnownBugs.of(plugins.system(entry.system())).matchers().keySet();
@@ -162,7 +159,7 @@ public final class BaselineFile {
 
     private static void requireAmong(String key, String value, Collection<String> known) {
         if (!known.contains(value)) {
-            throw new IllegalArgumentException(key + " (" + value + ") is not known" + Spelling.hint(value, known));
+            throw new UsageException(key + " (" + value + ") is not known" + Spelling.hint(value, known));
         }
     }
 
@@ -174,7 +171,7 @@ public final class BaselineFile {
      * Adds entries to a file, which is created if necessary. An entry with the same id is replaced, and all other lines,
      * including comments, are kept.
      *
-     * @throws IllegalArgumentException if the file is invalid; it is then unchanged
+     * @throws UsageException if the file is invalid; it is then unchanged
      */
     public static void add(Path path, List<KnownBug> entries) {
         Map<String, KnownBug> expected = new LinkedHashMap<>();
@@ -203,8 +200,7 @@ public final class BaselineFile {
         }
         text = String.join("", lines);
         if (!parsesAs(text, List.copyOf(expected.values()))) {
-            throw new IllegalArgumentException(
-                    path + " has a layout that cannot be edited safely; add the entry by hand");
+            throw new UsageException(path + " has a layout that cannot be edited safely; add the entry by hand");
         }
         AtomicFile.write(path.toAbsolutePath(), text);
     }
@@ -212,7 +208,7 @@ public final class BaselineFile {
     private static boolean parsesAs(String text, List<KnownBug> entries) {
         try {
             return KnownBug.parse(text).equals(entries);
-        } catch (IllegalArgumentException e) {
+        } catch (UsageException e) {
             return false;
         }
     }

@@ -4,6 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -47,7 +48,7 @@ public final class Bisect {
      * @param directory receives the log
      * @param binaries values of {@code --binary}, oldest first
      * @param progress receives a line for each run
-     * @throws IllegalArgumentException if a binary is repeated or unavailable
+     * @throws UsageException if a binary is repeated or unavailable
      */
     public Bisect(
             Plugins plugins,
@@ -58,7 +59,7 @@ public final class Bisect {
             Consumer<String> progress) {
 
         if (binaries.size() < 2 || Set.copyOf(binaries).size() < binaries.size()) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "--binaries needs at least two different versions, oldest first, such as 3.5,3.6,3.7");
         }
         binaries.forEach(binary -> requireAvailable(plugins.system(recording.system()), binary));
@@ -74,11 +75,11 @@ public final class Bisect {
     private static void requireAvailable(DatabaseProvider system, String binary) {
         try {
             Binaries.of(system).unsupportedReason(binary).ifPresent(reason -> {
-                throw new IllegalArgumentException(reason);
+                throw new UsageException(reason);
             });
             var unused = system.create(SystemOptions.local(Map.of(), Optional.of(binary)));
-        } catch (IllegalArgumentException | EnvironmentException e) {
-            throw new IllegalArgumentException("--binaries (" + binary + "): " + e.getMessage(), e);
+        } catch (UsageException | EnvironmentException e) {
+            throw new UsageException("--binaries (" + binary + "): " + e.getMessage(), e);
         }
     }
 

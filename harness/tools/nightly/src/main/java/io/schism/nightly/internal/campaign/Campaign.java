@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
@@ -71,7 +72,7 @@ public final class Campaign {
      * @param keep the directory size in bytes above which valid runs are reduced to their summaries
      * @param progress receives a progress line for each run
      * @param clock a monotonic clock in nanoseconds
-     * @throws IllegalArgumentException if the matrix or the plan is invalid, or the campaign was started with another
+     * @throws UsageException if the matrix or the plan is invalid, or the campaign was started with another
      *     plan
      * @throws EnvironmentException if nothing can be tested on this machine
      */
@@ -167,7 +168,7 @@ public final class Campaign {
         followed.ifPresent(plan -> {
             if (given.filter(other -> !other.digest().equals(plan.digest())).isPresent()
                     || planOptions.seed().filter(seed -> seed != plan.seed()).isPresent()) {
-                throw new IllegalArgumentException("campaign " + campaignDirectory.name()
+                throw new UsageException("campaign " + campaignDirectory.name()
                         + " was started with another --seed or --plan; choose a new --name");
             }
         });
@@ -212,7 +213,7 @@ public final class Campaign {
      * Describes what a campaign with these arguments would run. Writes nothing, executes no program that the matrix
      * names, and contacts none of its hosts.
      *
-     * @throws IllegalArgumentException if the matrix is invalid
+     * @throws UsageException if the matrix is invalid
      */
     public static List<String> preview(
             Plugins plugins,
@@ -365,7 +366,7 @@ public final class Campaign {
     /**
      * Replays the reproducers in a directory before the planned runs. Call this before {@link #run}.
      *
-     * @throws IllegalArgumentException if the directory or one of its files is unreadable or damaged
+     * @throws UsageException if the directory or one of its files is unreadable or damaged
      */
     public void replayFirst(Path directory) {
         // They are not part of the plan that shards divide.

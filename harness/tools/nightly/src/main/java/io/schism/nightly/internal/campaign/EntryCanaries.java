@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.TrialSeries;
@@ -63,7 +64,7 @@ final class EntryCanaries {
                 return shipped && bug.reproducerFile().isPresent()
                         ? playSchedule(bug, options)
                         : stays(bug, "unverified: it has no reproducer");
-            } catch (EnvironmentException | RunStoreException | IllegalArgumentException e) {
+            } catch (EnvironmentException | RunStoreException | UsageException e) {
                 return stays(bug, "unverified: " + e.getMessage());
             }
         });

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.Replayer.Options;
 import io.schism.core.spi.run.Replayer.Trial;
@@ -26,7 +27,7 @@ final class KnownBugReplay implements Replayer.Recording {
 
     KnownBugReplay(KnownBug bug, Options options) {
         TestSpec reproducer = bug.reproducer()
-                .orElseThrow(() -> new IllegalArgumentException(
+                .orElseThrow(() -> new UsageException(
                         "it has no reproducer; see schism replay --list " + TestSpec.BUILTIN + bug.id()));
         this.bug = bug;
         // Another workload has its own default rate and concurrency.
@@ -57,8 +58,8 @@ final class KnownBugReplay implements Replayer.Recording {
             String version =
                     options.plugins().system(system()).create().description().getOrDefault("version", "");
             if (!bug.affects(version)) {
-                throw new IllegalArgumentException(bug.id() + " affects " + bug.software()
-                        + ", but the default binary is " + version + "; select a version with --binary");
+                throw new UsageException(bug.id() + " affects " + bug.software() + ", but the default binary is "
+                        + version + "; select a version with --binary");
             }
         }
         Expectation expected = new Expectation("", bug.matches().isEmpty() ? "" : bug.id(), "", "", 0, 0, List.of());

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.environment.provider.Placement;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
@@ -74,7 +75,7 @@ public final class LockStepShrinker {
         Optional<ScheduleSearch.Found> found;
         try {
             found = search.get().search(system, clues, RunShrinker.trialsIn(run.path()), limit, this::started);
-        } catch (IllegalArgumentException e) {
+        } catch (UsageException e) {
             progress.accept("  skipped: " + e.getMessage());
             return Optional.empty();
         }

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.client.ClientProgramProvider;
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Limits;
@@ -59,16 +60,16 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
     /**
      * Reads a matrix, without running any program that it names.
      *
-     * @throws IllegalArgumentException if the file is unreadable or invalid; the message names the line
+     * @throws UsageException if the file is unreadable or invalid; the message names the line
      */
     static Matrix read(Plugins plugins, Optional<Path> file, TestSpec overrides) {
         try {
             String text = file.isPresent() ? Files.readString(file.get()) : "";
             return new MatrixFile(file, text, InputValue.parse(text), overrides).matrix(plugins);
         } catch (IOException e) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "--matrix " + file.orElseThrow() + " cannot be read; check the path and its permissions", e);
-        } catch (IllegalArgumentException e) {
+        } catch (UsageException e) {
             throw in(file, e);
         }
     }
@@ -166,17 +167,15 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
     private static String system(Plugins plugins, TestSpec test) {
         if (test.has(TestKey.CLIENT)) {
             if (test.has(TestKey.SYSTEM) || !test.has(TestKey.COMPOSE)) {
-                throw new IllegalArgumentException(
-                        "client replaces system and needs a cluster; set compose, and no system");
+                throw new UsageException("client replaces system and needs a cluster; set compose, and no system");
             }
             return plugins.systemForClientPrograms().name();
         }
         String name = test.find(TestKey.SYSTEM)
-                .orElseThrow(
-                        () -> new IllegalArgumentException("a target has no system; set system or --system to one of "
-                                + String.join(", ", plugins.systemNames())));
+                .orElseThrow(() -> new UsageException("a target has no system; set system or --system to one of "
+                        + String.join(", ", plugins.systemNames())));
         return plugins.findSystem(name)
-                .orElseThrow(() -> new IllegalArgumentException(
+                .orElseThrow(() -> new UsageException(
                         "system (" + name + ") is unknown" + Spelling.hint(name, plugins.systemNames())))
                 .name();
     }
@@ -187,11 +186,11 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
                 .map(plugins::environment)
                 .orElseGet(usesImages ? plugins::environmentForContainers : plugins::defaultEnvironment);
         if (provider.placement() == Placement.ENDPOINTS) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "a campaign starts its own clusters; test a running one with schism test --endpoints");
         }
         if (usesImages && provider.placement() != Placement.CONTAINERS) {
-            throw new IllegalArgumentException("compose and image need containers; remove env");
+            throw new UsageException("compose and image need containers; remove env");
         }
         RunConfiguration.checkHosts(
                 plugins,
@@ -218,7 +217,7 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
         return items.stream().map(InputValue::text).toList();
     }
 
-    /** Returns the family or the variant with a label, or throws an {@link IllegalArgumentException}. */
+    /** Returns the family or the variant with a label, or throws a {@link UsageException}. */
     static Object lookUp(FaultCatalog catalog, FaultLabel label) {
         return label.variant().isEmpty()
                 ? catalog.family(label.fault())
@@ -251,18 +250,18 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
     }
 
     /** Returns an exception that names the line of a key of a target, which is counted from 0. */
-    IllegalArgumentException invalid(int target, TestKey<?> key, String reason) {
+    UsageException invalid(int target, TestKey<?> key, String reason) {
         return in(path, source(target, key).error(reason));
     }
 
     /** Like {@link #invalid}, for one of the target's settings. */
-    IllegalArgumentException invalidSetting(int target, String name, String reason) {
+    UsageException invalidSetting(int target, String name, String reason) {
         InputValue settings = source(target, TestKey.SET);
         return in(path, settings.find(name).orElse(settings).error(reason));
     }
 
-    private static IllegalArgumentException in(Optional<Path> file, IllegalArgumentException error) {
-        return file.map(name -> new IllegalArgumentException(name + ", " + error.getMessage(), error))
+    private static UsageException in(Optional<Path> file, UsageException error) {
+        return file.map(name -> new UsageException(name + ", " + error.getMessage(), error))
                 .orElse(error);
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -40,7 +41,7 @@ public record MatrixOptions(
     /**
      * Reads the matrix, without running any program that it names.
      *
-     * @throws IllegalArgumentException if it is invalid
+     * @throws UsageException if it is invalid
      */
     Matrix read(Plugins plugins) {
         return MatrixFile.read(

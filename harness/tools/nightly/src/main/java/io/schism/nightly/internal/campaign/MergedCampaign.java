@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
@@ -38,7 +39,7 @@ public final class MergedCampaign {
      *
      * @param shardDirectories the shard directories, each with a {@code campaign.jsonl}
      * @param campaign the destination; replaced only if the shards contain all of its runs, so a merge can be repeated
-     * @throws IllegalArgumentException if the shards do not belong to one campaign
+     * @throws UsageException if the shards do not belong to one campaign
      */
     public static CampaignReport of(Plugins plugins, List<Path> shardDirectories, CampaignDirectory campaign) {
         return of(plugins, shardDirectories, campaign, BaselineFile.storedIn(shardDirectories.get(0)));
@@ -56,7 +57,7 @@ public final class MergedCampaign {
                     .forEach(target -> targets.merge(target.name(), target, MergedCampaign::mergeTargets));
             for (CampaignRun run : CampaignDirectory.at(part).recordedRuns()) {
                 if (!seen.add(identity(run))) {
-                    throw new IllegalArgumentException(
+                    throw new UsageException(
                             part + " contains runs that are also in another shard; specify each shard only once");
                 }
                 runs.add(relocate(run, name(i)));
@@ -90,13 +91,13 @@ public final class MergedCampaign {
     /**
      * Returns the name of the campaign to which the shards belong.
      *
-     * @throws IllegalArgumentException if a directory holds no shard
+     * @throws UsageException if a directory holds no shard
      */
     public static String nameOf(List<Path> shardDirectories) {
         for (Path part : shardDirectories) {
             if (StoredPlan.in(part).isEmpty()
                     && CampaignDirectory.at(part).runs().isEmpty()) {
-                throw new IllegalArgumentException(
+                throw new UsageException(
                         part + " contains no campaign runs; pass the directory that contains campaign.jsonl");
             }
         }
@@ -115,7 +116,7 @@ public final class MergedCampaign {
                     .ifPresent(shard -> plans.putIfAbsent(shard.plan() + " in " + shard.parts() + " shards", part));
         }
         if (plans.size() > 1) {
-            throw new IllegalArgumentException("the shards followed different plans: "
+            throw new UsageException("the shards followed different plans: "
                     + plans.entrySet().stream()
                             .map(plan -> plan.getValue() + " has plan " + plan.getKey())
                             .collect(Collectors.joining(", "))
@@ -128,7 +129,7 @@ public final class MergedCampaign {
         Matrix first = MatrixFile.of(plugins, CampaignDirectory.at(shardDirectories.get(0)));
         for (Path part : shardDirectories) {
             if (!MatrixFile.of(plugins, CampaignDirectory.at(part)).definesSameCampaign(first)) {
-                throw new IllegalArgumentException(part + " used a different --matrix than " + shardDirectories.get(0)
+                throw new UsageException(part + " used a different --matrix than " + shardDirectories.get(0)
                         + "; merge only shards of one campaign");
             }
         }
@@ -173,7 +174,7 @@ public final class MergedCampaign {
                 .anyMatch(part -> CampaignDirectory.at(part).path().startsWith(campaign.path()));
         if (containsShard
                 || !campaign.runs().stream().map(MergedCampaign::identity).allMatch(shardRuns::contains)) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     campaign.path() + " already holds a campaign; choose another destination with --runs");
         }
         try {

@@ -6,6 +6,7 @@ import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -43,7 +44,7 @@ record PinnedBuilds(
         private static Build of(DatabaseProvider system, Optional<String> program, Map<String, String> settings) {
             Binaries binaries = Binaries.of(system);
             program.flatMap(binaries::unsupportedReason).ifPresent(reason -> {
-                throw new IllegalArgumentException(reason);
+                throw new UsageException(reason);
             });
             Map<String, String> facts =
                     system.create(SystemOptions.local(settings, program)).description();
@@ -91,15 +92,14 @@ record PinnedBuilds(
     /**
      * Identifies the builds of a target. This executes the programs that it names.
      *
-     * @throws IllegalArgumentException if the user has named a reference that cannot be used
+     * @throws UsageException if the user has named a reference that cannot be used
      */
     static PinnedBuilds of(Plugins plugins, TestSpec target) {
         Optional<String> named = target.find(TestKey.AGAINST);
         boolean declined = named.equals(Optional.of(NO_REFERENCE));
         if (target.has(TestKey.COMPOSE) || target.has(TestKey.IMAGE)) {
             if (named.isPresent() && !declined) {
-                throw new IllegalArgumentException(
-                        "--against compares binaries, but this target runs images; remove it");
+                throw new UsageException("--against compares binaries, but this target runs images; remove it");
             }
             return UNKNOWN;
         }
@@ -118,10 +118,9 @@ record PinnedBuilds(
             boolean identical =
                     tested.isSame(reference) && executable(system, program).equals(executable(system, against));
             return new PinnedBuilds(tested, reference, against.get(), released, identical, "");
-        } catch (IllegalArgumentException | EnvironmentException e) {
+        } catch (UsageException | EnvironmentException e) {
             if (named.isPresent()) {
-                throw new IllegalArgumentException(
-                        "--against (" + named.get() + ") cannot be used: " + e.getMessage(), e);
+                throw new UsageException("--against (" + named.get() + ") cannot be used: " + e.getMessage(), e);
             }
             return new PinnedBuilds(
                     tested, Build.UNKNOWN, "", false, false, "the default of --against is missing: " + e.getMessage());
@@ -145,7 +144,7 @@ record PinnedBuilds(
     private static boolean selects(DatabaseProvider system, Optional<String> program, Build build) {
         try {
             return Build.of(system, program, Map.of()).isSame(build);
-        } catch (IllegalArgumentException | EnvironmentException missing) {
+        } catch (UsageException | EnvironmentException missing) {
             return false;
         }
     }

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.checkers.UsageException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -21,7 +22,7 @@ public record PlanOptions(Optional<Long> seed, Optional<Path> file, int maxRuns,
     /**
      * Returns the name of the campaign for which {@link #file} was written, or empty if there is no file.
      *
-     * @throws IllegalArgumentException if the file is not a plan
+     * @throws UsageException if the file is not a plan
      */
     public Optional<String> campaignName() {
         return file.map(StoredPlan::read).map(StoredPlan::name);

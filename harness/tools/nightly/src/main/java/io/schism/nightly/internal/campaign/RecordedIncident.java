@@ -4,6 +4,7 @@ import io.schism.api.environment.provider.Placement;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
 import io.schism.core.spi.plugin.Plugins;
@@ -134,13 +135,13 @@ final class RecordedIncident {
      * Reads a run.
      *
      * @param sought the id of a failure; empty for the earliest one that no known bug explains, if there is any
-     * @throws IllegalArgumentException if the run is damaged
+     * @throws UsageException if the run is damaged
      */
     RecordedIncident(Plugins plugins, RunDirectory run, Optional<String> sought) {
         this.info = run.readInfo()
                 .filter(found ->
                         found.test().has(TestKey.WORKLOAD) && found.test().has(TestKey.TIME_LIMIT))
-                .orElseThrow(() -> new IllegalArgumentException(
+                .orElseThrow(() -> new UsageException(
                         "its run.json is missing or damaged, or is not that of schism test; choose another run"));
         this.target = Fingerprint.target(
                 info,

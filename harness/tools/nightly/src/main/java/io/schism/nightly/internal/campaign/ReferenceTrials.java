@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.run.Replayer;
@@ -66,7 +67,7 @@ final class ReferenceTrials {
      * Prepares the trials of a failure.
      *
      * @param options the options of a replay on the tested build
-     * @throws IllegalArgumentException if the recording is damaged or could name a program
+     * @throws UsageException if the recording is damaged or could name a program
      */
     ReferenceTrials(
             RecordedIncident incident,
@@ -88,7 +89,7 @@ final class ReferenceTrials {
      *
      * @param inBudget whether there is time for another trial
      * @param inOvertime whether there is time for one without which the failure would stay undecided
-     * @throws IllegalArgumentException if a build rejects the test
+     * @throws UsageException if a build rejects the test
      */
     Attribution decide(BooleanSupplier inBudget, BooleanSupplier inOvertime) {
         Selection whole = Selection.of(incident.faultsBeforeViolation());

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.process.Sha256;
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Fingerprint;
@@ -36,7 +37,7 @@ public final class Regressions {
      * Returns a replay of each file in a directory on each target of its system, by the number of its run.
      *
      * @param progress receives a line for each file that no target can play
-     * @throws IllegalArgumentException if the directory is unreadable, or a file is not an intact reproducer
+     * @throws UsageException if the directory is unreadable, or a file is not an intact reproducer
      */
     static Map<Integer, PlannedRun> plan(
             Path directory, Plugins plugins, List<CampaignTarget> targets, Consumer<String> progress) {
@@ -64,7 +65,7 @@ public final class Regressions {
                 progress.accept("skipped " + file + ": it is for " + recording.system()
                         + ", which this campaign does not test");
             } else if (able.isEmpty()) {
-                throw new IllegalArgumentException(file + " needs local nodes of " + recording.system()
+                throw new UsageException(file + " needs local nodes of " + recording.system()
                         + "; add such a target, or name another directory with --regressions");
             }
             able.forEach(target -> runs.put(number(file, target), PlannedRun.replaying(target, file, recording)));
@@ -81,7 +82,7 @@ public final class Regressions {
                             Files.isRegularFile(file) ? Sha256.of(file) : "")
                     | Integer.MIN_VALUE;
         } catch (IOException e) {
-            throw new IllegalArgumentException(file + " cannot be read; check its permissions", e);
+            throw new UsageException(file + " cannot be read; check its permissions", e);
         }
     }
 
@@ -149,7 +150,7 @@ public final class Regressions {
                     .sorted()
                     .toList();
         } catch (IOException e) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "--regressions (" + directory + ") is not a readable directory; check the path", e);
         }
     }

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
@@ -63,7 +64,7 @@ public final class RemoteShards implements AutoCloseable {
      *
      * @param baseline the failures that do not fail the merged campaign
      * @param settings the command-line options, other than the matrix and the plan, that must not change on resume
-     * @throws IllegalArgumentException if the matrix or the plan is invalid, or the unfinished campaign differs
+     * @throws UsageException if the matrix or the plan is invalid, or the unfinished campaign differs
      */
     public static RemoteShards open(
             Plugins plugins,
@@ -98,7 +99,7 @@ public final class RemoteShards implements AutoCloseable {
     /**
      * Checks a matrix file without running any program that it names.
      *
-     * @throws IllegalArgumentException if it is invalid; the message names the line
+     * @throws UsageException if it is invalid; the message names the line
      */
     public static void validate(Plugins plugins, MatrixOptions matrixOptions) {
         var unused = matrixOptions.read(plugins);
@@ -118,7 +119,7 @@ public final class RemoteShards implements AutoCloseable {
         }
         boolean sameMatrix = MatrixFile.of(matrix.plugins(), state).definesSameCampaign(matrix);
         if (!sameMatrix || !stored.get().options().equals(settings)) {
-            throw new IllegalArgumentException("the unfinished campaign " + campaign.name() + " was started with "
+            throw new UsageException("the unfinished campaign " + campaign.name() + " was started with "
                     + (sameMatrix ? stored.get().options() : "another --matrix")
                     + "; repeat that command to resume it, or choose a new --name");
         }

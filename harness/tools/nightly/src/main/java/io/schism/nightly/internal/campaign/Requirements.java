@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.Coverage;
@@ -30,7 +31,7 @@ record Requirements(List<String> waived) {
     /**
      * Returns the name if it is that of a requirement.
      *
-     * @throws IllegalArgumentException if it is not
+     * @throws UsageException if it is not
      */
     static String requireKnown(String name) {
         List<String> names = Stream.concat(
@@ -40,7 +41,7 @@ record Requirements(List<String> waived) {
                                 .map(Coverage::id))
                 .toList();
         if (!names.contains(name)) {
-            throw new IllegalArgumentException("waive (" + name + ") must be one of " + String.join(", ", names));
+            throw new UsageException("waive (" + name + ") must be one of " + String.join(", ", names));
         }
         return name;
     }

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.core.spi.run.Replayer;
@@ -106,7 +107,7 @@ final class RunReplay implements Replayer.Recording {
                 playing = Optional.of(process);
                 Outcome outcome = process.run(command, test);
                 if (process.rejectedArguments()) {
-                    throw new IllegalArgumentException(outcome.reason());
+                    throw new UsageException(outcome.reason());
                 }
                 Optional.ofNullable(outcome.directory()).ifPresent(this::storeAsReproducer);
                 return assess(outcome);

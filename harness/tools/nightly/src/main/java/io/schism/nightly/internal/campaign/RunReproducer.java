@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -62,20 +63,20 @@ record RunReproducer(TestSpec test) {
     /**
      * Checks the faults, and that the settings are only data, apart from those that the user has given.
      *
-     * @throws IllegalArgumentException if anything is unknown, or could name a program, a file or a host
+     * @throws UsageException if anything is unknown, or could name a program, a file or a host
      */
     void validate(Replayer.Options options) {
         Plugins plugins = options.plugins();
         String system = system(options);
         DatabaseProvider provider = plugins.findSystem(system)
-                .orElseThrow(() -> new IllegalArgumentException(
+                .orElseThrow(() -> new UsageException(
                         "it is for the system " + system + ", which is not installed; add its --plugin"));
         test.get(TestKey.SET).forEach((name, value) -> {
             if (!NAME.matcher(name).matches()) {
-                throw new IllegalArgumentException("its setting " + name + " is malformed; remove it");
+                throw new UsageException("its setting " + name + " is malformed; remove it");
             }
             if (!options.settings().containsKey(name) && couldNameProgram(value) && !isChoice(provider, name)) {
-                throw new IllegalArgumentException("it sets " + name + " to a value that could name a program;"
+                throw new UsageException("it sets " + name + " to a value that could name a program;"
                         + " read it, and repeat it with --set " + name + "=VALUE if you trust it");
             }
         });

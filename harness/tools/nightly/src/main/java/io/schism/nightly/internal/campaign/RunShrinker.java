@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.system.SystemWorkloads;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.DeltaDebugging;
@@ -105,7 +106,7 @@ public final class RunShrinker {
      *
      * @param schism the command that starts Schism, without a subcommand
      * @param progress receives a line for each trial
-     * @throws IllegalArgumentException if the run is not an invalid real-time run
+     * @throws UsageException if the run is not an invalid real-time run
      */
     public static RunShrinker of(
             Plugins plugins, List<String> schism, RunDirectory run, Duration budget, Consumer<String> progress) {
@@ -129,8 +130,7 @@ public final class RunShrinker {
             Duration budget,
             Consumer<String> progress) {
         if (incident.id().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "it is not invalid, so there is nothing to shrink; specify an invalid run");
+            throw new UsageException("it is not invalid, so there is nothing to shrink; specify an invalid run");
         }
         incident.whole().validate(options);
         this.incident = incident;
@@ -394,7 +394,7 @@ public final class RunShrinker {
         }
         try {
             played.playUntil(enough);
-        } catch (IllegalArgumentException e) {
+        } catch (UsageException e) {
             progress.accept("  rejected: " + e.getMessage());
             return played.tally();
         }

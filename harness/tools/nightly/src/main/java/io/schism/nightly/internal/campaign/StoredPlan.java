@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.spi.process.Sha256;
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.EarlierCampaigns;
@@ -56,16 +57,16 @@ record StoredPlan(
     /**
      * Reads a plan file.
      *
-     * @throws IllegalArgumentException if the file is unreadable or is not a plan
+     * @throws UsageException if the file is unreadable or is not a plan
      */
     static StoredPlan read(Path file) {
         try {
             return Json.read(Files.readString(file), StoredPlan.class)
                     .filter(plan -> plan.targets.stream().anyMatch(CampaignTarget::usable))
-                    .orElseThrow(() -> new IllegalArgumentException(
+                    .orElseThrow(() -> new UsageException(
                             file + " is not a campaign plan; write one with schism nightly --write-plan"));
         } catch (IOException e) {
-            throw new IllegalArgumentException(file + " cannot be read; check the path and its permissions", e);
+            throw new UsageException(file + " cannot be read; check the path and its permissions", e);
         }
     }
 
@@ -78,16 +79,16 @@ record StoredPlan(
      * Verifies that a plan from a file runs nothing but what the current matrix selects.
      *
      * @param offered the targets of the matrix on this machine
-     * @throws IllegalArgumentException if the plan has other options, workloads or faults
+     * @throws UsageException if the plan has other options, workloads or faults
      */
     void requireWithin(Matrix matrix, List<CampaignTarget> offered) {
         otherBuilds(offered).ifPresent(target -> {
-            throw new IllegalArgumentException("the plan was made for other builds than this machine has ("
+            throw new UsageException("the plan was made for other builds than this machine has ("
                     + target.describeReference() + "); install those, or write a new plan");
         });
         for (CampaignTarget target : targets) {
             if (target.usable() && offered.stream().noneMatch(current -> current.covers(target, matrix))) {
-                throw new IllegalArgumentException("the plan of campaign " + name + " tests " + target.name()
+                throw new UsageException("the plan of campaign " + name + " tests " + target.name()
                         + " in a way that the matrix does not offer on this machine;"
                         + " pass the --matrix that it was made with, or start anew with another --name and no --plan");
             }

@@ -12,6 +12,7 @@ import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunOptions;
@@ -61,7 +62,7 @@ final class TargetResolver {
      * {@linkplain CampaignTarget#usable usable}.
      *
      * @param progress receives what is skipped, and why
-     * @throws IllegalArgumentException if a named target is invalid or unavailable; the message names the line
+     * @throws UsageException if a named target is invalid or unavailable; the message names the line
      */
     static List<CampaignTarget> resolve(Matrix matrix, Consumer<String> progress) {
         return new TargetResolver(matrix, true, progress).targets();
@@ -98,7 +99,7 @@ final class TargetResolver {
             CampaignTarget target;
             try {
                 target = probe ? probed(entry) : unprobed(entry);
-            } catch (EnvironmentException | IllegalArgumentException e) {
+            } catch (EnvironmentException | UsageException e) {
                 throw matrix.file().invalid(i, TestKey.ENV, String.valueOf(e.getMessage()));
             }
             if (targets.stream().anyMatch(other -> other.name().equals(target.name()))) {
@@ -121,7 +122,7 @@ final class TargetResolver {
         new TreeMap<>(entry.set()).forEach((name, value) -> {
             try {
                 var unused = Settings.of(type.parameters(), Map.of(name, value));
-            } catch (IllegalArgumentException e) {
+            } catch (UsageException e) {
                 throw file.invalidSetting(index, name, String.valueOf(e.getMessage()));
             }
         });
@@ -133,7 +134,7 @@ final class TargetResolver {
         }
         try {
             var unused = type.create(SystemOptions.local(entry.set(), entry.version()));
-        } catch (IllegalArgumentException | EnvironmentException e) {
+        } catch (UsageException | EnvironmentException e) {
             throw file.invalid(index, TestKey.BINARY, String.valueOf(e.getMessage()));
         }
     }

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Baseline;
@@ -241,7 +242,7 @@ final class Triage {
             return trials.decide(
                     () -> time.hasTimeForRun(Duration.ZERO),
                     () -> !time.stopped() && time.spent().compareTo(time.total().plus(OVERTIME)) < 0);
-        } catch (EnvironmentException | RunStoreException | IllegalArgumentException e) {
+        } catch (EnvironmentException | RunStoreException | UsageException e) {
             return new Attribution(
                     decision.id(), Origin.UNDECIDED, "it could not be tried on the reference: " + e.getMessage());
         }
@@ -264,15 +265,14 @@ final class Triage {
         Optional<CampaignTarget> offered = run.regression()
                 ? CampaignTarget.named(run.target(), targets)
                 : Rerun.of(run).flatMap(rerun -> rerun.targetAmong(targets));
-        CampaignTarget target =
-                offered.orElseThrow(() -> new IllegalArgumentException("it is not a run of this matrix"));
+        CampaignTarget target = offered.orElseThrow(() -> new UsageException("it is not a run of this matrix"));
         Path directory = campaignDirectory
                 .path()
                 .resolve(run.trustedDirectory()
-                        .orElseThrow(() -> new IllegalArgumentException("it is outside the campaign's runs")));
+                        .orElseThrow(() -> new UsageException("it is outside the campaign's runs")));
         RecordedIncident incident = new RecordedIncident(plugins, RunStore.open(directory), Optional.of(id));
         if (!target.options().find(TestKey.SYSTEM).equals(Optional.of(incident.system()))) {
-            throw new IllegalArgumentException("its run.json is of another system");
+            throw new UsageException("its run.json is of another system");
         }
         return new Subject(run, target, directory, incident);
     }
@@ -331,7 +331,7 @@ final class Triage {
             if (!time.stopped()) {
                 shrink.run().lines().forEach(line -> progress.accept("        " + line));
             }
-        } catch (EnvironmentException | RunStoreException | IllegalArgumentException e) {
+        } catch (EnvironmentException | RunStoreException | UsageException e) {
             progress.accept("cannot shrink " + run.directory() + ": " + e.getMessage());
         }
     }

@@ -2,7 +2,6 @@ package io.schism.nightly.internal.command;
 
 import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.BaselineReader;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.campaign.BaselineFile;
@@ -45,7 +44,7 @@ public final class BaselineOptions implements BaselineReader {
     @Override
     public Baseline read(Plugins plugins, List<String> named, Consumer<String> progress) {
         List<String> all = withDefault(named);
-        Baseline baseline = UsageException.ifInvalid(() -> BaselineFile.load(plugins, all));
+        Baseline baseline = BaselineFile.load(plugins, all);
         progress.accept("baseline " + String.join(" and ", all) + ", with "
                 + Formats.count(baseline.entries().size(), "failure"));
         return baseline;

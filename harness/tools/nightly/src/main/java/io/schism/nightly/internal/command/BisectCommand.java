@@ -1,12 +1,12 @@
 package io.schism.nightly.internal.command;
 
 import io.schism.api.spi.process.Sha256;
+import io.schism.checkers.UsageException;
 import io.schism.cli.Main;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.run.Replayer;
 import io.schism.nightly.internal.campaign.Bisect;
 import io.schism.nightly.internal.campaign.RunReplayer;
@@ -70,7 +70,7 @@ public final class BisectCommand extends Subcommand {
     public Integer call() throws IOException {
         Bisect bisect = bisect();
         try (Interrupts interrupts = Interrupts.handledBy(bisect::stop)) {
-            Bisect.Result result = UsageException.ifInvalid(bisect::run);
+            Bisect.Result result = bisect.run();
             out().println();
             result.lines().forEach(out()::println);
             out().flush();
@@ -95,8 +95,6 @@ public final class BisectCommand extends Subcommand {
             return new Bisect(plugins(), recording, directory, binaries, budget, out()::println);
         } catch (RunStoreException e) {
             throw new UsageException(e.getMessage() + "; specify the directory of an invalid run");
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.command;
 
-import io.schism.cli.spi.console.UsageException;
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.campaign.BaselineFile;
 import io.schism.nightly.internal.campaign.Regressions;

@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.command;
 
+import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.campaign.BaselineFile;
@@ -101,7 +101,7 @@ final class NightlyAcceptCommand extends Subcommand {
             entries.forEach(entry -> BaselineFile.requireKnownNames(plugins(), catalog, entry));
             BaselineFile.add(baseline, entries);
             present.entries().forEach(entry -> known.putIfAbsent(entry.id(), "its entry was updated"));
-        } catch (IllegalArgumentException | RunStoreException e) {
+        } catch (UsageException | RunStoreException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
         for (String id : ids) {
@@ -123,8 +123,8 @@ final class NightlyAcceptCommand extends Subcommand {
                     .with("until", lastDay(id))
                     .with("faults", String.join(",", faults))
                     .with("max-violations", maxViolations.map(String::valueOf).orElse(""));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("--" + e.getMessage(), e); // each key is named like its option
+        } catch (UsageException e) {
+            throw new UsageException("--" + e.getMessage(), e); // each key is named like its option
         }
     }
 

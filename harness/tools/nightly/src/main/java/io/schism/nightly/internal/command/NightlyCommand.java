@@ -1,12 +1,12 @@
 package io.schism.nightly.internal.command;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.cli.Main;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.campaign.Campaign;
 import io.schism.nightly.internal.campaign.MatrixOptions;
@@ -164,11 +164,11 @@ public final class NightlyCommand extends Subcommand {
         PrintWriter out = out();
         boolean onKubernetes = kubernetes.selected(spec);
         PlanOptions planOptions = planOptions(onKubernetes ? "1/" + kubernetes.shards() : shard);
-        CampaignDirectory directory = UsageException.ifInvalid(() -> CampaignDirectory.named(
+        CampaignDirectory directory = CampaignDirectory.named(
                 runs,
                 name.or(planOptions::campaignName)
-                        .orElseGet(() -> CampaignDirectory.dayOf(Instant.now()).toString())));
-        long limit = UsageException.ifInvalid(() -> Formats.parseBytes("--keep", keep));
+                        .orElseGet(() -> CampaignDirectory.dayOf(Instant.now()).toString()));
+        long limit = Formats.parseBytes("--keep", keep);
         Baseline accepted = baseline.load(plugins(), noSummary || kubernetes.dryRun() ? line -> {} : out::println)
                 .orElse(Baseline.EMPTY);
         MatrixOptions matrix = new MatrixOptions(matrixFile, system, binary, targetName, against);
@@ -176,16 +176,15 @@ public final class NightlyCommand extends Subcommand {
                 () -> Optional.of(Path.of(Regressions.DEFAULT_DIRECTORY)).filter(Files::isDirectory));
         if (onKubernetes) {
             reproducers.ifPresent(kubernetes::sendRegressions);
-            return UsageException.ifInvalid(() -> runOnKubernetes(directory, matrix, planOptions, accepted, limit));
+            return runOnKubernetes(directory, matrix, planOptions, accepted, limit);
         }
         if (list) {
-            UsageException.ifInvalid(() ->
-                            Campaign.preview(plugins(), directory, budget, matrix, planOptions, accepted, out::println))
+            Campaign.preview(plugins(), directory, budget, matrix, planOptions, accepted, out::println)
                     .forEach(out::println);
             out.flush();
             return ExitCode.VALID.number();
         }
-        Campaign campaign = UsageException.ifInvalid(() -> new Campaign(
+        Campaign campaign = new Campaign(
                 plugins(),
                 main.relaunchCommand(),
                 directory,
@@ -195,7 +194,7 @@ public final class NightlyCommand extends Subcommand {
                 accepted,
                 limit,
                 out::println,
-                System::nanoTime));
+                System::nanoTime);
         if (writePlan.isPresent()) {
             String description = campaign.writePlan(writePlan.get());
             if (!noSummary) {
@@ -204,11 +203,7 @@ public final class NightlyCommand extends Subcommand {
             return ExitCode.VALID.number();
         }
         campaign.failFast(!noFailFast);
-        try {
-            reproducers.ifPresent(campaign::replayFirst);
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
+        reproducers.ifPresent(campaign::replayFirst);
         try (Interrupts interrupts = Interrupts.handledBy(campaign::stop)) {
             CampaignReport report = campaign.run();
             return noSummary

@@ -1,7 +1,6 @@
 package io.schism.nightly.internal.command;
 
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.nightly.internal.campaign.MergedCampaign;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
@@ -32,14 +31,10 @@ final class NightlyMergeCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        try {
-            CampaignDirectory campaign = CampaignDirectory.named(runs, MergedCampaign.nameOf(shards));
-            CampaignReport report = baseline.load(plugins(), out()::println)
-                    .map(accepted -> MergedCampaign.of(plugins(), shards, campaign, accepted))
-                    .orElseGet(() -> MergedCampaign.of(plugins(), shards, campaign));
-            return NightlyCommand.printResult(campaign, report, out());
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
+        CampaignDirectory campaign = CampaignDirectory.named(runs, MergedCampaign.nameOf(shards));
+        CampaignReport report = baseline.load(plugins(), out()::println)
+                .map(accepted -> MergedCampaign.of(plugins(), shards, campaign, accepted))
+                .orElseGet(() -> MergedCampaign.of(plugins(), shards, campaign));
+        return NightlyCommand.printResult(campaign, report, out());
     }
 }

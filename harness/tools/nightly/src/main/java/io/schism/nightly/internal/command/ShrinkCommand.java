@@ -1,11 +1,11 @@
 package io.schism.nightly.internal.command;
 
+import io.schism.checkers.UsageException;
 import io.schism.cli.Main;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.nightly.internal.campaign.LockStepShrinker;
 import io.schism.nightly.internal.campaign.RunShrinker;
 import io.schism.results.spi.store.RunStore;
@@ -83,7 +83,7 @@ public final class ShrinkCommand extends Subcommand {
             return RunShrinker.of(plugins(), main.relaunchCommand(), RunStore.open(directory), limit, out()::println);
         } catch (RunStoreException e) {
             throw new UsageException(e.getMessage() + "; specify the directory of an invalid run");
-        } catch (IllegalArgumentException e) {
+        } catch (UsageException e) {
             throw new UsageException(run + ": " + e.getMessage());
         }
     }

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.campaign.RemoteShards;
@@ -88,7 +89,7 @@ public final class KubernetesCampaign {
      *
      * @return the report, or empty if the campaign was stopped before its first run ended
      * @throws EnvironmentException if the cluster delivered no run at all
-     * @throws IllegalArgumentException if the pods reject the options or the matrix
+     * @throws UsageException if the pods reject the options or the matrix
      */
     public Optional<CampaignReport> run() {
         Optional<JobReference> previous = shards.read(JOB_FILE, JobReference.class)

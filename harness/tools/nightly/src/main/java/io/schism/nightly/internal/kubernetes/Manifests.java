@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -152,7 +153,7 @@ public final class Manifests {
     /**
      * Validates the options and reads the file of {@code --pod-spec}.
      *
-     * @throws IllegalArgumentException if an option is invalid
+     * @throws UsageException if an option is invalid
      */
     public Manifests(JobOptions options) {
         requireQuantity("--pod-cpu", options.cpu(), "2 or 500m");
@@ -305,7 +306,7 @@ public final class Manifests {
 
     private static void requireQuantity(String option, String value, String example) {
         if (!QUANTITY.matcher(value).matches()) {
-            throw new IllegalArgumentException(option + " (" + value + ") is not a quantity; write it as " + example);
+            throw new UsageException(option + " (" + value + ") is not a quantity; write it as " + example);
         }
     }
 
@@ -316,11 +317,10 @@ public final class Manifests {
         } catch (JsonProcessingException e) {
             fields = YAML.missingNode();
         } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    "--pod-spec " + file + " cannot be read; check the path and its permissions", e);
+            throw new UsageException("--pod-spec " + file + " cannot be read; check the path and its permissions", e);
         }
         if (!(fields instanceof ObjectNode object) || OWN_FIELDS.stream().anyMatch(object::has)) {
-            throw new IllegalArgumentException("--pod-spec " + file + " must be YAML with fields of a pod spec, such as"
+            throw new UsageException("--pod-spec " + file + " must be YAML with fields of a pod spec, such as"
                     + " nodeSelector or imagePullSecrets, other than containers, volumes and restartPolicy");
         }
         return object;

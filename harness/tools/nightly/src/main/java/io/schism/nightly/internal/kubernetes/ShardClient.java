@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.campaign.RemoteShards;
@@ -74,7 +75,7 @@ final class ShardClient {
      * Follows the shard until its command has exited.
      *
      * @throws IOException if the connection breaks; a new connection continues where this one ended
-     * @throws IllegalArgumentException if the pod rejects the options or the matrix
+     * @throws UsageException if the pod rejects the options or the matrix
      * @throws EnvironmentException if the image cannot run the campaign
      */
     void follow(PodProtocol wire) throws IOException {
@@ -157,7 +158,7 @@ final class ShardClient {
             String error = "in the pod, "
                     + (lines.isEmpty() ? "schism exited with " + exitCode : lines.get(lines.size() - 1))
                             .replaceFirst("^schism: ", "");
-            throw exitCode == USAGE_ERROR ? new IllegalArgumentException(error) : new EnvironmentException(error);
+            throw exitCode == USAGE_ERROR ? new UsageException(error) : new EnvironmentException(error);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

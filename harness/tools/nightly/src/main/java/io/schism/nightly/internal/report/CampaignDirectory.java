@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.checkers.UsageException;
 import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
@@ -49,11 +50,11 @@ public final class CampaignDirectory {
     /**
      * Returns the directory of the campaign with this name. The directory is created on the first write.
      *
-     * @throws IllegalArgumentException if the name is not suitable as a file name
+     * @throws UsageException if the name is not suitable as a file name
      */
     public static CampaignDirectory named(Path runs, String name) {
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("--name (" + name + ") must be up to 100 letters, digits, dots, dashes"
+            throw new UsageException("--name (" + name + ") must be up to 100 letters, digits, dots, dashes"
                     + " and underscores, starting with a letter or digit, such as release-1.4");
         }
         return new CampaignDirectory(

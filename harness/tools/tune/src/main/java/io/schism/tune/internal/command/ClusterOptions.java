@@ -1,7 +1,7 @@
 package io.schism.tune.internal.command;
 
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.tune.internal.Conditions;

@@ -3,6 +3,7 @@ package io.schism.tune.internal.command;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import io.schism.tune.internal.command.simulate.TimeoutArguments;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.Observations;
@@ -83,7 +84,7 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
                                 .ifPresent(timeouts -> found.add(
                                         new CurrentSetting(timeouts, read.deployment(), false, "from " + file)));
                     }));
-        } catch (IllegalArgumentException unusable) {
+        } catch (UsageException unusable) {
             return List.of();
         }
         return List.copyOf(found);

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.nemesis.spi.thread.Uninterrupted;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
@@ -211,7 +211,7 @@ record TuneCheck(Way way, Duration budget, long seed, Path directory, String mac
                     + Timeouts.format(budget) + "; " + directory);
             progress.flush();
             return software;
-        } catch (IllegalArgumentException e) {
+        } catch (UsageException e) {
             throw new UsageException(String.valueOf(e.getMessage()).replaceFirst("^--set ", "--check "));
         }
     }

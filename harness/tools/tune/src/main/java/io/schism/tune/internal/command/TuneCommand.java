@@ -3,12 +3,12 @@ package io.schism.tune.internal.command;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.store.Json;
 import io.schism.simulation.FailoverStatistics.Way;
@@ -200,11 +200,7 @@ public final class TuneCommand extends Subcommand {
             throw new UsageException("--fsync-spikes and --pause, --from-logs or --from-metrics are mutually exclusive;"
                     + " describe the stalls in one way");
         }
-        try {
-            return execute(progress());
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
+        return execute(progress());
     }
 
     private int execute(PrintWriter progress) throws IOException {

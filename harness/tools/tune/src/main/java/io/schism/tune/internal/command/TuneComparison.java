@@ -3,9 +3,9 @@ package io.schism.tune.internal.command;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.results.spi.store.Json;
 import io.schism.tune.internal.Check;
 import io.schism.tune.internal.Conditions;
@@ -57,7 +57,7 @@ record TuneComparison(
             Conditions candidate = conditions.with(sides[0], value);
             try {
                 var unused = candidate.create(candidate.defaultTimeouts());
-            } catch (IllegalArgumentException e) {
+            } catch (UsageException e) {
                 throw new UsageException(String.valueOf(e.getMessage()).replaceFirst("^--set ", "--try "));
             }
             settings.put(sides[0] + "=" + value, candidate);

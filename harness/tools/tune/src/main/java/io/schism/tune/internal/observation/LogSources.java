@@ -4,6 +4,7 @@ import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.LogEvent.Symptom;
 import io.schism.api.system.timeouts.TimeoutModel;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.tune.internal.input.InputFiles;
 import io.schism.tune.internal.input.LogEnvelopes;
@@ -269,7 +270,7 @@ final class LogSources {
     private static boolean setsTimeouts(DeploymentProfile deployment, String configuration) {
         try {
             return deployment.parse(configuration).isPresent();
-        } catch (IllegalArgumentException template) {
+        } catch (UsageException template) {
             return false; // such as a script that passes on a variable
         }
     }

@@ -1,6 +1,6 @@
 package io.schism.tune.internal.command.simulate;
 
-import io.schism.cli.spi.console.UsageException;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.plan.Durations;
 import io.schism.simulation.Simulation;

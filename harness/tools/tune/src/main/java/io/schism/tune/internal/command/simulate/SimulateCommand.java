@@ -2,11 +2,11 @@ package io.schism.tune.internal.command.simulate;
 
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.cli.spi.console.UsageException;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.Delay;
 import io.schism.simulation.FailoverStatistics;
@@ -151,15 +151,14 @@ public final class SimulateCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         PrintWriter out = out();
-        Topology topology;
-        List<Timeouts> timeouts;
+        Topology topology = topologyOptions.resolve(nodes, 3, Duration.ofMillis(1));
+        List<Timeouts> timeouts = timeouts(topology.nodes());
         ClusterModel model;
         try {
-            topology = topologyOptions.resolve(nodes, 3, Duration.ofMillis(1));
-            timeouts = timeouts(topology.nodes());
             model = model(topology, timeouts);
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
+        } catch (IllegalArgumentException rejected) {
+            // The simulation depends only on the JDK, so it cannot throw a UsageException itself.
+            throw new UsageException(String.valueOf(rejected.getMessage()), rejected);
         }
         String conditions = conditions(topology, timeouts);
         boolean tracing = steps || !faults.isEmpty() || page != null;

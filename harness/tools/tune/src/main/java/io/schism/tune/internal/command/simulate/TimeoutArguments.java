@@ -3,7 +3,7 @@ package io.schism.tune.internal.command.simulate;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.cli.spi.console.UsageException;
+import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Durations;
 import java.io.IOException;
 import java.io.InputStream;
@@ -94,7 +94,7 @@ public final class TimeoutArguments {
      * Reads a configuration with the keys of the known deployment, or else of those that it or its path names. The keys of
      * the plain system are the fallback.
      *
-     * @throws IllegalArgumentException if a value is malformed, or the text has different settings for several deployments
+     * @throws UsageException if a value is malformed, or the text has different settings for several deployments
      */
     public static Configured configured(
             String path, String text, TimeoutModel system, Optional<DeploymentProfile> known) {
@@ -108,7 +108,7 @@ public final class TimeoutArguments {
                 .filter(each -> each.timeouts.isPresent())
                 .toList();
         if (found.stream().map(Configured::timeouts).distinct().count() > 1) {
-            throw new IllegalArgumentException(path + " has several settings; select one with --deployment "
+            throw new UsageException(path + " has several settings; select one with --deployment "
                     + found.stream().map(each -> each.deployment.id()).collect(Collectors.joining("|")));
         }
         boolean recognized = named.stream().anyMatch(each -> each.isNamedIn(path) || each.isNamedIn(text))
@@ -154,7 +154,7 @@ public final class TimeoutArguments {
                 throw malformed(option, text, system);
             }
             return found;
-        } catch (IllegalArgumentException e) {
+        } catch (UsageException e) {
             throw new UsageException(option + ": " + e.getMessage());
         }
     }

@@ -1,5 +1,6 @@
 package io.schism.tune.internal.command.simulate;
 
+import io.schism.checkers.UsageException;
 import io.schism.simulation.ClusterModel;
 import io.schism.tune.internal.Topology;
 import java.nio.file.Path;
@@ -31,15 +32,15 @@ public final class TopologyOptions {
      * @param nodes the value of {@code --nodes}, if given
      * @param defaultNodes the cluster size if no option implies one
      * @param defaultRoundTrip the round trip if no option gives one
-     * @throws IllegalArgumentException if the options are malformed or contradict each other
+     * @throws UsageException if the options are malformed or contradict each other
      */
     public Topology resolve(@Nullable Integer nodes, int defaultNodes, Duration defaultRoundTrip) {
         int size = Objects.requireNonNullElse(nodes, defaultNodes);
         if (size < 0 || size > ClusterModel.MAX_NODES) {
-            throw new IllegalArgumentException("--nodes (" + size + ") must be 2 to " + ClusterModel.MAX_NODES);
+            throw new UsageException("--nodes (" + size + ") must be 2 to " + ClusterModel.MAX_NODES);
         }
         if (file != null && !(roundTrips.isEmpty() && zones.isEmpty())) {
-            throw new IllegalArgumentException("--topology replaces --rtt and --zones; omit them");
+            throw new UsageException("--topology replaces --rtt and --zones; omit them");
         }
         Topology topology = file != null
                 ? Topology.read(file)
@@ -47,7 +48,7 @@ public final class TopologyOptions {
                         ? Topology.uniform(size, defaultRoundTrip)
                         : Topology.parse(roundTrips, zones, size);
         if (nodes != null && nodes != topology.nodes()) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "--nodes (" + nodes + ") contradicts the " + topology.nodes() + " nodes in the zones; omit it");
         }
         return topology;
