@@ -123,6 +123,9 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
             if (flaw.endsWith("_twice")) {
                 System.err.println("WARN java.lang.IllegalStateException: gap\n\tat toy.Index.add(Index.java:1)");
             }
+            if (flaw.contains("restless") && index == 2) {
+                respawn();
+            }
             if (flaw.contains("memory")) {
                 try {
                     throw new OutOfMemoryError("Java heap space");
@@ -133,6 +136,11 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
             return flaw.contains("static")
                     ? CompletableFuture.supplyAsync(() -> append(command), StaticExecutor.TASKS::add)
                     : CompletableFuture.completedFuture(append(command));
+        }
+
+        /** Starts an endless chain of threads. */
+        private static void respawn() {
+            new Thread(Server::respawn).start();
         }
 
         private synchronized byte[] append(byte[] command) {

@@ -159,13 +159,20 @@ public final class SteppedProcess implements AutoCloseable {
                     clockMoved = false;
                 }
                 if (System.nanoTime() - start > IDLE_TIMEOUT.toNanos()) {
-                    throw new IOException("it was not idle after " + IDLE_TIMEOUT.toSeconds()
-                            + " s; lock-step needs a server that waits instead of polling, and a script that execs it");
+                    throw new IOException("it was not idle after " + IDLE_TIMEOUT.toSeconds() + " s"
+                            + threads.describeBusy()
+                                    .map(thread -> ": " + thread)
+                                    .orElse(""));
                 }
                 LockSupport.parkNanos(pause);
                 pause = Math.min(pause + pause / 2, MAX_POLL_NANOS);
             }
         }
+    }
+
+    /** Describes what each thread is doing, in one line each. */
+    public List<String> threadStates() {
+        return threads.describe();
     }
 
     /** Leaves its randomized timeouts random, so that runs differ. Call this before the first {@link #awaitIdle}. */

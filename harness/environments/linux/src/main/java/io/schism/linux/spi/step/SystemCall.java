@@ -11,6 +11,7 @@ enum SystemCall {
     CLOCK_NANOSLEEP(230, 115),
     FSYNC(74, 82),
     FDATASYNC(75, 83),
+    WAIT4(61, 260),
     FALLOCATE(285, 47),
     TGKILL(234, 131);
 

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -29,6 +30,8 @@ final class ThreadStates implements AutoCloseable {
     private static final Set<SystemCall> LOCKS = EnumSet.of(SystemCall.FUTEX, SystemCall.RESTART_SYSCALL);
     private static final Set<SystemCall> SYNCS = EnumSet.of(SystemCall.FSYNC, SystemCall.FDATASYNC);
     private static final int NO_CALL = -2;
+    private static final char RUNNABLE = 'R';
+    private static final char DEAD = 'X';
 
     private final Tracer tracer;
     private final File tasks;
@@ -68,6 +71,11 @@ final class ThreadStates implements AutoCloseable {
             }
         }
 
+        /** Returns whether it waits for input, for a lock of its process, or for time to pass. */
+        boolean waits() {
+            return isIn(LOCKS) || isIn(POLLS) || isIn(SLEEPS);
+        }
+
         boolean isIn(Set<SystemCall> calls) {
             for (SystemCall candidate : calls) {
                 if (candidate.number() == call) {
@@ -97,14 +105,14 @@ final class ThreadStates implements AutoCloseable {
             thread.call = currentCall(thread);
             if (thread.isIn(SYNCS)) {
                 syncs++;
-            } else if (!thread.isIn(LOCKS) && !thread.isIn(POLLS) && !thread.isIn(SLEEPS)) {
+            } else if (!thread.waits()) {
                 // It is the most likely one to be busy in the next scan too.
                 Collections.swap(threads, 0, i);
                 return false;
             }
         }
         if (syncs > heldSyncs
-                || (!sharesCore && threads.stream().anyMatch(this::isRunnable))
+                || (!sharesCore && threads.stream().anyMatch(thread -> state(thread) == RUNNABLE))
                 || findThreads()
                 || tracer.cpuNanos() != before) {
             return false;
@@ -117,6 +125,39 @@ final class ThreadStates implements AutoCloseable {
     /** Returns whether it is certain that no thread has run since the process was last found idle. */
     boolean unchanged() {
         return sharesCore && tracer.cpuNanos() == idleAt;
+    }
+
+    /** Describes each thread in one line. */
+    List<String> describe() {
+        return threads.stream().map(this::describe).toList();
+    }
+
+    /** Describes a thread that was busy in the last scan, if any was. */
+    Optional<String> describeBusy() {
+        return threads.stream().filter(thread -> !thread.waits()).findFirst().map(this::describe);
+    }
+
+    private String describe(Task thread) {
+        String name = "thread " + thread.id + " (" + read(thread, "comm") + ")";
+        char state = state(thread);
+        int call = currentCall(thread);
+        if (state == RUNNABLE) {
+            return name + " is running";
+        } else if (call == SystemCall.WAIT4.number()) {
+            return name + " waits for a child process; a wrapper script must start the server with exec";
+        }
+        return name + " has state " + state + (call == NO_CALL ? "" : " in system call " + call) + ", wchan "
+                + read(thread, "wchan");
+    }
+
+    /** Returns the content of one of a thread's files, or an empty string if it is missing. */
+    private String read(Task thread, String file) {
+        try {
+            return Files.readString(tasks.toPath().resolve(thread.id + "/" + file), StandardCharsets.ISO_8859_1)
+                    .strip();
+        } catch (IOException exited) {
+            return "";
+        }
     }
 
     /** Makes the threads of an idle process that wait for input look at the clock again. */
@@ -148,14 +189,15 @@ final class ThreadStates implements AutoCloseable {
     }
 
     /** Parses {@code TID (NAME) STATE} from {@code stat}. The name may itself contain parentheses. */
-    private boolean isRunnable(Task thread) {
+    private char state(Task thread) {
         try {
             var unused = readStart(thread.stat);
             String start = StandardCharsets.ISO_8859_1.decode(buffer.flip()).toString();
-            return start.startsWith(") R", start.lastIndexOf(')'));
+            int position = start.lastIndexOf(')') + 2;
+            return position < start.length() ? start.charAt(position) : DEAD;
         } catch (IOException exited) {
             threadExited = true;
-            return false;
+            return DEAD;
         }
     }
 

@@ -74,7 +74,8 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
         try (EpisodePool pool = new EpisodePool(system, plan.binary(), 1)) {
             TimedFailovers script = new TimedFailovers(pool.servers(plan.settings()), plan);
             pool.open(Optional.empty());
-            return script.result(pool.run(shape, script, () -> true).orElseThrow());
+            return script.result(
+                    pool.run(shape, script, () -> true).orElseThrow().requireComplete());
         }
     }
 

@@ -69,6 +69,7 @@ public final class Reference implements AutoCloseable {
                             park.getValue() > hit.step() || episode.parks().containsKey(park.getKey()));
             return script.appliedThrough(hit.step())
                     && sameParks
+                    && episode.stuck().isEmpty()
                     && episode.result().verdict() != Verdict.UNKNOWN
                     && (!brokenRule
                             || episode.protocol().notChecked().size()
@@ -119,6 +120,10 @@ public final class Reference implements AutoCloseable {
                             new ClusterShape(voters, 0, false, defaults),
                             ReplayScript.exact(List.of(ScheduleStep.of(StepKind.HEAL)), 0))
                     .episode();
+            if (first.stuck().isPresent()) {
+                throw new IOException(
+                        "the reference cannot be used: " + first.stuck().get().describe());
+            }
             if (first.history().operations().stream().noneMatch(operation -> operation.type() == Operation.Type.OK)) {
                 throw new IOException(
                         "the reference serves no request even without faults; pass another build to --against");

@@ -126,7 +126,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
     @Override
     public boolean poll() throws IOException {
         if (mistake.isPresent()) {
-            throw new IOException(servers.nodeClass().getSimpleName() + " " + mistake.get());
+            throw new NodeClassException(servers.nodeClass(), mistake.get());
         }
         Optional.ofNullable(members.get(cluster.reacting())).ifPresent(Member::pollWatches);
         return false;
@@ -209,10 +209,13 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         try {
             for (VirtualProcess process : processes) {
-                process.dispose();
+                // A thread that was cut short or left behind may have damaged or locked a static field.
+                if (!process.dispose() || cluster.log.stuck.isPresent()) {
+                    loaders.renew();
+                }
             }
         } finally {
             // A node that a static field retains must not retain its peers too.

@@ -17,6 +17,7 @@ import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Failure;
 import io.schism.results.RoleChange;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -43,6 +44,7 @@ import java.util.stream.Collectors;
  * @param checker has checked the history
  * @param output what each node logged
  * @param protocol the check of the rules of Raft, which is also a part of the result
+ * @param stuck why its last step could not be completed, if so. The result is then unknown, unless it has a violation.
  */
 public record Episode(
         ClusterShape shape,
@@ -60,7 +62,8 @@ public record Episode(
         List<RoleChange> roles,
         Map<Node, String> output,
         ProtocolReport protocol,
-        CheckResult result) {
+        CheckResult result,
+        Optional<Stuck> stuck) {
 
     /** Checks a history of the list. A search for a linearization would not cope with its many indeterminate writes. */
     public static final Checker HISTORY_CHECKER = ListAppend.ofDefaults();
@@ -70,6 +73,33 @@ public record Episode(
 
     /** An event in the given step, as a clause such as {@code n2 became the leader of term 3}. */
     public record Milestone(int step, String clause) {}
+
+    /**
+     * A step that could not be completed. The cause may lie in the system, in the harness or in the machine.
+     *
+     * @param step its number, or 0 for the setup
+     * @param reason one line
+     * @param threads the states of all running nodes' threads, line by line
+     */
+    public record Stuck(int step, String reason, List<String> threads) {
+
+        /** Returns the reason with the step, in one line. */
+        public String describe() {
+            return step == 0 ? reason : "stuck in step " + step + ": " + reason;
+        }
+    }
+
+    /**
+     * Returns this episode, for callers that have no use for an incomplete one.
+     *
+     * @throws IOException if it is stuck
+     */
+    public Episode requireComplete() throws IOException {
+        if (stuck.isPresent()) {
+            throw new IOException(stuck.get().describe());
+        }
+        return this;
+    }
 
     /** Returns a result that counts its violations. */
     static CheckResult invalid(String checker, List<Evidence> violations) {

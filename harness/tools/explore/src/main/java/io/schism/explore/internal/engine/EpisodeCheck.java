@@ -32,6 +32,7 @@ final class EpisodeCheck {
         List<CheckResult> parts = new ArrayList<>(List.of(protocol.result(ProtocolMode.AUTO)));
         parts.addAll(ofStore.map(StoreHistory::results).orElseGet(() -> List.of(cluster.clients.consistency())));
         parts.addAll(List.of(cluster.clients.replicas(), systemHealth(cluster)));
+        log.stuck.ifPresent(stuck -> parts.add(0, CheckResult.unknown("lock-step", stuck.describe())));
         CheckResult result = CheckResult.compose("explore", parts);
         Map<Node, String> output = new LinkedHashMap<>();
         for (SteppedNode node : cluster.nodes()) {
@@ -55,7 +56,8 @@ final class EpisodeCheck {
                 log.roles,
                 output,
                 protocol,
-                result);
+                result,
+                log.stuck);
     }
 
     private static CheckResult systemHealth(SteppedCluster cluster) {

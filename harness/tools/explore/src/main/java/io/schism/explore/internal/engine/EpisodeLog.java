@@ -38,6 +38,9 @@ final class EpisodeLog {
     /** See {@link Episode#shutdowns}. */
     int shutdowns;
 
+    /** See {@link Episode#stuck}. */
+    Optional<Episode.Stuck> stuck = Optional.empty();
+
     /** See {@link Episode#unsettled}. */
     int unsettled;
 
@@ -106,6 +109,11 @@ final class EpisodeLog {
     /** Returns whether the rules of Raft apply to a type of message. */
     boolean traces(MessageType type) {
         return !leaderLeases || (type != MessageType.READ_INDEX && type != MessageType.READ_INDEX_RESPONSE);
+    }
+
+    /** Records that the current step cannot be completed. */
+    void stuck(String reason, List<String> threads) {
+        stuck = Optional.of(new Episode.Stuck(step, reason, threads));
     }
 
     /** Records that a thread has stopped at a site. */

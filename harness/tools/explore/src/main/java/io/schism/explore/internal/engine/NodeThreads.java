@@ -2,6 +2,8 @@ package io.schism.explore.internal.engine;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.spi.Formats;
+import io.schism.explore.internal.process.ControlledProcess;
 import io.schism.explore.internal.process.LockWaits;
 import io.schism.explore.internal.process.Preemption;
 import io.schism.explore.internal.process.VirtualProcess;
@@ -63,11 +65,33 @@ final class NodeThreads {
         return applied;
     }
 
+    /** Ends the episode in the current step, and keeps what explains and reproduces that. */
+    void recordStuck(String reason) {
+        List<String> states = new ArrayList<>();
+        for (SteppedNode node : cluster.nodes()) {
+            ControlledProcess process = node.process;
+            if (process != null) {
+                states.add("Threads of " + node.name() + " (" + Formats.count(node.gate.blocked(), "held sync") + "):");
+                states.addAll(process.threadStates());
+            }
+            if (process instanceof VirtualProcess virtual) {
+                recordStops(node, virtual);
+            }
+        }
+        cluster.log.stuck(
+                CrashReport.printable(reason),
+                states.stream().map(CrashReport::printable).toList());
+    }
+
     /** Records where the threads of an idle node have parked, and whether some are deadlocked. */
     void observe(SteppedNode node) {
-        if (!(node.process instanceof VirtualProcess process)) {
-            return;
+        if (node.process instanceof VirtualProcess process) {
+            recordStops(node, process);
+            recordDeadlock(node, process);
         }
+    }
+
+    private void recordStops(SteppedNode node, VirtualProcess process) {
         for (Preemption.Stop stop : process.preemption().takeStops()) {
             String source = " (" + stop.source() + ")";
             stop.chosenAfter()
@@ -77,6 +101,9 @@ final class NodeThreads {
             cluster.log.parked(stop.site());
             cluster.log.milestone("a thread of " + node.name() + " was parked at " + stop.site() + source);
         }
+    }
+
+    private void recordDeadlock(SteppedNode node, VirtualProcess process) {
         List<LockWaits.Blocked> cycle = LockWaits.deadlock(process);
         if (!cycle.isEmpty() && cluster.failures.isEmpty()) {
             String methods = cycle.stream()

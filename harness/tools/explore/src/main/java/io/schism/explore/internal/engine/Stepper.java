@@ -3,6 +3,7 @@ package io.schism.explore.internal.engine;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.core.spi.jvm.Heap;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.process.Preemption;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -11,12 +12,14 @@ import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
@@ -85,12 +88,12 @@ public final class Stepper {
     }
 
     /**
-     * Runs and checks an episode. No process or file is left afterwards.
+     * Runs and checks an episode, which ends early if it gets {@linkplain Episode#stuck stuck}. No process or file is
+     * left afterwards.
      *
      * @param proceed is asked before each step, including those of the setup and within {@code heal}
      * @throws CancellationException if {@code proceed} returns false
-     * @throws IOException if the harness or the machine fails, or the servers do not form a cluster; the message is one
-     *     line
+     * @throws IOException if no other episode could run either, as when the heap is full; the message is one line
      */
     public static Episode run(
             LockStep.Servers servers,
@@ -104,62 +107,34 @@ public final class Stepper {
             cluster.nodeSeed = script.nodeSeed();
             cluster.replayable = script.isReplayable();
             Stepper stepper = new Stepper(cluster, servers, shape, proceed);
-            if (stepper.setUp()) {
+            if (stepper.attempt(() -> new ClusterSetup(stepper, cluster).run())) {
+                stepper.counts.clear();
+                stepper.unrolled.clear();
                 script.play(stepper);
-                return stepper.check();
+            } else {
+                // A schedule needs a step, although the failure precedes it.
+                cluster.log.beginStep();
+                var unused = cluster.log.endStep(ScheduleStep.of(StepKind.HEAL));
             }
-            // A schedule needs a step, although the failure precedes it.
-            cluster.log.beginStep();
-            var unused = cluster.log.endStep(ScheduleStep.of(StepKind.HEAL));
-            Episode episode = stepper.check();
-            if (episode.failures().isEmpty()) {
-                throw new IOException("the cluster did not form in lock-step; try schism test");
-            }
-            return episode;
+            return stepper.check();
         }
     }
 
-    /** Makes n1 the leader of a quiet cluster, and returns whether that succeeded. */
-    private boolean setUp() throws IOException {
-        for (Node voter : ClusterShape.nodes(shape.voters())) {
-            var unused = cluster.start(cluster.add(voter));
-        }
-        if (ended()) {
-            throw new IOException(
-                    "the cluster did not start: " + cluster.failures.get(0).message());
-        }
-        // Some systems campaign as soon as they start.
-        cluster.messages.clear();
-        Node first = ClusterShape.node(1);
-        perform(ScheduleStep.of(StepKind.TIMEOUT, first));
-        drain();
-        heartbeat(first);
-        for (int number = shape.voters() + 1; number <= shape.size(); number++) {
-            perform(ScheduleStep.of(StepKind.ADD_LEARNER, first, ClusterShape.node(number)));
-            drain();
-            perform(ScheduleStep.of(StepKind.JOIN, ClusterShape.node(number)));
-            heartbeat(first);
-            heartbeat(first);
-        }
-        if (shape.kind().store()) {
-            // A new watch may need a tick to become current.
-            for (SteppedNode node : running()) {
-                heartbeat(node.name());
-            }
-            heartbeat(first);
-        }
-        if (shape.kind().sharedClock()) {
-            cluster.shareClock();
-        }
-        counts.clear();
-        unrolled.clear();
-        return running().size() == shape.size()
-                && (shape.size() == 1 || running().get(0).leads());
+    private interface Action {
+        boolean run() throws IOException;
     }
 
-    private void heartbeat(Node leader) throws IOException {
-        perform(ScheduleStep.of(StepKind.TICK, leader));
-        drain();
+    /** Returns the result of an action, or false if the episode got stuck in it. */
+    private boolean attempt(Action action) throws IOException {
+        try {
+            return action.run();
+        } catch (IOException | UncheckedIOException e) {
+            if (e instanceof NodeClassException || Heap.exhaustion(e).isPresent()) {
+                throw e;
+            }
+            cluster.threads.recordStuck(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+            return false;
+        }
     }
 
     /** Delivers messages in the order in which they were sent, until none is left or they seem to have no end. */
@@ -269,16 +244,26 @@ public final class Stepper {
         return counts.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Returns whether the system has crashed or stalled, after which no step applies. */
+    /** Returns whether the system has crashed or stalled or the episode is stuck, after which no step applies. */
     public boolean ended() {
-        return !cluster.failures.isEmpty();
+        return !cluster.failures.isEmpty() || cluster.log.stuck.isPresent();
     }
 
-    /** Applies a step, and returns it with its recording; empty if it does not apply in the current state. */
+    /**
+     * Applies a step, and returns it with its recording; empty if it does not apply in the current state. A step that
+     * gets stuck returns empty too, but becomes the last line of the episode.
+     */
     public Optional<Line> apply(ScheduleStep step) throws IOException {
+        if (cluster.log.stuck.isPresent()) {
+            return Optional.empty();
+        }
         cluster.log.beginStep();
         cluster.threads.beginStep(step);
-        return perform(step) ? Optional.of(cluster.log.endStep(step)) : Optional.empty();
+        boolean applied = attempt(() -> perform(step));
+        if (cluster.log.stuck.isPresent()) {
+            cluster.log.lines.add(new Line(step, Optional.empty()));
+        }
+        return applied ? Optional.of(cluster.log.endStep(step)) : Optional.empty();
     }
 
     /**

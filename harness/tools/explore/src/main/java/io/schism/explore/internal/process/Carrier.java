@@ -1,6 +1,8 @@
 package io.schism.explore.internal.process;
 
-import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -19,13 +21,22 @@ final class Carrier extends Thread {
         setDaemon(true);
     }
 
+    /** Returns the stacks of the strands that have begun, whether or not the process is idle. */
+    static Map<Strand, List<StackTraceElement>> stacksOf(VirtualProcess process) {
+        Map<Strand, List<StackTraceElement>> stacks = new HashMap<>();
+        getAllStackTraces().forEach((thread, frames) -> {
+            Strand strand = thread instanceof Carrier carrier ? carrier.strand : null;
+            if (strand != null && strand.process.equals(process)) {
+                stacks.put(strand, List.of(frames));
+            }
+        });
+        return stacks;
+    }
+
     /** Returns the innermost frame outside the JDK of a strand that has the turn and does not pass it on. */
     static Optional<StackTraceElement> locate(VirtualProcess process) {
-        return getAllStackTraces().entrySet().stream()
-                .filter(thread -> thread.getKey() instanceof Carrier carrier
-                        && carrier.strand != null
-                        && carrier.strand.process.equals(process))
-                .flatMap(thread -> Arrays.stream(thread.getValue())
+        return stacksOf(process).values().stream()
+                .flatMap(frames -> frames.stream()
                         .filter(frame -> frame.getModuleName() == null)
                         .limit(1))
                 .filter(frame -> !frame.getClassName().equals(Carrier.class.getName()))

@@ -2,6 +2,7 @@ package io.schism.explore.internal.process;
 
 import io.schism.linux.spi.step.SteppedProcess;
 import java.io.IOException;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.IntSupplier;
 
@@ -15,6 +16,9 @@ public interface ControlledProcess {
 
     /** Returns the exit status once {@link #awaitIdle} has seen the process end. */
     OptionalInt exitStatus();
+
+    /** Describes what each thread is doing, line by line. */
+    List<String> threadStates();
 
     /** Stops the process at once. Idempotent. */
     void kill() throws IOException;
@@ -38,6 +42,11 @@ public interface ControlledProcess {
         @Override
         public OptionalInt exitStatus() {
             return process.exitStatus();
+        }
+
+        @Override
+        public List<String> threadStates() {
+            return process.threadStates();
         }
 
         @Override

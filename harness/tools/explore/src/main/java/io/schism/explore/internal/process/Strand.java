@@ -160,7 +160,7 @@ final class Strand {
 
     /** Counts an iteration of a loop, and ends the turn of a strand that seems to be in a busy wait. */
     void iterate() {
-        if (++iterations > MAX_ITERATIONS) {
+        if (++iterations > MAX_ITERATIONS || process.overdue) {
             awaitInput();
             iterations = MAX_ITERATIONS - ITERATIONS_PER_STEP;
         }

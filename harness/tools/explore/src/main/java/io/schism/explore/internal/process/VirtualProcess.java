@@ -1,5 +1,6 @@
 package io.schism.explore.internal.process;
 
+import io.schism.checkers.spi.Formats;
 import io.schism.linux.spi.disk.InProcessDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
@@ -40,6 +41,9 @@ public final class VirtualProcess implements ControlledProcess {
     /** Generous, because the first step also loads the library. */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
 
+    /** How long an {@linkplain #overdue overdue} strand gets to pass the turn. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
     /** Far more than any reaction needs, so the strands are waking each other without end. */
     private static final int MAX_TURNS = 50_000;
 
@@ -68,6 +72,9 @@ public final class VirtualProcess implements ControlledProcess {
     long inputs;
 
     long now;
+
+    /** Whether the running strand must stop in its next loop, so that it cannot disturb later episodes. */
+    volatile boolean overdue;
 
     private final Path logFile;
     private final ByteArrayOutputStream logged = new ByteArrayOutputStream();
@@ -254,17 +261,34 @@ public final class VirtualProcess implements ControlledProcess {
     public void awaitIdle() throws IOException {
         inputs++;
         turns = 0;
-        runStrands();
+        try {
+            runStrands();
+        } finally {
+            flushLog();
+        }
         if (abortCause != null) {
             throw new IOException("a thread failed with " + abortCause, abortCause);
         }
         if (turns >= MAX_TURNS) {
-            throw new IOException("its threads kept waking each other; lock-step needs a node that waits for input");
+            throw new IOException("it was not idle after " + Formats.count(MAX_TURNS, "turn") + " of its threads");
         }
+    }
+
+    private void flushLog() throws IOException {
         if (logged.size() > 0 || inputs == 1) {
             Files.write(logFile, logged.toByteArray(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             logged.reset();
         }
+    }
+
+    @Override
+    public List<String> threadStates() {
+        List<String> lines = new ArrayList<>();
+        Carrier.stacksOf(this).forEach((strand, frames) -> {
+            lines.add('"' + strand.identity.getName() + '"');
+            frames.forEach(frame -> lines.add("    at " + frame));
+        });
+        return lines;
     }
 
     private void runStrands() throws IOException {
@@ -274,16 +298,22 @@ public final class VirtualProcess implements ControlledProcess {
         }
         busy = true;
         first.resume();
-        long start = System.nanoTime();
-        while (busy) {
-            if (System.nanoTime() - start > IDLE_TIMEOUT.toNanos()) {
-                state = State.STOPPED;
-                throw new IOException("it was not idle after " + IDLE_TIMEOUT.toSeconds() + " s"
-                        + Carrier.locate(this).map(frame -> ", in " + frame).orElse("")
-                        + "; lock-step needs a node that neither spins nor blocks in native code");
-            }
-            LockSupport.parkNanos(IDLE_TIMEOUT.toNanos() / 10);
+        if (!awaitTurn(IDLE_TIMEOUT)) {
+            String place = Carrier.locate(this).map(frame -> ", in " + frame).orElse("");
+            state = State.STOPPED;
+            overdue = true;
+            var unused = awaitTurn(STOP_TIMEOUT);
+            throw new IOException("it was not idle after " + IDLE_TIMEOUT.toSeconds() + " s" + place);
         }
+    }
+
+    /** Returns whether the engine got the turn back in time. */
+    private boolean awaitTurn(Duration timeout) {
+        long start = System.nanoTime();
+        while (busy && System.nanoTime() - start < timeout.toNanos()) {
+            LockSupport.parkNanos(timeout.toNanos() / 10);
+        }
+        return !busy;
     }
 
     @Override
@@ -310,13 +340,15 @@ public final class VirtualProcess implements ControlledProcess {
         }
     }
 
-    /** Kills the process and ends its threads. Call this only when its files no longer matter. */
-    public void dispose() throws IOException {
+    /**
+     * Kills the process and ends its threads. Call this only when its files no longer matter.
+     *
+     * @return false if they were left behind, because one is stuck in code that was not rewritten
+     */
+    public boolean dispose() {
         kill();
-        if (!busy) {
-            state = State.UNWINDING;
-            preemption.clear();
-            runStrands();
+        boolean ended = !busy && unwind();
+        if (ended) {
             kill();
             // A static field of the library may still refer to this process.
             threads.clear();
@@ -327,5 +359,17 @@ public final class VirtualProcess implements ControlledProcess {
             node = null;
         }
         carriers.clear();
+        return ended;
+    }
+
+    private boolean unwind() {
+        state = State.UNWINDING;
+        preemption.clear();
+        try {
+            runStrands();
+            return true;
+        } catch (IOException stuck) {
+            return false;
+        }
     }
 }

@@ -88,14 +88,15 @@ public final class InteractivePlayer {
                     observer.apply(cluster, line);
                 }
                 while (true) {
-                    Optional<String> step = next.apply(observer.state(cluster.check()));
+                    Optional<String> step =
+                            next.apply(observer.state(cluster.check().requireComplete()));
                     if (step.isEmpty()) {
                         return;
                     }
                     observer.apply(cluster, new Line(ScheduleStep.parse(step.get()), Optional.empty()));
                 }
             });
-            return observer.state(episode);
+            return observer.state(episode.requireComplete());
         }
     }
 

@@ -129,7 +129,8 @@ public final class ScheduleReplay {
         Optional<Divergence> divergence = played.flatMap(Played::divergence);
         List<CheckResult> parts = new ArrayList<>(
                 episode.map(shown -> LockStepRun.parts(shown, schedule.old())).orElse(List.of()));
-        CheckResult recording = problem.or(() -> divergence.map(found -> "the replay diverged: " + found.description()))
+        CheckResult recording = problem.or(() -> episode.flatMap(Episode::stuck).map(Episode.Stuck::describe))
+                .or(() -> divergence.map(found -> "the replay diverged: " + found.description()))
                 .map(reason -> CheckResult.unknown("recording", reason))
                 .orElseGet(() -> CheckResult.valid(
                         "recording", Formats.count(schedule.lines().size(), "step") + " applied as in the schedule"));

@@ -53,7 +53,7 @@ public final class SearchTotals {
             partlyChecked++;
             firstGap = firstGap.or(() -> protocol.notChecked().stream().findFirst());
         }
-        if (episode.result().verdict() == Verdict.UNKNOWN) {
+        if (episode.result().verdict() == Verdict.UNKNOWN || episode.stuck().isPresent()) {
             undecided = undecided.or(() -> Optional.of(episode.result().reason()));
         }
     }

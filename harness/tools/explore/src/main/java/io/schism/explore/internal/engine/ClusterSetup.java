@@ -1,0 +1,73 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.util.List;
+
+/** Step 0 of an episode, which makes n1 the leader of a quiet cluster. Not thread-safe. */
+final class ClusterSetup {
+
+    private final Stepper stepper;
+    private final SteppedCluster cluster;
+
+    ClusterSetup(Stepper stepper, SteppedCluster cluster) {
+        this.stepper = stepper;
+        this.cluster = cluster;
+    }
+
+    /**
+     * Returns true if the cluster has formed, and false if a violation explains why it has not.
+     *
+     * @throws IOException otherwise
+     */
+    boolean run() throws IOException {
+        ClusterShape shape = stepper.shape();
+        for (Node voter : ClusterShape.nodes(shape.voters())) {
+            var unused = cluster.start(cluster.add(voter));
+        }
+        if (stepper.ended()) {
+            // Wrong settings are more likely than a bug, so the exit does not count against the system.
+            String exit = cluster.failures.get(0).message();
+            cluster.failures.clear();
+            throw new IOException("the cluster did not start: " + exit);
+        }
+        // Some systems campaign as soon as they start.
+        cluster.messages.clear();
+        Node first = ClusterShape.node(1);
+        stepper.perform(ScheduleStep.of(StepKind.TIMEOUT, first));
+        stepper.drain();
+        heartbeat(first);
+        for (int number = shape.voters() + 1; number <= shape.size(); number++) {
+            stepper.perform(ScheduleStep.of(StepKind.ADD_LEARNER, first, ClusterShape.node(number)));
+            stepper.drain();
+            stepper.perform(ScheduleStep.of(StepKind.JOIN, ClusterShape.node(number)));
+            heartbeat(first);
+            heartbeat(first);
+        }
+        if (shape.kind().store()) {
+            // A new watch may need a tick to become current.
+            for (SteppedNode node : stepper.running()) {
+                heartbeat(node.name());
+            }
+            heartbeat(first);
+        }
+        if (shape.kind().sharedClock()) {
+            cluster.shareClock();
+        }
+        List<SteppedNode> running = stepper.running();
+        boolean formed = running.size() == shape.size()
+                && (shape.size() == 1 || running.get(0).leads());
+        if (!formed && stepper.check().failures().isEmpty()) {
+            throw new IOException("the cluster did not form in lock-step; try schism test");
+        }
+        return formed;
+    }
+
+    private void heartbeat(Node leader) throws IOException {
+        stepper.perform(ScheduleStep.of(StepKind.TICK, leader));
+        stepper.drain();
+    }
+}
