@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the {@linkplain Evidence#nodes nodes involved} in the first violation
  * @param timeNanos when the first violation was observed, since the start of the run; null if that is unknown
  * @param unexamined whether these violations were {@linkplain #notExamined not examined}
+ * @param comparison the evidence on whether the reference build has these violations too
  */
 public record Failure(
         String checker,
@@ -42,15 +44,17 @@ public record Failure(
         String message,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> nodes,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long timeNanos,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unexamined) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unexamined,
+        Comparison comparison) {
     public Failure {
         anomaly = Objects.requireNonNullElse(anomaly, Anomaly.UNSPECIFIED);
         nodes = List.copyOf(nodes);
+        comparison = Objects.requireNonNullElse(comparison, new Comparison.NoReference());
     }
 
     /** Creates a failure whose cause, nodes and time are unknown. */
     public Failure(String checker, Anomaly anomaly, String bug, long count, String message) {
-        this(checker, anomaly, null, bug, count, message, List.of(), null, false);
+        this(checker, anomaly, null, bug, count, message, List.of(), null, false, new Comparison.NoReference());
     }
 
     /** The details of {@value Assessment#LIMITS}: a message for each exceeded limit. */
@@ -92,8 +96,8 @@ public record Failure(
     /** Returns the failures of one of the {@link #invalidChecks} of a checker. */
     public static List<Failure> of(String checker, CheckResult part) {
         Long first = part.firstViolationTime().stream().boxed().findFirst().orElse(null);
-        BiFunction<Anomaly, String, Failure> single =
-                (anomaly, message) -> new Failure(checker, anomaly, null, "", 1, message, List.of(), first, false);
+        BiFunction<Anomaly, String, Failure> single = (anomaly, message) -> new Failure(
+                checker, anomaly, null, "", 1, message, List.of(), first, false, new Comparison.NoReference());
         Map<String, Failure> failures = new LinkedHashMap<>();
         part.allEvidence()
                 .forEach(found -> failures.merge(
@@ -160,17 +164,20 @@ public record Failure(
                 .filter(part -> part.checker().equals(checker))
                 .flatMap(CheckResult::allEvidence)
                 .filter(found -> found.anomaly().equals(anomaly))
-                .min(Comparator.comparing(found -> !found.message().equals(message)));
+                .min(Comparator.comparing((Evidence found) -> !found.time().equals(time()))
+                        .thenComparing(found -> !found.nodes().equals(nodes)));
     }
 
-    /** Returns {@link #timeNanos}, or {@link Long#MAX_VALUE} if that is unknown. */
-    public long time() {
-        return timeNanos == null ? Long.MAX_VALUE : timeNanos;
+    /** Returns {@link #timeNanos}; empty if that is unknown. */
+    public OptionalLong time() {
+        return timeNanos == null ? OptionalLong.empty() : OptionalLong.of(timeNanos);
     }
 
-    /** Returns the failures of a run in the order in which they were observed. */
+    /** Returns the failures of a run in the order in which they were observed, and those without a time last. */
     public static List<Failure> chronological(List<Failure> failures) {
-        return failures.stream().sorted(Comparator.comparingLong(Failure::time)).toList();
+        return failures.stream()
+                .sorted(Comparator.comparing(Failure::timeNanos, Comparator.nullsLast(Comparator.naturalOrder())))
+                .toList();
     }
 
     /**
@@ -179,28 +186,34 @@ public record Failure(
      */
     public Failure notExamined(long violations) {
         String summary = anomaly + " (counted, but not examined)";
-        return new Failure(checker, anomaly, cause, "", violations, summary, List.of(), timeNanos, true);
+        return new Failure(checker, anomaly, cause, "", violations, summary, List.of(), timeNanos, true, comparison);
     }
 
     /** Returns a copy with the message and the nodes of a violation, and with its time if it has one. */
     public Failure shownBy(Evidence first) {
         Long time = first.time().stream().boxed().findFirst().orElse(timeNanos);
-        return new Failure(checker, anomaly, cause, bug, count, first.message(), first.nodes(), time, unexamined);
+        return new Failure(
+                checker, anomaly, cause, bug, count, first.message(), first.nodes(), time, unexamined, comparison);
     }
 
     /** Returns a copy with a cause. */
     public Failure withCause(Cause.Rule rule) {
-        return new Failure(checker, anomaly, rule, bug, count, message, nodes, timeNanos, unexamined);
+        return new Failure(checker, anomaly, rule, bug, count, message, nodes, timeNanos, unexamined, comparison);
     }
 
     /** Returns a copy with another number of violations. */
     public Failure withCount(long violations) {
-        return new Failure(checker, anomaly, cause, bug, violations, message, nodes, timeNanos, unexamined);
+        return new Failure(checker, anomaly, cause, bug, violations, message, nodes, timeNanos, unexamined, comparison);
     }
 
     /** Returns a copy that is attributed to a known bug. */
     public Failure causedBy(String knownBug) {
-        return new Failure(checker, anomaly, cause, knownBug, count, message, nodes, timeNanos, unexamined);
+        return new Failure(checker, anomaly, cause, knownBug, count, message, nodes, timeNanos, unexamined, comparison);
+    }
+
+    /** Returns a copy with other evidence about the reference build. */
+    public Failure withComparison(Comparison evidence) {
+        return new Failure(checker, anomaly, cause, bug, count, message, nodes, timeNanos, unexamined, evidence);
     }
 
     /** Returns a copy that also counts the violations of another failure of the same kind. */

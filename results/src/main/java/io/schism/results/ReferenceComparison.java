@@ -1,9 +1,6 @@
 package io.schism.results;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.CheckResult;
-import io.schism.checkers.Verdict;
-import java.util.Collection;
 import java.util.List;
 
 /**
@@ -28,11 +25,6 @@ public record ReferenceComparison(
     /** The name of the file in a run directory. */
     public static final String FILE = "comparison.json";
 
-    /** The {@link Failure#bug} of a failure that the reference has too. Every baseline accepts it. */
-    public static final String OLD = "old";
-
-    private static final String CHECK = "reference";
-
     public ReferenceComparison {
         old = List.copyOf(old);
         undecided = List.copyOf(undecided);
@@ -55,32 +47,20 @@ public record ReferenceComparison(
      * @param reproducer the name of its schedule in the run directory
      * @param steps the length of that schedule
      * @param harm what clients or operators saw in the episodes whose first violation this was
+     * @param bug the id of the known bug that explains it; empty if it is unexplained
+     * @param comparison the evidence on whether the reference has it too
      */
     public record Finding(
-            Anomaly anomaly, long episodes, String message, String reproducer, int steps, List<Anomaly> harm) {
+            Anomaly anomaly,
+            long episodes,
+            String message,
+            String reproducer,
+            int steps,
+            List<Anomaly> harm,
+            String bug,
+            Comparison comparison) {
         public Finding {
             harm = List.copyOf(harm);
         }
-    }
-
-    private record Shared(List<String> old) {}
-
-    /** Returns the part of a run's result that declares these anomalies of its stored episode old. */
-    public static CheckResult declareOld(Collection<Anomaly> anomalies) {
-        List<String> ids = anomalies.stream().map(Anomaly::id).distinct().toList();
-        return CheckResult.of(
-                CHECK, Verdict.VALID, "the reference build also has " + String.join(", ", ids), new Shared(ids));
-    }
-
-    /** Attributes the failures that a result has {@linkplain #declareOld declared old} to {@value #OLD}. */
-    public static Classification classify(CheckResult run, Classification plain) {
-        List<String> old = run.find(CHECK)
-                .flatMap(part -> part.details(Shared.class))
-                .map(Shared::old)
-                .orElse(List.of());
-        List<Failure> failures = plain.failures().stream()
-                .map(failure -> old.contains(failure.anomaly().id()) ? failure.causedBy(OLD) : failure)
-                .toList();
-        return new Classification(failures, plain.label(), plain.cause());
     }
 }

@@ -18,8 +18,10 @@ import io.schism.nemesis.Coverage;
 import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
 import io.schism.results.Cause;
-import io.schism.results.Classification;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.RunVerdict;
+import io.schism.results.Status;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
@@ -64,13 +66,14 @@ class VerdictSchemaTest {
         RunDirectory run = RunStore.open(directory);
 
         run.writeVerdict(
-                result,
-                List.of("a note"),
-                new Classification(
+                new RunVerdict(
+                        result,
                         Failure.in(result),
+                        List.of(new Decision("3fa9c2d1", Status.NEW, "not in the baseline", Failure.in(result), false)),
                         Optional.of(new BugLabel("some-bug", true, "it fits", "upgrade", "", false)),
-                        Optional.of(new Cause(Cause.Rule.POWER_LOSS, "n1 lost power.", 6))),
-                true);
+                        Optional.of(new Cause(Cause.Rule.POWER_LOSS, "n1 lost power.", 6)),
+                        true),
+                List.of("a note"));
 
         PublishedSchemas.assertValidVerdict(directory);
         assertThat(new ObjectMapper().readTree(run.verdictFile().toFile()).fieldNames())

@@ -14,9 +14,9 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.stats.Statistics;
 import io.schism.core.internal.coverage.CoverageChecker;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.results.Classification;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.spi.report.ConsoleSummary;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
@@ -115,7 +115,7 @@ class RecomputedSummaryTest {
 
     @Test
     void verdictAndCampaignUseTheSameNumbers() {
-        directory.writeVerdict(measure(), List.of(), Classification.NONE, false);
+        directory.writeVerdict(RunVerdict.of(measure()), List.of());
         CheckResult stored = directory.readVerdict().orElseThrow();
         double reads = naive.unavailability("read", false) * 1e3;
         double writes = naive.unavailability("write", false) * 1e3;

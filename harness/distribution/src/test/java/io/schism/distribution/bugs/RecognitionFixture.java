@@ -21,15 +21,14 @@ import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;
-import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.nightly.internal.campaign.BugCatalog;
 import io.schism.results.BugLabel;
-import io.schism.results.Classification;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.spec.KnownBug;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -325,7 +324,7 @@ abstract class RecognitionFixture {
         return new RunRecord(info, history, faults, result, List.of(), roles).withEvents(events);
     }
 
-    Classification classify(String system, Map<String, String> settings) {
+    RunVerdict classify(String system, Map<String, String> settings) {
         RunRecord run = record(system, settings);
         HistoryArchive archive = HistoryArchive.of(run.history());
         return Recognition.classify(
@@ -337,11 +336,13 @@ abstract class RecognitionFixture {
     }
 
     RunVerdict verdict(String system, Map<String, String> settings, Baseline baseline) {
-        Classification classification = classify(system, settings);
+        RunVerdict recognized = classify(system, settings);
         return new RunVerdict(
                 record(system, settings).result(),
-                classification,
-                baseline.decide(system, List.of(), classification.failures(), LocalDate.EPOCH),
+                recognized.failures(),
+                baseline.decide(system, List.of(), recognized.failures(), LocalDate.EPOCH),
+                recognized.label(),
+                recognized.cause(),
                 false);
     }
 

@@ -25,10 +25,10 @@ import io.schism.nightly.internal.campaign.BugCatalog;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
-import io.schism.results.Classification;
 import io.schism.results.Failure;
 import io.schism.results.Incident;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spi.store.Json;
@@ -329,24 +329,26 @@ class RecognitionTest extends RecognitionFixture {
         CheckResult invalid = CheckResult.of("replay", Verdict.INVALID, "a violation", Map.of());
 
         run.writeVerdict(
-                invalid,
-                List.of(),
-                new Classification(
+                new RunVerdict(
+                        invalid,
+                        List.of(),
                         List.of(),
                         Optional.of(new BugLabel("some-bug", true, "it fits", "upgrade", "", false)),
-                        Optional.empty()),
-                false);
+                        Optional.empty(),
+                        false),
+                List.of());
         assertThat(run.verdictFile()).content(StandardCharsets.UTF_8).contains("knownBug", "some-bug");
         assertThat(CampaignRun.Explanation.of(run).bug()).isEqualTo("some-bug");
 
         run.writeVerdict(
-                invalid,
-                List.of(),
-                new Classification(
+                new RunVerdict(
+                        invalid,
+                        List.of(),
                         List.of(),
                         Optional.of(new BugLabel("some-bug", false, "the version differs", "upgrade", "", false)),
-                        Optional.empty()),
-                false);
+                        Optional.empty(),
+                        false),
+                List.of());
         assertThat(CampaignRun.Explanation.of(run).bug()).isEmpty();
         assertThat(CampaignRun.Explanation.of(run).cause())
                 .startsWith("Resembles the known bug some-bug, but the version differs");
@@ -413,8 +415,9 @@ class RecognitionTest extends RecognitionFixture {
                         .orElseThrow()
                         .confirmed())
                 .isTrue();
-        assertThat(classifyResults(CheckResult.of("lease", Verdict.VALID, "fine", Map.of())))
-                .isEqualTo(Classification.NONE);
+        assertThat(classifyResults(CheckResult.of("lease", Verdict.VALID, "fine", Map.of()))
+                        .failures())
+                .isEmpty();
     }
 
     @Test
@@ -553,7 +556,7 @@ class RecognitionTest extends RecognitionFixture {
     }
 
     /** Classifies the run as if its checkers had returned these results. */
-    private Classification classifyResults(CheckResult... parts) {
+    private RunVerdict classifyResults(CheckResult... parts) {
         RunRecord run = record("etcd", ETCD).with(CheckResult.compose("run", List.of(parts)), List.of());
         return Recognition.classify(
                 run,

@@ -137,17 +137,18 @@ public final class RunDiagram {
     /** Returns the {@link #facts} about any failure of the run, after the {@link #cause} if it is the one that is drawn. */
     public List<String> eventsBefore(Failure failure) {
         if (failure.anomaly().equals(Anomaly.FAILED_TEST)) {
-            return ApplicationEvents.of(run).describeUntil(failure.time());
+            return ApplicationEvents.of(run).describeUntil(failure.time().orElse(diagram.end()));
         }
         CheckResult result = Objects.requireNonNull(run.result());
         Optional<Evidence> evidence = failure.evidenceIn(result);
         if (evidence.isEmpty()) {
             return List.of();
         }
+        long time = failure.time().stream().reduce(diagram.end(), Math::min);
         Optional<MinorityReplicas> minority =
                 MinorityReplicas.of(run).filter(found -> failure.anomaly().isDivergence() && cause == null);
         if (minority.isPresent()) {
-            return minority.get().describe(Math.min(failure.time(), diagram.end()));
+            return minority.get().describe(time);
         }
         if (violation != null && violation.evidence().equals(evidence.get())) {
             return Stream.concat(Stream.ofNullable(cause).map(Cause::description), facts().stream())
@@ -155,7 +156,7 @@ public final class RunDiagram {
         }
         return CauseContext.of(run, evidence.get())
                 .map(context -> Facts.of(context, null))
-                .orElseGet(() -> Facts.of(run, evidence.get().nodes(), Math.min(failure.time(), diagram.end())));
+                .orElseGet(() -> Facts.of(run, evidence.get().nodes(), time));
     }
 
     /** Returns the lines of a console table of the first violation's calls; empty if there is no violation. */

@@ -5,6 +5,8 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.Assessment;
+import io.schism.results.RunVerdict;
+import io.schism.results.Status;
 import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.metrics.OperationMetrics;
 import io.schism.results.spi.metrics.RunMetrics;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The verdict and its reason, which open every report.
  *
- * @param verdict {@code valid}, {@code invalid} or {@code unknown}
+ * @param verdict {@code valid}, {@code accepted}, {@code invalid} or {@code unknown}
  * @param glyph the verdict as a symbol, so that it does not depend on colour
  * @param meaning an explanation of the verdict, and the extent of any violations
  * @param reason the reason for the verdict
@@ -57,6 +59,27 @@ record Headline(String verdict, String glyph, String meaning, String reason, Lis
                 meaning,
                 result.reason(),
                 Assessment.limits(result).isPresent() ? assessment.summaryRows() : List.of());
+    }
+
+    /** Returns the headline of a run whose failures have been decided. */
+    static Headline ofVerdict(RunVerdict run) {
+        Headline plain = of(run.result());
+        if (run.decisions().stream().allMatch(decision -> decision.status() == Status.NEW)) {
+            return plain;
+        }
+        String meaning =
+                switch (run.verdict()) {
+                    case VALID ->
+                        "The system had failures, but each is in the baseline or also occurs on the reference build.";
+                    case UNKNOWN -> "The system had failures. None is known to be new, but the evidence is incomplete.";
+                    case INVALID -> "The system had a new failure.";
+                };
+        return new Headline(
+                run.status(),
+                Page.glyph(run.verdict()),
+                meaning,
+                run.reason(),
+                plain.results.isEmpty() ? List.of() : run.assessment().summaryRows());
     }
 
     /** Returns a copy with a warning if the run is valid but served few operations or had a long outage. */

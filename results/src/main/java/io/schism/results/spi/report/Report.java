@@ -10,9 +10,12 @@ import io.schism.checkers.spi.Records;
 import io.schism.nemesis.spi.crash.CrashPointEntry;
 import io.schism.nemesis.spi.crash.CrashPointTable;
 import io.schism.results.BugLabel;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
+import io.schism.results.Status;
 import io.schism.results.internal.timeline.Timeline;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.MergedLog;
@@ -33,6 +36,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -64,11 +68,16 @@ public final class Report {
     /**
      * Renders the page of a stored run, with its node logs and known bug. The page stays under 5 MB however long the run
      * was.
+     *
+     * @param verdict the verdict that the page opens with
      */
-    public static String html(RunRecord run, RunDirectory directory, LogFormat logFormat) {
+    public static String html(RunRecord run, RunVerdict verdict, RunDirectory directory, LogFormat logFormat) {
         String path = directory.path().toString();
         Stored stored = new Stored(
-                directory.readBugLabel(), directory.readCards().stream().findFirst(), directory.readSteps());
+                Optional.of(verdict),
+                directory.readBugLabel(),
+                directory.readCards().stream().findFirst(),
+                directory.readSteps());
         MergedLog logs = logs(run, directory, logFormat, MAX_LOG_BYTES);
         long violation =
                 run.result() == null ? -1 : run.result().firstViolationTime().orElse(-1);
@@ -91,7 +100,8 @@ public final class Report {
     }
 
     /** What a run has stored about its failures. */
-    private record Stored(Optional<BugLabel> bug, Optional<Failure.Card> card, List<String> steps) {}
+    private record Stored(
+            Optional<RunVerdict> verdict, Optional<BugLabel> bug, Optional<Failure.Card> card, List<String> steps) {}
 
     /** A page, and the maximum number of evidence sections with which it was rendered. */
     private record Fitted(String html, int sections) {}
@@ -116,7 +126,7 @@ public final class Report {
         return withoutLogs(
                         run,
                         directory,
-                        new Stored(Optional.empty(), Optional.empty(), List.of()),
+                        new Stored(Optional.empty(), Optional.empty(), Optional.empty(), List.of()),
                         CrashPointTable.EMPTY,
                         TraceExcerpt.of(run, Optional.empty()))
                 .html();
@@ -166,11 +176,12 @@ public final class Report {
                 maxSections);
         RunDiagram cluster = RunDiagram.of(run, end(run));
         boolean lockStep = info.inLockStep();
+        Headline plain = stored.verdict().map(Headline::ofVerdict).orElseGet(() -> Headline.of(run.result()));
         Headline headline = lockStep || info.workload().equals(RunInfo.NO_WORKLOAD)
-                ? Headline.of(run.result())
-                : Headline.of(run.result()).withWeaknessWarning(metrics, availability.longestGapMs());
+                ? plain
+                : plain.withWeaknessWarning(metrics, availability.longestGapMs());
         // What is stored does not apply if the history was checked again with another result.
-        boolean invalid = headline.verdict().equals(Verdict.INVALID.id());
+        boolean invalid = run.result() != null && run.result().verdict() == Verdict.INVALID;
         Optional<BugLabel> bug = stored.bug().filter(unused -> invalid);
         Optional<Failure.Card> card = stored.card().filter(unused -> invalid);
         String heading = heading(run, headline, evidence);
@@ -181,7 +192,9 @@ public final class Report {
                 !info.nodes().isEmpty(),
                 heading,
                 subheading(info),
-                bug.orElse(null),
+                bug.filter(label -> label.confirmed() || headline.verdict().equals(Verdict.INVALID.id()))
+                        .orElse(null),
+                stored.verdict().map(RunVerdict::decisions).orElse(List.of()),
                 card.orElse(null),
                 card.filter(lead -> !headline.reason().contains(lead.violation())
                                 || !lead.consequences().isEmpty())
@@ -338,6 +351,7 @@ public final class Report {
             String heading,
             String subheading,
             @Nullable BugLabel bug,
+            List<Decision> decisions,
             Failure.@Nullable Card card,
             boolean leadsWithCard,
             String issue,
@@ -371,6 +385,23 @@ public final class Report {
             String repeat,
             @Nullable String replayCommand,
             String checkAgain) {
+        /** Returns the status of the failure on the card. */
+        String cardStatus() {
+            return decisions.stream()
+                    .map(Decision::status)
+                    .max(Comparator.naturalOrder())
+                    .orElse(Status.NEW)
+                    .id();
+        }
+
+        /** Lists the failures that do not make the run invalid. */
+        List<String> notCounted() {
+            return decisions.stream()
+                    .filter(decision -> decision.status() != Status.NEW)
+                    .map(Decision::describe)
+                    .toList();
+        }
+
         /** A long schedule would push the evidence off the page. */
         boolean fewSteps() {
             return steps.size() <= MAX_OPEN_STEPS;

@@ -11,13 +11,13 @@ import io.schism.checkers.replica.Observation;
 import io.schism.nemesis.plan.Plan;
 import io.schism.results.Activity;
 import io.schism.results.BugLabel;
-import io.schism.results.Classification;
 import io.schism.results.Failure;
 import io.schism.results.NodeEvent;
 import io.schism.results.Resources;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.Traffic;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.NodeEvents;
@@ -199,15 +199,12 @@ public final class RunDirectory {
     }
 
     /**
-     * Writes or replaces {@code verdict.json} with the classification of the run's failures.
+     * Writes or replaces {@code verdict.json}.
      *
      * @param notes remarks that do not affect the verdict, one sentence each
-     * @param failedFast whether {@code --fail-fast} ended the run
      */
-    public void writeVerdict(
-            CheckResult result, List<String> notes, Classification classification, boolean failedFast) {
-        AtomicFile.write(
-                verdictFile(), Json.indented(VerdictFile.of(result, notes, classification, failedFast)) + "\n");
+    public void writeVerdict(RunVerdict verdict, List<String> notes) {
+        AtomicFile.write(verdictFile(), Json.indented(VerdictFile.of(verdict, notes)) + "\n");
         try {
             Files.deleteIfExists(interimFile());
         } catch (IOException e) {

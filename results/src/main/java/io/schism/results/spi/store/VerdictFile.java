@@ -7,8 +7,10 @@ import io.schism.checkers.Verdict;
 import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
 import io.schism.results.Cause;
-import io.schism.results.Classification;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.RunVerdict;
+import io.schism.results.Status;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of {@code verdict.json}. The verdict comes first, so that listing runs need not read the rest.
  *
+ * @param status the id of the verdict, or {@code accepted} if the run passes although it has failures
  * @param formatVersion {@link RunDirectory#FORMAT_VERSION}
  * @param firstViolationNanos the history time of the first violation in nanoseconds; null if there is none
  * @param knownBug the known bug that the run shows or resembles; null if there is none
@@ -25,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param failedFast whether {@code --fail-fast} ended the run
  * @param results safety, limits and completeness; null if the file lacks them
  * @param failures the violations and exceeded limits, by kind
+ * @param decisions the status of each id among the failures
  * @param notTested the ids of the guarantees without a checked case
  * @param notes remarks that do not affect the verdict, one sentence each
  * @param checkers one entry per checker
@@ -32,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 record VerdictFile(
         Verdict verdict,
         String reason,
+        String status,
         int formatVersion,
 
         @JsonProperty("firstViolationNanos") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long firstViolationNanos,
@@ -42,6 +47,7 @@ record VerdictFile(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean failedFast,
         @Nullable Assessment results,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure> failures,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<StoredDecision> decisions,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> notTested,
         List<String> notes,
         List<CheckResult> checkers) {
@@ -49,19 +55,27 @@ record VerdictFile(
         Objects.requireNonNull(verdict, "verdict");
     }
 
-    static VerdictFile of(CheckResult result, List<String> notes, Classification classification, boolean failedFast) {
+    /** A {@link Decision} without its failures. */
+    record StoredDecision(String id, Status status, String reason) {}
+
+    static VerdictFile of(RunVerdict run, List<String> notes) {
+        CheckResult result = run.result();
         return new VerdictFile(
-                result.verdict(),
-                result.reason(),
+                run.verdict(),
+                run.reason(),
+                run.status(),
                 RunDirectory.FORMAT_VERSION,
                 result.firstViolationTime().isPresent()
                         ? (Long) result.firstViolationTime().getAsLong()
                         : null,
-                classification.label().orElse(null),
-                classification.cause().map(Cause::description).orElse(""),
-                failedFast,
-                Assessment.of(result),
-                classification.failures(),
+                run.label().orElse(null),
+                run.cause().map(Cause::description).orElse(""),
+                run.failedFast(),
+                run.assessment(),
+                run.failures(),
+                run.decisions().stream()
+                        .map(decision -> new StoredDecision(decision.id(), decision.status(), decision.reason()))
+                        .toList(),
                 result.notTested(),
                 notes,
                 result.parts().isEmpty() ? List.of(result) : result.parts());
@@ -78,7 +92,11 @@ record VerdictFile(
                 .toList();
     }
 
+    /** Returns the result of the checkers, which is invalid even if its failures do not count. */
     public CheckResult result() {
+        if (verdict != Verdict.INVALID && checkers.stream().anyMatch(part -> part.verdict() == Verdict.INVALID)) {
+            return CheckResult.compose("run", checkers);
+        }
         return CheckResult.of("run", verdict, reason, Map.of()).withParts(checkers);
     }
 

@@ -8,10 +8,10 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.results.BugLabel;
-import io.schism.results.Classification;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.SampleRuns;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.MergedLog;
@@ -41,30 +41,34 @@ class StoredReportTest {
         RunDirectory directory = RunStore.at(runs).create(run.info());
 
         directory.writeVerdict(
-                run.result(),
-                List.of(),
-                new Classification(
+                new RunVerdict(
+                        run.result(),
+                        List.of(),
                         List.of(),
                         Optional.of(new BugLabel("old-reads", true, "it matches", "upgrade", "", false)),
-                        Optional.empty()),
-                false);
-        assertThat(banner(Report.html(run, directory, LogFormat.TEXT)))
+                        Optional.empty(),
+                        false),
+                List.of());
+        assertThat(banner(Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT)))
                 .contains(" in " + run.info().software() + "</h1>")
                 .contains("<b>Known bug old-reads</b>: it matches. Workaround: upgrade.");
-        assertThat(Report.html(run, directory, LogFormat.TEXT)).doesNotContain("standalone reproduction");
+        assertThat(Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT))
+                .doesNotContain("standalone reproduction");
 
         directory.writeVerdict(
-                run.result(),
-                List.of(),
-                new Classification(
+                new RunVerdict(
+                        run.result(),
+                        List.of(),
                         List.of(),
                         Optional.of(new BugLabel("old-reads", false, "it is fixed", "", "", false)),
-                        Optional.empty()),
-                false);
-        assertThat(banner(Report.html(run, directory, LogFormat.TEXT)))
+                        Optional.empty(),
+                        false),
+                List.of());
+        assertThat(banner(Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT)))
                 .contains("Treat this as a new failure")
                 .doesNotContain("Known bug");
-        assertThat(banner(Report.html(SampleRuns.valid(50), directory, LogFormat.TEXT)))
+        assertThat(banner(Report.html(
+                        SampleRuns.valid(50), RunVerdict.of(SampleRuns.valid(50).result()), directory, LogFormat.TEXT)))
                 .doesNotContain("old-reads");
     }
 
@@ -74,23 +78,26 @@ class StoredReportTest {
         RunDirectory directory = RunStore.at(runs).create(run.info());
 
         directory.writeCards(List.of(Report.card(run, "3fa9c2d1", Failure.in(run.result()), "r")));
-        assertThat(Report.html(run, directory, LogFormat.TEXT))
+        assertThat(Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT))
                 .containsOnlyOnce("<code>3fa9c2d1</code>")
                 .contains("./schism replay r ")
                 .doesNotContain("First new violation");
 
         directory.writeCards(
                 List.of(new Failure.Card("3fa9c2d1", "Replicas <diverged>", List.of("n2 restarted"), "", "", "", "")));
-        assertThat(Report.html(run, directory, LogFormat.TEXT))
+        assertThat(Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT))
                 .containsPattern("(?s)First new violation.*Replicas &lt;diverged&gt;.*n2 restarted.*id=\"evidence\"");
-        assertThat(Report.html(SampleRuns.valid(50), directory, LogFormat.TEXT)).doesNotContain("3fa9c2d1");
+        assertThat(Report.html(
+                        SampleRuns.valid(50), RunVerdict.of(SampleRuns.valid(50).result()), directory, LogFormat.TEXT))
+                .doesNotContain("3fa9c2d1");
     }
 
     @Test
     void explainsWhyAnOlderRunHasNoMergedLog() {
         RunRecord run = SampleRuns.valid(50);
 
-        assertThat(Report.html(run, RunStore.at(runs).create(run.info()), LogFormat.TEXT))
+        assertThat(Report.html(
+                        run, RunVerdict.of(run.result()), RunStore.at(runs).create(run.info()), LogFormat.TEXT))
                 .contains("does not record when its clock started");
     }
 
@@ -121,7 +128,7 @@ class StoredReportTest {
         Files.writeString(
                 Files.createDirectories(directory.path().resolve("nodes/n1")).resolve("output.log"), log);
 
-        String html = Report.html(run, directory, LogFormat.TEXT);
+        String html = Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT);
 
         assertThat(html.getBytes(StandardCharsets.UTF_8).length).isBetween(4_000_000, 5_000_000);
         assertThat(html.contains(" of 600 lines.")).isTrue();

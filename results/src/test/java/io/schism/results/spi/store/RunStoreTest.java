@@ -17,9 +17,9 @@ import io.schism.nemesis.event.FaultEvent.Healed;
 import io.schism.nemesis.event.FaultEvent.Planned;
 import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.plan.PlannedFault;
-import io.schism.results.Classification;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.SampleRuns;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +71,7 @@ class RunStoreTest {
         CheckResult result = run.result();
         assertThat(result).isNotNull();
 
-        stored.writeVerdict(result, List.of("a note"), Classification.NONE, false);
+        stored.writeVerdict(RunVerdict.of(result), List.of("a note"));
 
         CheckResult read = stored.readVerdict().orElseThrow();
         assertThat(read.verdict()).isEqualTo(Verdict.INVALID);

@@ -17,10 +17,10 @@ import io.schism.checkers.replica.Observation.StateHash;
 import io.schism.checkers.replica.Observation.Status;
 import io.schism.checkers.replica.Observation.Timing;
 import io.schism.nemesis.control.Link;
-import io.schism.results.Classification;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
+import io.schism.results.RunVerdict;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -205,7 +205,7 @@ class StoredRunTest {
         RunDirectory copy = new RunDirectory(directory);
 
         copy.writeInfo(run.readInfo().orElseThrow());
-        copy.writeVerdict(run.readVerdict().orElseThrow(), run.readNotes(), Classification.NONE, false);
+        copy.writeVerdict(RunVerdict.of(run.readVerdict().orElseThrow()), run.readNotes());
 
         assertThat(copy.infoFile())
                 .usingCharset(StandardCharsets.UTF_8)

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.CheckResult;
-import io.schism.results.Classification;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.report.Report;
 import io.schism.results.spi.store.RunDirectory;
@@ -55,7 +55,7 @@ class RunServerTest {
         RunDirectory stored = store.create(run.info());
         CheckResult result = run.result();
         assertThat(result).isNotNull();
-        stored.writeVerdict(result, run.notes(), Classification.NONE, false);
+        stored.writeVerdict(RunVerdict.of(result), run.notes());
         stored.writeReport(REPORT);
         Files.writeString(
                 Files.createDirectories(stored.path().resolve("nodes/n1")).resolve("evil.html"),

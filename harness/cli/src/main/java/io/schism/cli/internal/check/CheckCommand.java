@@ -21,7 +21,7 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.core.spi.verdict.RunVerdict;
+import io.schism.results.RunVerdict;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -10,9 +10,9 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.txn.IsolationDetails;
-import io.schism.core.spi.verdict.Baseline;
-import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.results.BugLabel;
+import io.schism.results.Decision;
+import io.schism.results.RunVerdict;
 import io.schism.results.spi.Thoroughness;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
@@ -167,7 +167,7 @@ interface CheckOutput {
             generator.writeStringField("checker", result.checker());
             generator.writeStringField("verdict", verdict.verdict().id());
             generator.writeStringField("reason", verdict.reason());
-            Optional<BugLabel> bug = verdict.classification().label();
+            Optional<BugLabel> bug = verdict.label();
             if (bug.isPresent()) {
                 generator.writeStringField(
                         bug.get().confirmed() ? "knownBug" : "resembles",
@@ -199,7 +199,7 @@ interface CheckOutput {
             generator.writeEndObject();
         }
 
-        private static void writeDecisions(JsonGenerator generator, String name, List<Baseline.Decision> decisions)
+        private static void writeDecisions(JsonGenerator generator, String name, List<Decision> decisions)
                 throws IOException {
             generator.writeFieldName(name);
             generator.writeRawValue(Json.line(decisions));

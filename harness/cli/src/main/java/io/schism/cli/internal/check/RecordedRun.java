@@ -15,12 +15,12 @@ import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nemesis.plan.Durations;
 import io.schism.results.BugLabel;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.spi.report.Report;
 import io.schism.results.spi.store.RunDirectory;
@@ -203,7 +203,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
         RunVerdict verdict = stored.get()
                 .with(checked.result(), CheckerChoice.parts(checker), budget)
                 .verdict(baseline, notes::add);
-        verdict.classification().label().map(BugLabel::describe).ifPresent(notes::add);
+        verdict.label().map(BugLabel::describe).ifPresent(notes::add);
         return checked.with(verdict, notes);
     }
 
@@ -257,8 +257,8 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
         List<String> notes = new ArrayList<>(record.notes());
         checked.dropped().ifPresent(dropped -> notes.add("The history omits " + dropped));
         return Report.html(
-                record.with(checked.result(), notes)
-                        .withCause(checked.verdict().classification().cause()),
+                record.with(checked.result(), notes).withCause(checked.verdict().cause()),
+                checked.verdict(),
                 run,
                 stored.get().system().map(LogFormat::of).orElse(LogFormat.TEXT));
     }

@@ -8,13 +8,13 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
+import io.schism.results.RunVerdict;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.report.CommandLine;
@@ -212,7 +212,7 @@ public record RunSeries(
     private String object(RunOutcome outcome) {
         RunVerdict verdict = outcome.verdict();
         OptionalLong first = outcome.result().firstViolationTime();
-        Optional<BugLabel> bug = verdict.classification().label();
+        Optional<BugLabel> bug = verdict.label();
         JsonOutput object = new JsonOutput(
                 verdict.verdict(),
                 verdict.reason(),
@@ -220,7 +220,7 @@ public record RunSeries(
                 bug.filter(BugLabel::confirmed).map(BugLabel::id).orElse(null),
                 bug.filter(label -> !label.confirmed()).map(BugLabel::id).orElse(null),
                 verdict.assessment(),
-                verdict.classification().failures(),
+                verdict.failures(),
                 baseline.isPresent() ? verdict.accepted() : null,
                 baseline.isPresent() ? verdict.rejected() : null,
                 verdict.failedFast(),

@@ -8,8 +8,8 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.stats.StatisticsMetrics;
 import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.cli.CommandRun;
-import io.schism.results.Classification;
 import io.schism.results.Incident;
+import io.schism.results.RunVerdict;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStore;
 import io.schism.workloads.Workload;
@@ -164,8 +164,7 @@ class CheckCommandTest {
     }
 
     private static void writeVerdict(Path run, CheckResult... parts) {
-        RunStore.open(run)
-                .writeVerdict(CheckResult.compose("run", List.of(parts)), List.of(), Classification.NONE, false);
+        RunStore.open(run).writeVerdict(RunVerdict.of(CheckResult.compose("run", List.of(parts))), List.of());
     }
 
     @Test
@@ -435,8 +434,7 @@ class CheckCommandTest {
         Files.writeString(
                 Files.createDirectories(run.resolve("nodes/n1")).resolve("output.log"), "panic: index 17 is missing\n");
         String note = "uncaught exception or panic on n1: panic: index 17 is missing (nodes/n1/output.log:1)";
-        RunStore.open(run)
-                .writeVerdict(CheckResult.unknown("run", "stopped early"), List.of(note), Classification.NONE, false);
+        RunStore.open(run).writeVerdict(RunVerdict.of(CheckResult.unknown("run", "stopped early")), List.of(note));
 
         assertThat(CommandRun.of("check", run.toString()).out()).contains(note);
     }

@@ -11,7 +11,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.cli.CommandRun;
-import io.schism.results.Classification;
+import io.schism.results.RunVerdict;
 import io.schism.results.spi.store.RunStore;
 import io.schism.workloads.Workload;
 import io.schism.workloads.catalog.Workloads;
@@ -108,10 +108,8 @@ class CheckSourceAgreementIT {
                 "{\"seed\":11,\"workload\":\"" + workload + "\",\"nodes\":[\"n1\",\"n2\",\"n3\"],\"concurrency\":6}");
         RunStore.open(directory)
                 .writeVerdict(
-                        CheckResult.compose("run", List.of(CheckResult.valid("nemesis", "no faults"))),
-                        List.of(),
-                        Classification.NONE,
-                        false);
+                        RunVerdict.of(CheckResult.compose("run", List.of(CheckResult.valid("nemesis", "no faults")))),
+                        List.of());
         JsonNode run = json("check", directory.toString(), "--json");
         JsonNode file = json("check", history.toString(), "--workload", workload, "--json");
 

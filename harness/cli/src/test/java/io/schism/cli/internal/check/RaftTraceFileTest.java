@@ -11,7 +11,7 @@ import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.StoredRun;
-import io.schism.results.Classification;
+import io.schism.results.RunVerdict;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
@@ -44,7 +44,7 @@ final class RaftTraceFileTest {
     private CheckResult recheck(CheckResult original) throws IOException {
         Files.writeString(run.resolve("run.json"), "{}");
         RunDirectory directory = RunStore.open(run);
-        directory.writeVerdict(original, List.of(), Classification.NONE, false);
+        directory.writeVerdict(RunVerdict.of(original), List.of());
         return new StoredRun(directory, directory.readInfo().orElseThrow(), Optional.empty())
                 .checker(List.of(), part -> false)
                 .findings()

@@ -14,9 +14,9 @@ import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.internal.cause.Causes;
 import io.schism.results.BugLabel;
-import io.schism.results.Classification;
 import io.schism.results.Failure;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.spec.KnownBug;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -60,7 +60,7 @@ public final class Recognition {
     }
 
     /**
-     * Classifies the violations of a run.
+     * Returns the verdict of a checked run with its failures attributed, but not yet decided.
      *
      * @param run the run, whose history may be an excerpt
      * @param archive the whole history
@@ -68,11 +68,11 @@ public final class Recognition {
      * @param checkers the checkers of the workload, which are run again to get the violations that they did not list
      * @param budget limits the search in each check; if it runs out, the remaining violations are attributed to no bug
      */
-    public static Classification classify(
+    public static RunVerdict classify(
             RunRecord run, HistoryArchive archive, ApplicableBugs bugs, List<Checker> checkers, Budget budget) {
-        CheckResult result = run.result();
-        if (result == null || result.verdict() != Verdict.INVALID) {
-            return Classification.NONE;
+        CheckResult result = Objects.requireNonNull(run.result(), "the run has not been checked");
+        if (result.verdict() != Verdict.INVALID) {
+            return RunVerdict.of(result);
         }
         Recognition recognition = new Recognition(run, cached(run, result, archive), bugs, checkers, budget);
         List<Failure> failures = Failure.merge(recognition.attributeAll(result).stream()
@@ -81,7 +81,8 @@ public final class Recognition {
                                 .isPresent()
                         ? failure.causedBy("")
                         : failure));
-        return new Classification(failures, recognition.label(failures), Causes.ofFirst(run, bugs.system()));
+        return new RunVerdict(
+                result, failures, List.of(), recognition.label(failures), Causes.ofFirst(run, bugs.system()), false);
     }
 
     /**

@@ -7,9 +7,9 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.recording.InterimVerdict;
 import io.schism.core.spi.run.RunProgress.Phase;
-import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.results.Decision;
 import io.schism.results.spec.TestKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +98,7 @@ final class FailFast {
                 List<String> checkers = violated;
                 onReview(checkers.isEmpty() ? List.of() : review.decide(checkers));
                 long took = System.nanoTime() - start;
-                boolean suspect = !reviewed.stream().allMatch(Decision::accepted);
+                boolean suspect = !reviewed.stream().allMatch(Decision::passes);
                 long pause = Math.max(REVIEW_INTERVAL.toNanos() - took, suspect ? 0 : PAUSE_FACTOR * took);
                 if (!Polling.sleep(Duration.ofNanos(pause))) {
                     return;
@@ -123,10 +123,10 @@ final class FailFast {
                 return;
             }
             boolean repeated = reviewed.stream()
-                    .anyMatch(before -> before.id().equals(decision.id()) && before.accepted() == decision.accepted());
-            if (decision.accepted() && !repeated) {
+                    .anyMatch(before -> before.id().equals(decision.id()) && before.passes() == decision.passes());
+            if (decision.passes() && !repeated) {
                 progressLog.accept("the baseline accepts " + decision.id() + "; continuing");
-            } else if (!decision.accepted() && repeated) {
+            } else if (!decision.passes() && repeated) {
                 stoppedAfter = progress.inPhase();
                 progressLog.accept(
                         decision.id() + " (" + decision.failure().name() + "): " + decision.reason() + "; stopping");

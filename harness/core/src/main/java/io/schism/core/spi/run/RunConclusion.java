@@ -21,9 +21,9 @@ import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.control.Control;
 import io.schism.results.Activity;
-import io.schism.results.Classification;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.spec.FaultPlan;
 import io.schism.results.spec.TestKey;
@@ -133,7 +133,7 @@ final class RunConclusion {
         info = info.endedAt(Instant.now());
         directory.writeInfo(info);
         collectNotes(result);
-        directory.writeVerdict(result, notes, Classification.NONE, failedFast);
+        directory.writeVerdict(RunVerdict.of(result, List.of(), failedFast), notes);
         OnlineChecking.Options options = recording.checking.options();
         return new CheckedRun(
                         record(result),

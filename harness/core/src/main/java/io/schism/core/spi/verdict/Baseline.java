@@ -3,13 +3,17 @@ package io.schism.core.spi.verdict;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.plan.FaultLabel;
+import io.schism.results.Comparison;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
-import io.schism.results.ReferenceComparison;
+import io.schism.results.RunVerdict;
+import io.schism.results.Status;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestSpec;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,21 +62,6 @@ public record Baseline(List<KnownBug> entries) {
     }
 
     /**
-     * Whether the baseline accepts the violations of one run that have the same fingerprint.
-     *
-     * @param id the {@link Fingerprint}
-     * @param failure the first of these failures, with the number of violations in all of them
-     * @param reason the reason of the entry that accepts them, or else why none does
-     */
-    public record Decision(String id, Failure failure, boolean accepted, String reason) {
-        /** Returns the decision as one line of a summary. */
-        public String describe() {
-            return (accepted ? "accepted  " : "NEW  ") + id + "  " + failure.name() + ", "
-                    + Formats.count(failure.count(), "violation") + " (" + reason + ")";
-        }
-    }
-
-    /**
      * Returns one decision for each fingerprint among the failures of a run, in order of first occurrence. The
      * anomalies that {@linkplain Fingerprint#group follow a divergence} count under its id. Accepting it leaves
      * them {@linkplain RunVerdict#doubt unchecked}.
@@ -82,33 +71,44 @@ public record Baseline(List<KnownBug> entries) {
      * @param today the day with which the expiry dates are compared
      */
     public List<Decision> decide(String target, List<String> faults, List<Failure> failures, LocalDate today) {
-        Map<Boolean, List<Failure>> byExamined =
-                failures.stream().collect(Collectors.partitioningBy(failure -> !failure.unexamined()));
+        // An old failure must not absorb one that the reference lacks, even if it has the same id or may cause it.
+        Map<Status, List<Failure>> examined = failures.stream()
+                .filter(failure -> !failure.unexamined())
+                .collect(Collectors.groupingBy(
+                        failure -> StatusRule.of(failure.comparison()), LinkedHashMap::new, Collectors.toList()));
         List<Decision> decisions = new ArrayList<>();
-        Fingerprint.group(target, byExamined.getOrDefault(true, List.of())).forEach((id, group) -> {
-            Failure all = group.stream().reduce(Failure::plus).orElseThrow();
-            decisions.add(decision(id, all, faults, today));
-        });
+        for (List<Failure> alike : examined.values()) {
+            Fingerprint.group(target, alike)
+                    .forEach((id, group) -> decisions.add(decision(target, id, group, faults, today)));
+        }
         // Nothing then shows that the others are new. RunVerdict makes such a run unknown.
-        boolean accepted = !decisions.isEmpty() && decisions.stream().allMatch(Decision::accepted);
-        for (Failure rest : byExamined.getOrDefault(false, List.of())) {
-            String reason = accepted ? "all that were examined are accepted" : "not compared with the known bugs";
-            decisions.add(new Decision(Fingerprint.of(target, rest), rest, accepted, reason));
+        boolean covered = !decisions.isEmpty() && decisions.stream().allMatch(Decision::passes);
+        for (Failure rest : failures.stream().filter(Failure::unexamined).toList()) {
+            String reason = covered ? "all that were examined are accepted" : "not compared with the known bugs";
+            decisions.add(new Decision(
+                    Fingerprint.of(target, rest),
+                    StatusRule.of(covered, rest.comparison()),
+                    reason,
+                    List.of(rest),
+                    false));
         }
         return List.copyOf(decisions);
     }
 
-    private Decision decision(String id, Failure failure, List<String> faults, LocalDate today) {
-        if (id.equals(ReferenceComparison.OLD)) {
-            return new Decision(id, failure, true, "the reference build has it too");
-        }
+    private Decision decision(String target, String id, List<Failure> group, List<String> faults, LocalDate today) {
+        Comparison comparison = group.get(0).comparison();
+        long violations = group.stream().mapToLong(Failure::count).sum();
         Optional<KnownBug> entry = find(id);
-        if (entry.isEmpty()) {
-            return new Decision(id, failure, false, "not in the baseline");
-        }
-        return exceededBound(entry.get(), today, faults, failure.count())
-                .map(bound -> new Decision(id, failure, false, "the baseline accepts this only " + bound))
-                .orElseGet(() -> new Decision(id, failure, true, entry.get().reason()));
+        Optional<String> exceeded = entry.flatMap(found -> exceededBound(found, today, faults, violations));
+        Status status = StatusRule.of(entry.isPresent() && exceeded.isEmpty(), comparison);
+        String reason = status == Status.ACCEPTED
+                ? entry.orElseThrow().reason()
+                : exceeded.filter(bound -> status != Status.OLD)
+                        .map(bound -> "the baseline accepts this only " + bound)
+                        .orElseGet(comparison::describe);
+        boolean hasConsequences = group.stream()
+                .anyMatch(failure -> !Fingerprint.of(target, failure).equals(id));
+        return new Decision(id, status, reason, group, hasConsequences);
     }
 
     /** Returns the distinct labels, such as {@code kill@all}, of the faults that were verified to have taken effect. */

@@ -11,10 +11,11 @@ import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.results.BugLabel;
-import io.schism.results.Classification;
+import io.schism.results.Comparison;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
-import io.schism.results.ReferenceComparison;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spi.report.Report;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A run whose checkers have a result: one that has just ended, one that is read from its directory, or the part so far
@@ -39,6 +41,7 @@ import java.util.function.Consumer;
  * @param checkers the checkers of the history, which run again to tell known bugs from new ones
  * @param budget limits that search
  * @param failedFast whether {@code --fail-fast} ended the run
+ * @param comparisons returns the evidence on whether the reference build has a failure too
  */
 public record CheckedRun(
         RunRecord record,
@@ -46,7 +49,19 @@ public record CheckedRun(
         Optional<DatabaseProvider> system,
         List<Checker> checkers,
         Budget budget,
-        boolean failedFast) {
+        boolean failedFast,
+        Function<Failure, Comparison> comparisons) {
+    /** Creates a run that is not compared with a reference build. */
+    public CheckedRun(
+            RunRecord record,
+            HistoryArchive archive,
+            Optional<DatabaseProvider> system,
+            List<Checker> checkers,
+            Budget budget,
+            boolean failedFast) {
+        this(record, archive, system, checkers, budget, failedFast, failure -> new Comparison.NoReference());
+    }
+
     /**
      * Returns the verdict: attributes each violation to a known bug or to none, and applies the baseline.
      *
@@ -54,7 +69,7 @@ public record CheckedRun(
      */
     public RunVerdict verdict(Baseline baseline, Consumer<String> onProblem) {
         ApplicableBugs bugs = ApplicableBugs.NONE;
-        Classification classification;
+        RunVerdict recognized;
         try {
             // In lock-step, failures are compared with a reference build instead of the known bugs.
             if (system.isPresent()
@@ -62,19 +77,22 @@ public record CheckedRun(
                     && !record.info().inLockStep()) {
                 bugs = ApplicableBugs.of(system.get(), record.info(), baseline.entries());
             }
-            classification = Recognition.classify(record, archive, bugs, checkers, budget);
+            recognized = Recognition.classify(record, archive, bugs, checkers, budget);
         } catch (RuntimeException | OutOfMemoryError e) {
             onProblem.accept("the run could not be compared with the known bugs: " + describe(e));
-            classification = Classification.of(Failure.in(result()));
+            recognized = RunVerdict.of(result());
         }
 
-        classification = ReferenceComparison.classify(result(), classification);
-        List<Baseline.Decision> decisions = baseline.decide(
+        List<Failure> failures = recognized.failures().stream()
+                .map(failure -> failure.withComparison(comparisons.apply(failure)))
+                .toList();
+        List<Decision> decisions = baseline.decide(
                 target(),
                 Baseline.verifiedLabels(record.faults()),
-                Failure.chronological(classification.failures()),
+                Failure.chronological(failures),
                 LocalDate.now(ZoneId.systemDefault()));
-        return new RunVerdict(withHidden(bugs, classification.failures()), classification, decisions, failedFast);
+        return new RunVerdict(
+                withHidden(bugs, failures), failures, decisions, recognized.label(), recognized.cause(), failedFast);
     }
 
     /** Returns the result with a gap in each check that met a bug whose lasting damage can hide another. */
@@ -101,8 +119,8 @@ public record CheckedRun(
     }
 
     /**
-     * Reaches the {@link #verdict}, and writes it and the report. The stored verdict ignores the baseline. The
-     * verdict remains even if the report cannot be written.
+     * Reaches the {@link #verdict}, and writes it and the report. The verdict
+     * remains even if the report cannot be written.
      *
      * @param progressLog receives one-line progress messages
      */
@@ -110,20 +128,19 @@ public record CheckedRun(
         // The comparison reads a long history again, which can take minutes. Let the user start without it.
         if (record.isExcerpt()
                 && result().verdict() == Verdict.INVALID
-                && writeReport(record, List.of(), directory).isEmpty()) {
+                && writeReport(record, RunVerdict.of(result()), directory).isEmpty()) {
             progressLog.accept("invalid, see " + directory.reportFile() + "; comparing the violations with known bugs");
         }
         List<String> notes = new ArrayList<>(record.notes());
         RunVerdict verdict = verdict(baseline, notes::add);
-        Classification classification = verdict.classification();
-        classification.label().map(BugLabel::describe).ifPresent(notes::add);
-        directory.writeVerdict(verdict.result(), notes, classification, failedFast);
-        RunRecord explained = record.withCause(classification.cause());
-        writeReport(explained.with(verdict.result(), notes), classification.failures(), directory)
-                .ifPresent(problem -> {
-                    notes.add("the report could not be written: " + problem);
-                    directory.writeVerdict(verdict.result(), notes, classification, failedFast);
-                });
+
+        verdict.label().map(BugLabel::describe).ifPresent(notes::add);
+        directory.writeVerdict(verdict, notes);
+        RunRecord explained = record.withCause(verdict.cause());
+        writeReport(explained.with(verdict.result(), notes), verdict, directory).ifPresent(problem -> {
+            notes.add("the report could not be written: " + problem);
+            directory.writeVerdict(verdict, notes);
+        });
         return new RunOutcome(directory.path(), verdict, explained.with(verdict.result(), notes));
     }
 
@@ -134,24 +151,28 @@ public record CheckedRun(
                         .orElse(Map.of()));
     }
 
-    /** Returns the cards of the failures: the earliest first, but known bugs last. */
-    private List<Failure.Card> cards(RunRecord run, List<Failure> failures, RunDirectory directory) {
-        return Fingerprint.group(target(), Failure.chronological(failures)).entrySet().stream()
-                .sorted(Comparator.comparing(
-                        group -> !group.getValue().get(0).bug().isEmpty()))
-                .map(group -> Report.card(
-                        run, group.getKey(), group.getValue(), directory.path().toString()))
+    /** Returns the cards of the failures: the new ones first, then those that no known bug explains, then the earliest. */
+    private static List<Failure.Card> cards(RunRecord run, RunVerdict verdict, RunDirectory directory) {
+        return verdict.decisions().stream()
+                .sorted(Comparator.comparing(Decision::status)
+                        .reversed()
+                        .thenComparing(decision -> !decision.failure().bug().isEmpty()))
+                .map(decision -> Report.card(
+                        run,
+                        decision.id(),
+                        decision.failures(),
+                        directory.path().toString()))
                 .toList();
     }
 
     /** Writes the cards of the failures and the report, and returns the reason if that failed. */
-    private Optional<String> writeReport(RunRecord run, List<Failure> failures, RunDirectory directory) {
+    private Optional<String> writeReport(RunRecord run, RunVerdict verdict, RunDirectory directory) {
         try {
-            if (!failures.isEmpty()) {
-                directory.writeCards(cards(run, failures, directory));
+            if (!verdict.decisions().isEmpty()) {
+                directory.writeCards(cards(run, verdict, directory));
             }
-            directory.writeReport(
-                    Report.html(run, directory, system.map(LogFormat::of).orElse(LogFormat.TEXT)));
+            directory.writeReport(Report.html(
+                    run, verdict, directory, system.map(LogFormat::of).orElse(LogFormat.TEXT)));
             Report.picture(run).ifPresent(directory::writePicture);
             return Optional.empty();
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {

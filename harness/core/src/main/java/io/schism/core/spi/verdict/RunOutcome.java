@@ -3,9 +3,9 @@ package io.schism.core.spi.verdict;
 import io.schism.checkers.CheckResult;
 import io.schism.results.Failure;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -23,10 +23,6 @@ public record RunOutcome(Path directory, RunVerdict verdict, RunRecord record) {
 
     /** Returns the stored cards of the run's failures, with those that the baseline accepts last. */
     public List<Failure.Card> cards() {
-        List<String> accepted =
-                verdict.accepted().stream().map(Baseline.Decision::id).toList();
-        return RunStore.open(directory).readCards().stream()
-                .sorted(Comparator.comparing(card -> accepted.contains(card.id())))
-                .toList();
+        return RunStore.open(directory).readCards();
     }
 }

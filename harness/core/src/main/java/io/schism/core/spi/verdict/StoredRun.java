@@ -20,6 +20,8 @@ import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.supervisor.IncidentLog;
 import io.schism.results.Activity;
+import io.schism.results.Comparison;
+import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.logs.LogFormat;
@@ -141,7 +143,26 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
                 result,
                 directory.readNotes(),
                 system.map(LogFormat::of).orElse(LogFormat.TEXT));
-        return new CheckedRun(record, archive, system, checkers, budget, directory.failedFast());
+        List<Failure> stored = directory.readFailures();
+        return new CheckedRun(
+                record,
+                archive,
+                system,
+                checkers,
+                budget,
+                directory.failedFast(),
+                failure -> comparisonOf(failure, stored));
+    }
+
+    /** Returns the stored comparison of a failure. It does not cover violations that only the new check has found. */
+    private static Comparison comparisonOf(Failure failure, List<Failure> stored) {
+        return stored.stream()
+                .filter(before -> before.name().equals(failure.name())
+                        && before.bug().equals(failure.bug())
+                        && before.count() >= failure.count())
+                .map(Failure::comparison)
+                .findFirst()
+                .orElseGet(failure::comparison);
     }
 
     /** Describes each violation that was reported during a run that has no verdict, as a clause. */

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.core.spi.verdict.Baseline.Decision;
-import io.schism.results.Classification;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.RunVerdict;
 import io.schism.results.spec.KnownBug;
 import java.time.LocalDate;
 import java.util.List;
@@ -42,7 +42,7 @@ class BaselineTest {
                 .extracting(Decision::id)
                 .containsExactly(id);
         assertThat(baseline.decide("etcd", List.of(), List.of(lost, diverged), DAY))
-                .extracting(Decision::id, Decision::accepted)
+                .extracting(Decision::id, Decision::passes)
                 .containsExactly(tuple(id, true));
         assertThat(verdict(baseline, diverged)).isEqualTo(Verdict.VALID);
         assertThat(verdict(baseline, diverged, lost)).isEqualTo(Verdict.UNKNOWN);
@@ -52,9 +52,8 @@ class BaselineTest {
     }
 
     private static Verdict verdict(Baseline baseline, Failure... failures) {
-        return new RunVerdict(
+        return RunVerdict.of(
                         CheckResult.of("replay", Verdict.INVALID, "scripted", Map.of()),
-                        Classification.of(List.of(failures)),
                         baseline.decide("etcd", List.of(), List.of(failures), DAY),
                         false)
                 .verdict();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Anomaly;
 import io.schism.results.Cause;
+import io.schism.results.Comparison;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.store.Json;
@@ -39,8 +40,17 @@ class FingerprintTest {
         "G7-summit, , replay: G7-summit"
     })
     void derivesTheSameIdFromAFailureAndItsStoredCopy(String anomaly, Cause.Rule cause, String expected) {
-        Failure failure =
-                new Failure("replay", Anomaly.of(anomaly), cause, "", 2, "Any text.", List.of("n2"), 7L, false);
+        Failure failure = new Failure(
+                "replay",
+                Anomaly.of(anomaly),
+                cause,
+                "",
+                2,
+                "Any text.",
+                List.of("n2"),
+                7L,
+                false,
+                new Comparison.NoReference());
         Failure stored = Json.read(Json.line(failure), Failure.class).orElseThrow();
 
         assertThat(stored).isEqualTo(failure);

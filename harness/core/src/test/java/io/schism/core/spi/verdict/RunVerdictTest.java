@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.results.Assessment;
-import io.schism.results.Classification;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.RunVerdict;
+import io.schism.results.Status;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -55,17 +56,13 @@ class RunVerdictTest {
     @Test
     void isUnknownWhenStoppedAtAnAcceptedFailure() {
         assertResults(
-                new RunVerdict(VIOLATED, Classification.NONE, List.of(decision(LEASE, true)), true),
+                RunVerdict.of(VIOLATED, List.of(decision(LEASE, true)), true),
                 "unknown",
                 "unknown",
                 "valid",
                 "unknown");
         assertResults(
-                new RunVerdict(VIOLATED, Classification.NONE, List.of(decision(LOST, false)), true),
-                "invalid",
-                "invalid",
-                "valid",
-                "valid");
+                RunVerdict.of(VIOLATED, List.of(decision(LOST, false)), true), "invalid", "invalid", "valid", "valid");
     }
 
     @Test
@@ -97,10 +94,11 @@ class RunVerdictTest {
     }
 
     private static Decision decision(Failure failure, boolean accepted) {
-        return new Decision(Fingerprint.of(ETCD, failure), failure, accepted, "");
+        return new Decision(
+                Fingerprint.of(ETCD, failure), accepted ? Status.ACCEPTED : Status.NEW, "", List.of(failure), false);
     }
 
     private static RunVerdict gated(List<Decision> decisions, CheckResult... parts) {
-        return new RunVerdict(CheckResult.compose("run", List.of(parts)), Classification.NONE, decisions, false);
+        return RunVerdict.of(CheckResult.compose("run", List.of(parts)), decisions, false);
     }
 }

@@ -20,6 +20,7 @@ import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.Traffic;
 import io.schism.results.Traffic.Message;
 import io.schism.results.logs.LogFormat;
@@ -135,7 +136,7 @@ class ClusterDiagramIT {
             Path logs = Files.createDirectories(stored.path().resolve("nodes").resolve(node));
             Files.writeString(logs.resolve("output.log"), log);
         }
-        stored.writeReport(Report.html(run, stored, LogFormat.TEXT));
+        stored.writeReport(Report.html(run, RunVerdict.of(run.result()), stored, LogFormat.TEXT));
         try (Browser browser = new Browser()) {
             for (int width : new int[] {400, 1400}) {
                 browser.setViewport(width, false);

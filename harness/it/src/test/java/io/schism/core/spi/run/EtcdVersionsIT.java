@@ -105,7 +105,7 @@ class EtcdVersionsIT {
     }
 
     private static List<Failure> unexpectedFailures(RunOutcome outcome) {
-        return outcome.verdict().classification().failures().stream()
+        return outcome.verdict().failures().stream()
                 .filter(failure -> !PROVOKED_BUGS.contains(failure.bug()))
                 .toList();
     }

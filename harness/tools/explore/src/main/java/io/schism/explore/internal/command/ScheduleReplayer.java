@@ -13,7 +13,6 @@ import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.ScheduleSearch;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.TimedFailovers;
 import io.schism.explore.internal.run.FailureStory;
@@ -26,6 +25,7 @@ import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.nemesis.input.InputValue;
 import io.schism.results.Failure;
+import io.schism.results.RunVerdict;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -200,8 +200,8 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
             RunVerdict checked = result.outcome().verdict();
             // A baseline that accepts the failure decides the verdict, but does not fix the bug.
             Stream<Failure> failures = checked.decisions().stream()
-                    .flatMap(decision -> checked.failuresOf(decision).stream()
-                            .filter(failure -> !decision.accepted() || !listsAsOld(failure)));
+                    .flatMap(decision ->
+                            decision.failures().stream().filter(failure -> !decision.passes() || !listsAsOld(failure)));
             if (failures.anyMatch(this::isExpected)) {
                 return Finding.FAILED;
             }

@@ -11,7 +11,6 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.explore.internal.compare.Classifier;
 import io.schism.explore.internal.compare.FailureGroup;
 import io.schism.explore.internal.compare.Reference;
@@ -29,8 +28,10 @@ import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
+import io.schism.results.Comparison;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
+import io.schism.results.RunVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -234,7 +235,7 @@ public final class Exploration {
         List<String> notes = new ArrayList<>(List.of(ScheduleReplay.TIME_NOTE));
         CheckResult result;
         if (found.isPresent()) {
-            result = CheckResult.compose("explore", LockStepRun.parts(shown.orElseThrow(), shownOld));
+            result = CheckResult.compose("explore", shown.orElseThrow().result().parts());
             problem.ifPresent(reason -> notes.add("the failure was not examined to the end: " + reason));
         } else {
             result = resultOfAllEpisodes(problem);
@@ -245,7 +246,7 @@ public final class Exploration {
                                     + " lists all.");
         }
         return new Result(
-                run.conclude(shown, result, notes),
+                run.conclude(shown, result, notes, LockStepRun.reproduced(shown, shownOld)),
                 totals,
                 searchTime,
                 found,
@@ -368,11 +369,17 @@ public final class Exploration {
             Duration share = limit.minusNanos(System.nanoTime() - start).dividedBy(groups.size() - old.size());
             Hit shrunk = ScheduleShrinker.shrink(pool, group.example(), within(share));
             examples.add(shrunk);
-            old.add(finding(run, "old-" + examples.size(), group, shrunk));
+            old.add(finding(
+                    run,
+                    "old-" + examples.size(),
+                    group,
+                    shrunk,
+                    reference.build().unchanged() ? new Comparison.SameBuild() : new Comparison.Reproduced()));
         }
         List<ReferenceComparison.Finding> undecided = new ArrayList<>();
         for (FailureGroup group : classifier.undecided()) {
-            undecided.add(finding(run, "undecided-" + (undecided.size() + 1), group, group.example()));
+            undecided.add(finding(
+                    run, "undecided-" + (undecided.size() + 1), group, group.example(), Comparison.Sampled.PENDING));
         }
         comparison = Optional.of(new ReferenceComparison(
                 reference.build(),
@@ -388,8 +395,8 @@ public final class Exploration {
         return examples;
     }
 
-    private ReferenceComparison.Finding finding(LockStepRun run, String name, FailureGroup group, Hit example)
-            throws IOException {
+    private ReferenceComparison.Finding finding(
+            LockStepRun run, String name, FailureGroup group, Hit example, Comparison evidence) throws IOException {
         Saved saved = save(run, name, example, List.of());
         return new ReferenceComparison.Finding(
                 example.failure().anomaly(),
@@ -397,7 +404,9 @@ public final class Exploration {
                 saved.story().violation(),
                 saved.file().getFileName().toString(),
                 saved.steps(),
-                group.harm());
+                group.harm(),
+                "",
+                evidence);
     }
 
     private Optional<Hit> search(RandomSearch search, SettingSpace variants, RandomSearch.Examiner examiner)
@@ -628,8 +637,6 @@ public final class Exploration {
                             part.reason(),
                             part.details(),
                             part.allEvidence().toList())));
-            parts.add(ReferenceComparison.declareOld(
-                    shownOld.stream().map(Occurrence::anomaly).toList()));
         }
         return CheckResult.compose("explore", parts).withReason(search.reason());
     }

@@ -16,16 +16,17 @@ import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.core.spi.verdict.RunVerdict;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.nemesis.control.Node;
+import io.schism.results.Comparison;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
@@ -37,13 +38,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +123,7 @@ final class LockStepRun {
         }
         RunVerdict verdict = verdictOf(episode);
         List<Anomaly> accepted = verdict.accepted().stream()
-                .flatMap(decision -> verdict.failuresOf(decision).stream())
+                .flatMap(decision -> decision.failures().stream())
                 .map(Failure::anomaly)
                 .toList();
         return episode.violations().stream().filter(violation -> accepted.contains(violation.anomaly()));
@@ -137,29 +138,35 @@ final class LockStepRun {
         }
     }
 
-    /** Returns the result of an episode, with each anomaly declared old whose violations are all among the given ones. */
-    static List<CheckResult> parts(Episode episode, List<Occurrence> old) {
-        List<CheckResult> parts = new ArrayList<>(episode.result().parts());
+    /** Returns comparisons in which the reference has each anomaly whose violations are all among the given ones. */
+    static Function<Failure, Comparison> reproduced(Optional<Episode> episode, List<Occurrence> old) {
         Set<Anomaly> shared = new LinkedHashSet<>();
-        List<Occurrence> violations = episode.violations();
+        List<Occurrence> violations = episode.map(Episode::violations).orElse(List.of());
         violations.forEach(violation -> shared.add(violation.anomaly()));
         violations.stream()
                 .filter(violation -> !old.contains(violation))
                 .forEach(violation -> shared.remove(violation.anomaly()));
-        if (!shared.isEmpty()) {
-            parts.add(ReferenceComparison.declareOld(shared));
-        }
-        return parts;
+        return failure -> shared.contains(failure.anomaly()) ? new Comparison.Reproduced() : failure.comparison();
     }
 
     /** Returns the verdict of an episode under the baseline, without storing anything. */
     RunVerdict verdictOf(Episode episode) {
-        return checked(Optional.of(episode), episode.result(), List.of(), describe(Optional.of(episode)))
+        return checked(
+                        Optional.of(episode),
+                        episode.result(),
+                        List.of(),
+                        describe(Optional.of(episode)),
+                        Failure::comparison)
                 .verdict(target.baseline(), problem -> {});
     }
 
     /** Stores an episode, if there is one, with the result of the whole run, and reaches the verdict. */
-    RunOutcome conclude(Optional<Episode> episode, CheckResult result, List<String> notes) throws IOException {
+    RunOutcome conclude(
+            Optional<Episode> episode,
+            CheckResult result,
+            List<String> notes,
+            Function<Failure, Comparison> comparisons)
+            throws IOException {
         RunInfo ended = describe(episode);
         directory.writeInfo(ended);
         if (episode.isPresent()) {
@@ -167,7 +174,7 @@ final class LockStepRun {
         } else {
             Files.write(directory.historyFile(), List.of());
         }
-        return checked(episode, result, notes, ended).conclude(directory, target.baseline(), line -> {});
+        return checked(episode, result, notes, ended, comparisons).conclude(directory, target.baseline(), line -> {});
     }
 
     /** Describes the run as ended, with the nodes and the settings of an episode. */
@@ -195,7 +202,12 @@ final class LockStepRun {
                 versions);
     }
 
-    private CheckedRun checked(Optional<Episode> episode, CheckResult result, List<String> notes, RunInfo described) {
+    private CheckedRun checked(
+            Optional<Episode> episode,
+            CheckResult result,
+            List<String> notes,
+            RunInfo described,
+            Function<Failure, Comparison> comparisons) {
         History history = episode.map(Episode::history).orElseGet(() -> History.of(List.of()));
         RunRecord record = new RunRecord(
                 described,
@@ -210,7 +222,8 @@ final class LockStepRun {
                 Optional.of(target.system()),
                 List.of(episode.map(Episode::checker).orElse(Episode.HISTORY_CHECKER)),
                 Budget.ofDefaults(),
-                false);
+                false,
+                comparisons);
     }
 
     private void store(Episode episode) throws IOException {

@@ -4,7 +4,6 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
-import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.StoreLimits;
@@ -12,6 +11,7 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.search.EpisodePool;
+import io.schism.results.Decision;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -127,8 +127,7 @@ public final class ScheduleReplay {
 
         Optional<Episode> episode = played.map(Played::episode);
         Optional<Divergence> divergence = played.flatMap(Played::divergence);
-        List<CheckResult> parts = new ArrayList<>(
-                episode.map(shown -> LockStepRun.parts(shown, schedule.old())).orElse(List.of()));
+        List<CheckResult> parts = new ArrayList<>(episode.map(shown -> shown.result().parts()).orElse(List.of()));
         CheckResult recording = problem.or(() -> episode.flatMap(Episode::stuck).map(Episode.Stuck::describe))
                 .or(() -> divergence.map(found -> "the replay diverged: " + found.description()))
                 .map(reason -> CheckResult.unknown("recording", reason))
@@ -145,7 +144,8 @@ public final class ScheduleReplay {
         } else if (result.verdict() == recording.verdict()) {
             result = result.withReason(recording.reason());
         }
-        RunOutcome outcome = run.conclude(episode, result, List.of(TIME_NOTE));
+        RunOutcome outcome =
+                run.conclude(episode, result, List.of(TIME_NOTE), LockStepRun.reproduced(episode, schedule.old()));
         return new Result(
                 outcome,
                 episode,

@@ -1,10 +1,10 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.Verdict;
-import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
+import io.schism.results.Decision;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.store.RunStoreException;
@@ -65,8 +65,8 @@ final class DiskBudget {
         Set<String> kept = new HashSet<>();
         for (CampaignRun run : campaignDirectory.runs()) {
             boolean first = kept.addAll(gate.decide(run).stream()
-                    .filter(decision -> !decision.accepted())
-                    .map(Baseline.Decision::id)
+                    .filter(decision -> !decision.passes())
+                    .map(Decision::id)
                     .toList());
             Optional<Path> data = run.trustedDirectory()
                     .map(path -> campaignDirectory.path().resolve(path).resolve(CampaignRun.DATA));

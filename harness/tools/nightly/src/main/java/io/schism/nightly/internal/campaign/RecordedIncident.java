@@ -174,7 +174,7 @@ final class RecordedIncident {
         this.evidence = failure.flatMap(found -> found.evidenceIn(result));
         this.violation = group.stream()
                 .flatMap(entry -> entry.getValue().stream())
-                .mapToLong(Failure::time)
+                .flatMapToLong(each -> each.time().stream())
                 .reduce(timeLimit, Math::min);
         this.expected = new Expectation(
                 failure.map(Fingerprint::guarantee).orElse(""),

@@ -7,6 +7,7 @@ import io.schism.api.environment.provider.Placement;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;
 import io.schism.nightly.internal.report.Attribution;
 import io.schism.nightly.internal.report.CampaignDirectory;
@@ -14,9 +15,11 @@ import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.CampaignRun.Explanation;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.results.Assessment;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.Incident;
 import io.schism.results.ReferenceComparison;
+import io.schism.results.Status;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -189,8 +192,8 @@ final class RunExecutor {
             progress.accept("        " + run.outcome());
             return Optional.of(run);
         }
-        for (Baseline.Decision decision : gate.decide(run)) {
-            progress.accept("        " + (decision.accepted() ? "accepted " : "") + decision.id() + ": "
+        for (Decision decision : gate.decide(run)) {
+            progress.accept("        " + (decision.passes() ? "accepted " : "") + decision.id() + ": "
                     + decision.failure().message());
         }
         if (run.inconclusive()) {
@@ -284,7 +287,7 @@ final class RunExecutor {
         Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
         List<Failure> failures = stored.stream()
                 .flatMap(run -> run.readFailures().stream())
-                .filter(failure -> !failure.bug().equals(ReferenceComparison.OLD))
+                .filter(failure -> StatusRule.of(failure.comparison()) == Status.NEW)
                 .toList();
         Map<String, Double> metrics = new HashMap<>(CampaignRun.metrics(result.orElse(null)));
         search.ifPresent(found -> metrics.put(CampaignRun.EPISODES, (double) found.episodes()));

@@ -12,6 +12,7 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
+import io.schism.results.Decision;
 import io.schism.results.RunInfo;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestKey;
@@ -125,13 +126,10 @@ final class Triage {
     /** Returns what is known without trials about the violations of a real-time run that the gate rejects. */
     List<Attribution> presume(CampaignRun run, CampaignTarget target, Gate gate) {
         List<String> known = new Gate(bugsOfReference(target), gate.today(), 0)
-                .decide(run).stream()
-                        .filter(Baseline.Decision::accepted)
-                        .map(Baseline.Decision::id)
-                        .toList();
+                .decide(run).stream().filter(Decision::passes).map(Decision::id).toList();
         List<Attribution> presumed = new ArrayList<>();
-        for (Baseline.Decision decision : gate.decide(run)) {
-            if (decision.accepted()
+        for (Decision decision : gate.decide(run)) {
+            if (decision.passes()
                     || decision.failure().exceedsLimit()
                     || !target.builds().hasReference()) {
                 continue;
@@ -153,8 +151,8 @@ final class Triage {
      */
     void comparePending(Gate gate) {
         for (CampaignRun run : campaignDirectory.runs()) {
-            for (Baseline.Decision decision : gate.decide(run)) {
-                if (decision.accepted()) {
+            for (Decision decision : gate.decide(run)) {
+                if (decision.passes()) {
                     lapse(run, decision.id(), gate.baseline())
                             .ifPresent(lapsed -> campaignDirectory.attribute(run, lapsed));
                 } else if (!time.stopped() && needsTrials(run, decision.id())) {
@@ -216,7 +214,7 @@ final class Triage {
                         < MAX_COMPARISONS;
     }
 
-    private Attribution compare(CampaignRun run, Baseline.Decision decision, Gate gate) {
+    private Attribution compare(CampaignRun run, Decision decision, Gate gate) {
         progress.accept("        replaying it on both builds, to see whether " + decision.id() + " is new");
         try {
             Subject subject = open(run, decision.id());

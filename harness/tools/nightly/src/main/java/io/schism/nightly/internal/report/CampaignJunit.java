@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.report;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.spi.report.JunitXml;
 import io.schism.results.spi.report.JunitXml.Case;
@@ -80,21 +80,19 @@ final class CampaignJunit {
         for (CampaignRun run : runs.stream()
                 .sorted(Comparator.comparing(candidate -> !gate.rejects(candidate)))
                 .toList()) {
-            List<Baseline.Decision> failures = gate.decide(run).stream()
+            List<Decision> failures = gate.decide(run).stream()
                     .filter(decision -> selected.test(decision.failure()))
                     .toList();
             StringBuilder lines = new StringBuilder();
-            for (Baseline.Decision decision : failures) {
+            for (Decision decision : failures) {
                 String line = decision.id() + ": " + decision.failure().message();
-                if (!decision.accepted()
+                if (!decision.passes()
                         && run.attribution(decision.id())
                                 .filter(Attribution::undecided)
                                 .isEmpty()) {
                     rejected.add(line);
                 }
-                lines.append(decision.accepted() ? "accepted " : "")
-                        .append(line)
-                        .append('\n');
+                lines.append(decision.passes() ? "accepted " : "").append(line).append('\n');
             }
             if (!failures.isEmpty() && failing.size() < MAX_LISTED_RUNS) {
                 failing.add(run);

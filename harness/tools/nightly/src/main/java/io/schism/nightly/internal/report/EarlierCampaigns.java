@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.report;
 
-import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,8 +65,8 @@ public record EarlierCampaigns(List<Campaign> campaigns) {
             if (ranToEnd(run)) {
                 open.values().removeIf(failed -> repeats(run, failed));
             }
-            for (Baseline.Decision decision : gate.decide(run)) {
-                if (!decision.accepted() && !run.canary()) {
+            for (Decision decision : gate.decide(run)) {
+                if (!decision.passes() && !run.canary()) {
                     open.remove(List.of(run.target(), decision.id()));
                     open.put(List.of(run.target(), decision.id()), run);
                 }

@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.report;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spi.page.Page;
@@ -51,7 +51,7 @@ record FailureKind(
         String reproducer,
         String picture,
         @Nullable KnownBug entry,
-        Baseline.Decision decision,
+        Decision decision,
         boolean expired) {
 
     private static final String PICTURE = "picture.svg";
@@ -75,7 +75,7 @@ record FailureKind(
         Map<Key, List<CampaignRun>> groups = new LinkedHashMap<>();
         runs.forEach(run -> gate.decide(run)
                 .forEach(decision -> groups.computeIfAbsent(
-                                new Key(decision.id(), run.target(), decision.accepted()), key -> new ArrayList<>())
+                                new Key(decision.id(), run.target(), decision.passes()), key -> new ArrayList<>())
                         .add(run)));
         List<FailureKind> kinds = new ArrayList<>();
         groups.forEach((key, group) -> {
@@ -101,7 +101,7 @@ record FailureKind(
                     .filter(run -> run.canary() == representative.canary())
                     .filter(run -> run.target().equals(representative.target()) && workloads.contains(run.workload()))
                     .count();
-            Baseline.Decision decision = decisionOn(representative, id, gate);
+            Decision decision = decisionOn(representative, id, gate);
             KnownBug entry = gate.baseline().find(id).orElse(null);
             Optional<Path> reproducer = reproducer(directory, representative, id);
             kinds.add(new FailureKind(
@@ -134,7 +134,7 @@ record FailureKind(
 
     /** Returns the card that the run has stored, with what only the campaign knows. */
     private static Failure.Card card(
-            Path directory, CampaignRun run, Baseline.Decision decision, String builds, String command) {
+            Path directory, CampaignRun run, Decision decision, String builds, String command) {
         Optional<Failure.Card> stored = run.explanation().cards().stream()
                 .filter(card -> card.id().equals(decision.id()))
                 .findFirst();
@@ -169,7 +169,7 @@ record FailureKind(
                 .count();
     }
 
-    private static Baseline.Decision decisionOn(CampaignRun run, String id, Gate gate) {
+    private static Decision decisionOn(CampaignRun run, String id, Gate gate) {
         return gate.decide(run).stream()
                 .filter(decision -> decision.id().equals(id))
                 .findFirst()
@@ -193,7 +193,7 @@ record FailureKind(
     }
 
     boolean accepted() {
-        return decision.accepted();
+        return decision.passes();
     }
 
     /** Returns whether this is the run's first failure, which its diagram and cause are about. */

@@ -2,10 +2,10 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.core.spi.verdict.Baseline.Decision;
-import io.schism.core.spi.verdict.RunVerdict;
-import io.schism.results.Classification;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.RunVerdict;
+import io.schism.results.Status;
 import java.time.LocalDate;
 import java.util.List;
 
@@ -25,9 +25,8 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
 
     private RunVerdict verdict(CampaignRun run) {
         List<Failure> failures = run.unexpectedFailures();
-        return new RunVerdict(
+        return RunVerdict.of(
                 run.result(),
-                Classification.of(failures),
                 baseline.decide(run.target(), run.verifiedFaults(), failures, today).stream()
                         .map(decision -> applyAttribution(decision, run))
                         .toList(),
@@ -36,8 +35,13 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
 
     private static Decision applyAttribution(Decision decision, CampaignRun run) {
         return run.attribution(decision.id())
-                .filter(found -> found.origin() == Attribution.Origin.LAPSED || (found.old() && !decision.accepted()))
-                .map(found -> new Decision(decision.id(), decision.failure(), found.old(), found.evidence()))
+                .filter(found -> found.origin() == Attribution.Origin.LAPSED || (found.old() && !decision.passes()))
+                .map(found -> new Decision(
+                        decision.id(),
+                        found.old() ? Status.OLD : Status.NEW,
+                        found.evidence(),
+                        decision.failures(),
+                        decision.hasConsequences()))
                 .orElse(decision);
     }
 
@@ -61,7 +65,7 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
 
     /** Returns whether the run has a failure that the baseline does not accept. */
     public boolean rejects(CampaignRun run) {
-        return !decide(run).stream().allMatch(Decision::accepted);
+        return !decide(run).stream().allMatch(Decision::passes);
     }
 
     /**

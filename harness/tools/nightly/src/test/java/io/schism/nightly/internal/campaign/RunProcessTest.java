@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;
-import io.schism.results.Classification;
+import io.schism.results.RunVerdict;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunDirectory;
@@ -65,7 +65,7 @@ class RunProcessTest {
         Files.createFile(path.resolve("history.jsonl"));
         Files.createSymbolicLink(directory.resolve("runs/latest"), Path.of("set/a"));
         RunDirectory run = RunStore.open(path);
-        run.writeVerdict(CheckResult.of("set", verdict, "because", Map.of()), List.of(), Classification.NONE, false);
+        run.writeVerdict(RunVerdict.of(CheckResult.of("set", verdict, "because", Map.of())), List.of());
         Files.setLastModifiedTime(run.verdictFile(), FileTime.from(written));
         return run;
     }

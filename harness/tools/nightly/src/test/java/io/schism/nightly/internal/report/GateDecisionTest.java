@@ -8,10 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Anomaly;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.core.spi.verdict.Baseline.Decision;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.core.spi.verdict.RunVerdict;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.RunVerdict;
+import io.schism.results.Status;
 import io.schism.results.spec.KnownBug;
 import java.time.LocalDate;
 import java.util.List;
@@ -31,15 +32,15 @@ class GateDecisionTest {
     void decidesOnEachFailureOfARun() {
         assertThat(gate.decide(run(1, "", LEASE, LOST)))
                 .containsExactly(
-                        new Decision("lease-bug", LEASE, true, "reported"),
-                        new Decision("ceeb4b8d", LOST, false, "not in the baseline"));
+                        new Decision("lease-bug", Status.ACCEPTED, "reported", List.of(LEASE), false),
+                        new Decision("ceeb4b8d", Status.NEW, "not in the baseline", List.of(LOST), false));
         assertThat(gate.decide(run(0, "", LOST))).as("the canary").isEmpty();
     }
 
     @Test
     void appliesTheBaselineToTheCrashOfACanary() {
         assertThat(gate.decide(run(0, "", LOST, CRASH)))
-                .containsExactly(new Decision("crash-bug", CRASH, true, "reported"));
+                .containsExactly(new Decision("crash-bug", Status.ACCEPTED, "reported", List.of(CRASH), false));
         assertThat(Fingerprint.of("canary, etcd, shard-1", CRASH.causedBy("")))
                 .isEqualTo(Fingerprint.of("canary, etcd", CRASH.causedBy("")));
     }
@@ -51,9 +52,10 @@ class GateDecisionTest {
         assertThat(gate.decide(run(1, "", LEASE, other)))
                 .containsExactly(new Decision(
                         "lease-bug",
-                        LEASE.plus(other),
-                        false,
-                        "the baseline accepts this only up to 5 violations per run"));
+                        Status.NEW,
+                        "the baseline accepts this only up to 5 violations per run",
+                        List.of(LEASE, other),
+                        false));
     }
 
     @Test

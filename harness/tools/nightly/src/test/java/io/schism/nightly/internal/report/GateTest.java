@@ -9,6 +9,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.report.Attribution.Origin;
 import io.schism.results.Assessment;
+import io.schism.results.Comparison;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
 import io.schism.results.spec.KnownBug;
@@ -339,7 +340,14 @@ class GateTest {
 
     private static ReferenceComparison.Finding finding(long episodes, int steps) {
         return new ReferenceComparison.Finding(
-                Anomaly.of("read-index"), episodes, "Early read.", "old.schedule", steps, List.of(Anomaly.STALE_READ));
+                Anomaly.of("read-index"),
+                episodes,
+                "Early read.",
+                "old.schedule",
+                steps,
+                List.of(Anomaly.STALE_READ),
+                "",
+                new Comparison.Reproduced());
     }
 
     private void search(

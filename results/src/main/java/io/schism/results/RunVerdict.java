@@ -1,46 +1,49 @@
-package io.schism.core.spi.verdict;
+package io.schism.results;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
-import io.schism.core.spi.verdict.Baseline.Decision;
-import io.schism.results.Assessment;
 import io.schism.results.Assessment.Result;
-import io.schism.results.Classification;
-import io.schism.results.Failure;
-import io.schism.results.ReferenceComparison;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The verdict of a run under a baseline. It is valid only if every failure is accepted and the whole run was
- * checked. Immutable.
+ * The verdict of a run, which the console, the report, {@code verdict.json} and the exit code all show. It is valid only
+ * if every failure is accepted or old, and the whole run was checked. Immutable.
  *
- * @param result the combined result of the checkers, which ignores the baseline
- * @param classification the failures, and what explains them
- * @param decisions the {@linkplain Baseline#decide decisions} on all failures of the run
+ * @param result the combined result of the checkers, which ignores the baseline and the reference
+ * @param failures every violation and exceeded limit, grouped by anomaly and known bug
+ * @param decisions the status of each id among them; empty until they are decided, in which case all count as new
+ * @param label the known bug that the run as a whole shows or resembles
+ * @param cause the likely cause of the violation that reports draw
  * @param failedFast whether {@code --fail-fast} ended the run
  */
 public record RunVerdict(
-        CheckResult result, Classification classification, List<Decision> decisions, boolean failedFast) {
+        CheckResult result,
+        List<Failure> failures,
+        List<Decision> decisions,
+        Optional<BugLabel> label,
+        Optional<Cause> cause,
+        boolean failedFast) {
     /** Why a run that {@linkplain #stoppedAtAccepted stopped at an accepted failure} is inconclusive. */
     public static final String STOPPED_AT_ACCEPTED =
             "--fail-fast ended the run at a violation that the baseline accepts";
 
     public RunVerdict {
+        failures = List.copyOf(failures);
         decisions = List.copyOf(decisions);
     }
 
     /** Returns the verdict of a result that no baseline and no known bug applies to. */
     public static RunVerdict of(CheckResult result) {
-        return new RunVerdict(result, Classification.of(Failure.in(result)), List.of(), false);
+        return of(result, List.of(), false);
     }
 
-    /** Returns all failures that share the id of a decision, which itself shows only the first. */
-    public List<Failure> failuresOf(Decision decision) {
-        String id = Fingerprint.of("", decision.failure());
-        return Fingerprint.group("", classification.failures()).getOrDefault(id, List.of(decision.failure()));
+    /** Returns the verdict of a result with these decisions, without a label or a cause. */
+    public static RunVerdict of(CheckResult result, List<Decision> decisions, boolean failedFast) {
+        return new RunVerdict(result, Failure.in(result), decisions, Optional.empty(), Optional.empty(), failedFast);
     }
 
     /** Returns whether an accepted failure ended the run, which then has not looked for others. */
@@ -62,24 +65,33 @@ public record RunVerdict(
                 .or(this::uncheckedConsequences);
     }
 
+    private Optional<String> undecided() {
+        return decisions.stream()
+                .filter(decision -> decision.status() == Status.UNDECIDED)
+                .findFirst()
+                .map(decision ->
+                        "undecided whether " + decision.failure().name() + " is old or new: " + decision.reason());
+    }
+
     /** Nothing proves that the anomalies after a divergence follow from it, so its entry cannot make them pass. */
     private Optional<String> uncheckedConsequences() {
         if (!onlyAccepted()) {
             return Optional.empty();
         }
-        return Fingerprint.group("", Failure.chronological(classification.failures())).entrySet().stream()
-                .filter(group -> group.getValue().stream()
-                        .anyMatch(failure -> !Fingerprint.of("", failure).equals(group.getKey())))
+        return decisions.stream()
+                .filter(decision -> decision.status() == Status.ACCEPTED && decision.hasConsequences())
                 .findFirst()
-                .map(group -> "the anomalies that followed the accepted "
-                        + group.getValue().get(0).anomaly() + " are unchecked, and may hide another bug");
+                .map(decision -> "the anomalies that followed the accepted "
+                        + decision.failure().anomaly() + " are unchecked, and may hide another bug");
     }
 
     /** Returns the three results, in which accepted failures do not count. */
     public Assessment assessment() {
         Assessment plain = Assessment.of(result);
-        Result completeness =
-                doubt().map(reason -> new Result(Verdict.UNKNOWN, reason)).orElse(plain.completeness());
+        Result completeness = undecided()
+                .or(this::doubt)
+                .map(reason -> new Result(Verdict.UNKNOWN, reason))
+                .orElse(plain.completeness());
         List<Decision> limits = decisions.stream()
                 .filter(decision -> decision.failure().exceedsLimit())
                 .toList();
@@ -87,8 +99,10 @@ public record RunVerdict(
                 .filter(decision -> !limits.contains(decision))
                 .toList();
         return new Assessment(
-                allAccepted(violations)
-                        ? new Result(completeness.verdict(), "only accepted violations")
+                noneNew(violations)
+                        ? new Result(
+                                completeness.verdict(),
+                                allAccepted(violations) ? "only accepted violations" : "no violation known to be new")
                         : plain.safety(),
                 allAccepted(limits) ? new Result(Verdict.VALID, "only accepted limits were exceeded") : plain.limits(),
                 completeness);
@@ -96,10 +110,10 @@ public record RunVerdict(
 
     /** Returns the verdict that decides the exit code. */
     public Verdict verdict() {
-        return onlyAccepted() ? assessment().verdict() : result.verdict();
+        return noneNew(decisions) ? assessment().verdict() : result.verdict();
     }
 
-    /** Returns the id of the verdict, or {@code accepted} if it is valid only because of the baseline. */
+    /** Returns the id of the verdict, or {@code accepted} if it is valid only because its failures are accepted or old. */
     public String status() {
         return onlyAccepted() && verdict() == Verdict.VALID
                 ? "accepted"
@@ -108,18 +122,23 @@ public record RunVerdict(
 
     /** Returns the reason for the verdict, in one line. It describes the earliest new failure. */
     public String reason() {
-        boolean leadsWithEarliest = rejected().size() < 2
-                || result.reason().contains(rejected().get(0).failure().message());
-        if (accepted().isEmpty() && leadsWithEarliest) {
+        if (decisions.isEmpty()) {
             return result.reason();
         }
-        if (!onlyAccepted()) {
-            return rejected().get(0).failure().message();
-        }
-        if (decisions.stream().allMatch(decision -> decision.id().equals(ReferenceComparison.OLD))) {
-            return result.reason();
+        if (!noneNew(decisions)) {
+            Failure earliest = rejected().get(0).failure();
+            // The checkers' reason describes their first failure, and may add its extent.
+            boolean describedByResult = decisions.size() == 1
+                    || (rejected().size() == decisions.size() && result.reason().contains(earliest.message()));
+            return describedByResult ? result.reason() : earliest.message();
         }
         Assessment results = assessment();
+        if (!onlyAccepted()) {
+            return results.completeness().reason();
+        }
+        if (decisions.stream().anyMatch(decision -> decision.status() == Status.OLD)) {
+            return result.reason();
+        }
         return "the baseline accepts every failure: "
                 + decisions.stream()
                         .map(decision -> decision.id() + " ("
@@ -128,14 +147,17 @@ public record RunVerdict(
                 + caveat(results.completeness()) + caveat(results.limits());
     }
 
-    /** Returns the failures that the baseline accepts. */
+    /** Returns the failures that are accepted or old. */
     public List<Decision> accepted() {
-        return decisions.stream().filter(Decision::accepted).toList();
+        return decisions.stream().filter(Decision::passes).toList();
     }
 
-    /** Returns the failures that the baseline does not accept. */
+    /** Returns the new failures, followed by the undecided ones. */
     public List<Decision> rejected() {
-        return decisions.stream().filter(decision -> !decision.accepted()).toList();
+        return decisions.stream()
+                .filter(decision -> !decision.passes())
+                .sorted(Comparator.comparing(Decision::status).reversed())
+                .toList();
     }
 
     private static String caveat(Result result) {
@@ -146,7 +168,11 @@ public record RunVerdict(
         return allAccepted(decisions);
     }
 
+    private static boolean noneNew(List<Decision> decisions) {
+        return !decisions.isEmpty() && decisions.stream().noneMatch(decision -> decision.status() == Status.NEW);
+    }
+
     private static boolean allAccepted(List<Decision> decisions) {
-        return !decisions.isEmpty() && decisions.stream().allMatch(Decision::accepted);
+        return !decisions.isEmpty() && decisions.stream().allMatch(Decision::passes);
     }
 }

@@ -1,0 +1,118 @@
+package io.schism.core.spi.verdict;
+
+import io.schism.results.Comparison;
+import io.schism.results.Status;
+import io.schism.results.Trials;
+
+/**
+ * Decides whether a failure is accepted, old, new or undecided. Every command uses this one pure function.
+ *
+ * <p>Trials are evaluated sequentially: a caller may ask after each of them, and stop at the first result other than
+ * undecided. For independent trials, the error rates are then:
+ *
+ * <ul>
+ *   <li>Equal builds give <em>new</em> with a probability below 1%, summed over all comparisons of a campaign.
+ *   <li>A failure whose rate rises from 5% to 80% is <em>old</em> with a probability below 1%. A smaller rise is missed
+ *       more often; {@code docs/concepts/verdicts.md} has a table.
+ * </ul>
+ */
+public final class StatusRule {
+    /** Scales the significance level of each look. {@code StatusRuleTest} computes the error rate that results. */
+    private static final double ALPHA_SCALE = 0.15;
+
+    /** The failure rates before and after a regression that must not pass as old. */
+    private static final double RARE = 0.05;
+
+    private static final double FREQUENT = 0.8;
+
+    /** The likelihood ratio that rules out such a regression. Its reciprocal bounds the error rate. */
+    private static final double ODDS_FOR_OLD = 100;
+
+    /** Up to this p-value, the tested build fails suspiciously often, and more trials are needed. */
+    private static final double SUSPICIOUS = 0.25;
+
+    private StatusRule() {}
+
+    /**
+     * Returns the status of a failure.
+     *
+     * @param inBaseline whether an entry of the baseline covers the failure, within all of its bounds
+     */
+    public static Status of(boolean inBaseline, Comparison comparison) {
+        if (comparison instanceof Comparison.Regression) {
+            return Status.NEW;
+        }
+        if (inBaseline) {
+            return Status.ACCEPTED;
+        }
+        if (comparison instanceof Comparison.Sampled trials) {
+            return compareRates(trials);
+        }
+        return comparison instanceof Comparison.NoReference ? Status.NEW : Status.OLD;
+    }
+
+    /** Returns the status of a failure that no baseline covers. */
+    public static Status of(Comparison comparison) {
+        return of(false, comparison);
+    }
+
+    private static Status compareRates(Comparison.Sampled trials) {
+        Trials build = trials.build();
+        Trials reference = trials.reference();
+        double pValue = fisher(build, reference);
+        // Alpha spending: the level falls with the square of the failures so far, and of the comparisons so far, so
+        // that
+        // the sum over all looks converges.
+        double looks = (double) (build.failed() + reference.failed()) * trials.ordinal();
+        if (build.failed() > 0 && pValue <= ALPHA_SCALE / (looks * looks)) {
+            return Status.NEW;
+        }
+        boolean referenceHasIt = reference.failed() > 0 || trials.seenOnReference();
+        return referenceHasIt && pValue > SUSPICIOUS && rulesOutRise(build, reference) ? Status.OLD : Status.UNDECIDED;
+    }
+
+    /** Returns the one-sided p-value of Fisher's exact test, for the alternative that the build fails more often. */
+    private static double fisher(Trials build, Trials reference) {
+        long failures = build.failed() + reference.failed();
+        double logTerm = logChoose(build.played(), build.failed())
+                + logChoose(reference.played(), reference.failed())
+                - logChoose(build.played() + reference.played(), failures);
+        double sum = Math.exp(logTerm);
+        // Moves one failure at a time from the reference to the build.
+        for (long moved = 0; moved < Math.min(build.passed(), reference.failed()); moved++) {
+            logTerm += Math.log((build.passed() - moved) / (build.failed() + moved + 1.0))
+                    + Math.log((reference.failed() - moved) / (reference.passed() + moved + 1.0));
+            sum += Math.exp(logTerm);
+        }
+        return sum;
+    }
+
+    /**
+     * Applies Wald's sequential probability ratio test (<i>Sequential Analysis</i>, 1947) to a common rate, under the
+     * Jeffreys prior, against a rise from {@link #RARE} to {@link #FREQUENT}. By Ville's inequality, its error bound holds
+     * whenever the caller stops.
+     */
+    private static boolean rulesOutRise(Trials build, Trials reference) {
+        double commonRate = logRisingFactorial(0.5, build.failed() + reference.failed())
+                + logRisingFactorial(0.5, build.passed() + reference.passed())
+                - logRisingFactorial(1, build.played() + reference.played());
+        double rise = logLikelihood(build, FREQUENT) + logLikelihood(reference, RARE);
+        return commonRate - rise >= Math.log(ODDS_FOR_OLD);
+    }
+
+    private static double logLikelihood(Trials trials, double rate) {
+        return trials.failed() * Math.log(rate) + trials.passed() * Math.log(1 - rate);
+    }
+
+    private static double logChoose(long n, long k) {
+        return logRisingFactorial(n - k + 1.0, k) - logRisingFactorial(1, k);
+    }
+
+    private static double logRisingFactorial(double first, long factors) {
+        double sum = 0;
+        for (long i = 0; i < factors; i++) {
+            sum += Math.log(first + i);
+        }
+        return sum;
+    }
+}

@@ -1,0 +1,131 @@
+package io.schism.core.spi.verdict;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.schism.results.Comparison;
+import io.schism.results.Status;
+import io.schism.results.Trials;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Computes the error rates exactly, from the probability of every sequence of trials. */
+class StatusRuleTest {
+    private static final int ROUNDS = 30;
+
+    @Test
+    void decidesWithoutTrials() {
+        assertThat(StatusRule.of(new Comparison.NoReference())).isEqualTo(Status.NEW);
+        assertThat(StatusRule.of(new Comparison.SameBuild())).isEqualTo(Status.OLD);
+        assertThat(StatusRule.of(new Comparison.KnownInReference())).isEqualTo(Status.OLD);
+        assertThat(StatusRule.of(new Comparison.Reproduced())).isEqualTo(Status.OLD);
+        assertThat(StatusRule.of(Comparison.Sampled.PENDING)).isEqualTo(Status.UNDECIDED);
+    }
+
+    @Test
+    void baselineAcceptsEverythingButARegression() {
+        assertThat(StatusRule.of(true, new Comparison.NoReference())).isEqualTo(Status.ACCEPTED);
+        assertThat(StatusRule.of(true, Comparison.Sampled.PENDING)).isEqualTo(Status.ACCEPTED);
+        assertThat(StatusRule.of(true, new Comparison.Regression("fixed"))).isEqualTo(Status.NEW);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, 0, 5, false, UNDECIDED",
+        "4, 0, 4, false, UNDECIDED",
+        "5, 0, 5, false, NEW",
+        "5, 0, 5, true, NEW",
+        "1, 1, 1, false, UNDECIDED",
+        "2, 2, 2, false, OLD",
+        "4, 1, 5, false, UNDECIDED",
+        "9, 1, 10, false, NEW",
+        "0, 0, 30, false, UNDECIDED",
+        "0, 0, 3, true, UNDECIDED",
+        "0, 0, 4, true, OLD",
+        "900, 900, 20000, false, OLD",
+        "1800, 900, 20000, false, NEW"
+    })
+    void comparesRates(int onBuild, int onReference, int played, boolean seen, Status expected) {
+        assertThat(StatusRule.of(
+                        new Comparison.Sampled(new Trials(onBuild, played), new Trials(onReference, played), seen, 1)))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {0.02, 0.05, 0.13, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.9})
+    void equalBuildsAreRarelyNewInAnyOfTwentyComparisons(double rate) {
+        double falseAlarms = IntStream.rangeClosed(1, 20)
+                .mapToDouble(ordinal -> probability(Status.NEW, rate, rate, false, ordinal))
+                .sum();
+
+        assertThat(falseAlarms).isLessThan(0.01);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rareOldFailureDoesNotAbsorbAFrequentNewOne(boolean seen) {
+        assertThat(probability(Status.OLD, 0.8, 0.05, seen, 1)).isLessThan(0.01);
+        assertThat(probability(Status.NEW, 0.8, 0.05, seen, 1)).isGreaterThan(0.99);
+    }
+
+    /** These are the rows of the table in {@code docs/concepts/verdicts.md}. */
+    @ParameterizedTest
+    @CsvSource({
+        "5, 5, 0, 78.0",
+        "30, 30, 0.3, 96.3",
+        "100, 0, 100, 0",
+        "30, 0, 71.9, 0",
+        "80, 5, 99.6, 0.4",
+        "50, 5, 79.2, 9.3",
+        "100, 30, 87.2, 12.8"
+    })
+    void hasTheDocumentedErrorRates(double build, double reference, double percentNew, double percentOld) {
+        assertThat(Stream.of(Status.NEW, Status.OLD)
+                        .mapToDouble(status -> 100 * probability(status, build / 100, reference / 100, false, 1))
+                        .toArray())
+                .containsExactly(new double[] {percentNew, percentOld}, within(0.05));
+    }
+
+    /** Returns the probability of a status, if the builds take turns and the rule is asked after each round. */
+    private static double probability(Status sought, double build, double reference, boolean seen, int ordinal) {
+        Map<Comparison.Sampled, Double> open =
+                Map.of(new Comparison.Sampled(Trials.NONE, Trials.NONE, seen, ordinal), 1.0);
+        double total = 0;
+        for (int round = 0; round < ROUNDS; round++) {
+            Map<Comparison.Sampled, Double> next = new HashMap<>();
+            open.forEach((before, weight) -> {
+                for (boolean buildFails : List.of(false, true)) {
+                    for (boolean referenceFails : List.of(false, true)) {
+                        next.merge(
+                                new Comparison.Sampled(
+                                        before.build().plus(buildFails),
+                                        before.reference().plus(referenceFails),
+                                        seen,
+                                        ordinal),
+                                weight
+                                        * (buildFails ? build : 1 - build)
+                                        * (referenceFails ? reference : 1 - reference),
+                                Double::sum);
+                    }
+                }
+            });
+            open = new HashMap<>();
+            for (Map.Entry<Comparison.Sampled, Double> state : next.entrySet()) {
+                Status status = StatusRule.of(state.getKey());
+                if (status == Status.UNDECIDED) {
+                    open.put(state.getKey(), state.getValue());
+                } else if (status == sought) {
+                    total += state.getValue();
+                }
+            }
+        }
+        return total;
+    }
+}

@@ -1,0 +1,108 @@
+package io.schism.results;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.Objects;
+
+/**
+ * The evidence on whether the reference build has a failure too. Commands only gather it; the core's
+ * {@code StatusRule.of} derives the {@link Status}. All implementations are immutable.
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "basis")
+@JsonSubTypes({
+    @JsonSubTypes.Type(value = Comparison.NoReference.class, name = "no-reference"),
+    @JsonSubTypes.Type(value = Comparison.SameBuild.class, name = "same-build"),
+    @JsonSubTypes.Type(value = Comparison.KnownInReference.class, name = "known-in-reference"),
+    @JsonSubTypes.Type(value = Comparison.Reproduced.class, name = "reproduced"),
+    @JsonSubTypes.Type(value = Comparison.Sampled.class, name = "sampled"),
+    @JsonSubTypes.Type(value = Comparison.Regression.class, name = "regression")
+})
+public sealed interface Comparison {
+    /** Describes the evidence in one clause. */
+    String describe();
+
+    /** The failure is not compared with any reference. */
+    record NoReference() implements Comparison {
+        @Override
+        public String describe() {
+            return "not in the baseline";
+        }
+    }
+
+    /** The reference is the tested build itself, with the same settings. */
+    record SameBuild() implements Comparison {
+        @Override
+        public String describe() {
+            return "nothing is changed";
+        }
+    }
+
+    /** The failure was recognized as a bug that is listed for the version of the reference. */
+    record KnownInReference() implements Comparison {
+        @Override
+        public String describe() {
+            return "a known bug of the reference";
+        }
+    }
+
+    /** The reference had the same violation when it took the same steps in lock-step. */
+    record Reproduced() implements Comparison {
+        @Override
+        public String describe() {
+            return "the reference has it too";
+        }
+    }
+
+    /**
+     * Both builds were given the same trials.
+     *
+     * @param build the trials of the tested build, without the run that revealed the failure: that run was selected
+     *     because it failed, and would bias the rate
+     * @param seenOnReference whether the reference had the failure outside these trials
+     * @param ordinal the position of this comparison among those of its campaign or search, counted from 1. Later ones
+     *     need more evidence to be new, which bounds the probability of any false alarm among them.
+     */
+    record Sampled(Trials build, Trials reference, boolean seenOnReference, int ordinal) implements Comparison {
+        /** A comparison that has not begun. */
+        public static final Sampled PENDING = new Sampled(Trials.NONE, Trials.NONE, false, 1);
+
+        /**
+         * Validates the components.
+         *
+         * @throws IllegalArgumentException if the ordinal is not positive
+         */
+        public Sampled {
+            Objects.requireNonNull(build, "build");
+            Objects.requireNonNull(reference, "reference");
+            if (ordinal < 1) {
+                throw new IllegalArgumentException("the ordinal (" + ordinal + ") must be at least 1");
+            }
+        }
+
+        /** Returns the number of conclusive trials on both builds. */
+        public long played() {
+            return build.played() + reference.played();
+        }
+
+        @Override
+        public String describe() {
+            if (played() == 0) {
+                return "neither build has had a conclusive trial";
+            }
+            return "this build had it in " + build.describe() + " trials, and the reference in " + reference.describe()
+                    + (seenOnReference && reference.failed() == 0 ? ", but also in another test" : "");
+        }
+    }
+
+    /**
+     * The bug is supposed to be fixed, so neither a baseline nor the reference excuses the failure.
+     *
+     * @param reason what says so, such as a regression file
+     */
+    record Regression(String reason) implements Comparison {
+        @Override
+        public String describe() {
+            return reason;
+        }
+    }
+}

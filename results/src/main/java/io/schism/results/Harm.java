@@ -1,0 +1,41 @@
+package io.schism.results;
+
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.spi.raft.ProtocolReport;
+
+/** How much a failure hurts the users of a system. The constants are ordered from most to least harmful. */
+public enum Harm {
+    /** Acknowledged data was lost, or the replicas diverged. */
+    DATA_LOSS,
+
+    /** A client observed a result that its guarantees forbid. */
+    WRONG_RESULT,
+
+    /** A node crashed or stopped making progress. */
+    OUTAGE,
+
+    /** A rule of the protocol was broken, but no client observed it. */
+    BROKEN_RULE,
+
+    /** A node logged a programming error, and kept running. */
+    LOGGED_ERROR;
+
+    /** Returns the harm of a failure. */
+    public static Harm of(Failure failure) {
+        return failure.checker().equals(ProtocolReport.NAME) ? BROKEN_RULE : ofObserved(failure.anomaly());
+    }
+
+    /** Returns the harm of an anomaly that clients or operators can observe, unlike a broken rule of the protocol. */
+    public static Harm ofObserved(Anomaly anomaly) {
+        if (anomaly.isDivergence() || anomaly.guarantee().equals(Anomaly.LOST_WRITE.guarantee())) {
+            return DATA_LOSS;
+        }
+        return anomaly.systemFailure()
+                .map(kind -> switch (kind) {
+                    case INTERNAL_ERROR -> LOGGED_ERROR;
+                    case IMPOSSIBLE_RESPONSE -> WRONG_RESULT;
+                    default -> OUTAGE;
+                })
+                .orElse(WRONG_RESULT);
+    }
+}
