@@ -219,7 +219,7 @@ final class RatisSystem
 
     @Override
     public Decoder raftDecoder() {
-        return new RatisDecoder(settings.get(RatisSettings.BOOTSTRAP) == RatisSettings.Bootstrap.COMMON);
+        return new RatisDecoder();
     }
 
     @Override

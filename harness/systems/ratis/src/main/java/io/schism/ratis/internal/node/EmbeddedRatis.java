@@ -152,11 +152,8 @@ public final class EmbeddedRatis implements EmbeddedNode {
                 "joining=" + !context.voters().contains(context.name())));
         context.voters().forEach(voter -> arguments.add("peer." + voter + "=" + address(voter)));
         NodeOptions options = NodeOptions.parse(arguments);
-        grpc = new SteppedGrpc(
-                context,
-                new RatisDecoder(options.commonBootstrap()),
-                options.heartbeat().multipliedBy(2));
-        blocking = new BlockingRpc(context, new RatisDecoder(options.commonBootstrap()), options.heartbeat());
+        grpc = new SteppedGrpc(context, new RatisDecoder(), options.heartbeat().multipliedBy(2));
+        blocking = new BlockingRpc(context, new RatisDecoder(), options.heartbeat());
         stateMachine = new VariedStore(options, context);
         server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(options.name()))

@@ -120,15 +120,15 @@ class ReplicatedStore extends BaseStateMachine {
     }
 
     /**
-     * Writes the initial snapshot of an empty node. A restored snapshot gets term 1, because Ratis treats a last entry
-     * of term 0 as an empty log during elections.
+     * Writes the initial snapshot of an empty node, as if the leader of term 1 had committed its entries. No real entry
+     * has term 0, and Ratis takes that term to mean "no entry" in both vote and append requests.
      */
     private void writeInitialSnapshot() throws IOException {
         if (Files.exists(restoreFile)) {
             load(restoreFile);
             save(TermIndex.valueOf(1, store.appliedIndex()));
         } else if (commonBootstrap) {
-            save(TermIndex.valueOf(0, 0));
+            save(TermIndex.valueOf(1, 0));
         }
     }
 

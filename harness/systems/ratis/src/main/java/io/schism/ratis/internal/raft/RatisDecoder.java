@@ -34,13 +34,7 @@ public final class RatisDecoder implements RaftProtocol.Decoder {
             MessageType.READ_INDEX);
     private static final String METADATA = "/current/raft-meta.tmp";
 
-    private final long initialIndex;
     private long reads;
-
-    /** Creates the decoder. {@code commonBootstrap} is whether new nodes start from a snapshot of one entry. */
-    public RatisDecoder(boolean commonBootstrap) {
-        initialIndex = commonBootstrap ? 1 : 0;
-    }
 
     @Override
     public RaftProtocol.ConnectionDecoder connection(Node client, Node server, Consumer<RaftMessage> messages) {
@@ -57,7 +51,7 @@ public final class RatisDecoder implements RaftProtocol.Decoder {
         return Optional.ofNullable(METHODS.get(path))
                 .map(type -> RaftMessage.of(type, client, server, 0)
                         .withRequest(type == MessageType.READ_INDEX ? readId.getAsLong() : 0))
-                .map(template -> new ServerCall(template, initialIndex, messages));
+                .map(template -> new ServerCall(template, messages));
     }
 
     /** Converts a node's configuration, unless it has not applied it, or is still waiting for its first. */

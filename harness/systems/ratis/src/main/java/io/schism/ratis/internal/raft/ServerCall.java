@@ -23,7 +23,6 @@ import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 public final class ServerCall {
     private static final int MAX_PENDING_APPENDS = 1 << 16;
 
-    private final long initialIndex;
     private final Consumer<RaftMessage> messages;
     private final RaftMessage template;
     private final Map<AppendId, Long> appendTerms = new LinkedHashMap<>();
@@ -38,12 +37,10 @@ public final class ServerCall {
      * Creates the decoder.
      *
      * @param template the type, sender and receiver of the call's requests
-     * @param initialIndex the last index of a new node, which a vote request encodes like an empty log
      */
-    ServerCall(RaftMessage template, long initialIndex, Consumer<RaftMessage> messages) {
+    ServerCall(RaftMessage template, Consumer<RaftMessage> messages) {
         this.template = template;
         this.request = template;
-        this.initialIndex = initialIndex;
         this.messages = messages;
     }
 
@@ -121,7 +118,8 @@ public final class ServerCall {
         RaftMessage message =
                 newRequest(vote.getPreVote() ? MessageType.PRE_VOTE : MessageType.VOTE, vote.getCandidateTerm());
         TermIndexProto last = vote.getCandidateLastEntry();
-        return last.getTerm() == 0 ? message.at(0, initialIndex) : at(message, last);
+        // Ratis encodes an empty log as index 0 of term 0.
+        return last.getTerm() == 0 ? message.at(0, 0) : at(message, last);
     }
 
     private RaftMessage append(AppendEntriesRequestProto append) {

@@ -25,11 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicatedStoreTest {
     @Test
     void takesNoSnapshotWhileOneIsBeingInstalled(@TempDir Path directory) throws IOException {
-        try (RaftStorage storage = RaftStorage.newBuilder()
-                .setDirectory(directory.toFile())
-                .setOption(RaftStorage.StartupOption.FORMAT)
-                .setStorageFreeSpaceMin(SizeInBytes.ZERO)
-                .build()) {
+        try (RaftStorage storage = storageIn(directory)) {
             storage.initialize();
             ReplicatedStore store = new ReplicatedStore(unguarded(directory));
             store.initialize(serverWithOnlyAnId(), RaftGroupId.randomId(), storage);
@@ -42,6 +38,26 @@ class ReplicatedStoreTest {
         }
     }
 
+    @Test
+    void startsFromAnEntryThatALeaderCouldHaveWritten(@TempDir Path directory) throws IOException {
+        try (RaftStorage storage = storageIn(directory)) {
+            storage.initialize();
+            ReplicatedStore store = new ReplicatedStore(unguarded(directory));
+
+            store.initialize(serverWithOnlyAnId(), RaftGroupId.randomId(), storage);
+
+            assertThat(store.getLastAppliedTermIndex()).isEqualTo(TermIndex.valueOf(1, 0));
+        }
+    }
+
+    private static RaftStorage storageIn(Path directory) throws IOException {
+        return RaftStorage.newBuilder()
+                .setDirectory(directory.toFile())
+                .setOption(RaftStorage.StartupOption.FORMAT)
+                .setStorageFreeSpaceMin(SizeInBytes.ZERO)
+                .build();
+    }
+
     private static NodeOptions unguarded(Path directory) {
         List<String> arguments = new ArrayList<>(NodeOptions.of("n1", 1, 2, Map.of(), directory, Duration.ofSeconds(1))
                 .arguments());
@@ -52,11 +68,7 @@ class ReplicatedStoreTest {
     @Test
     void restoresTheSnapshotsThatAnInstallationMovedAway(@TempDir Path directory) throws IOException {
         Files.writeString(Files.createDirectories(directory.resolve("sm.tmp1")).resolve("snapshot.1_5"), "old");
-        try (RaftStorage storage = RaftStorage.newBuilder()
-                .setDirectory(directory.toFile())
-                .setOption(RaftStorage.StartupOption.FORMAT)
-                .setStorageFreeSpaceMin(SizeInBytes.ZERO)
-                .build()) {
+        try (RaftStorage storage = storageIn(directory)) {
             SnapshotGuard.recover(storage.getStorageDir());
             Files.writeString(
                     Files.createDirectories(directory.resolve("sm.tmp2")).resolve("snapshot.1_2"), "older");
@@ -78,11 +90,7 @@ class ReplicatedStoreTest {
                     case "getNextIndex" -> 24L;
                     default -> TermIndex.valueOf(1, 23);
                 });
-        try (RaftStorage storage = RaftStorage.newBuilder()
-                .setDirectory(directory.toFile())
-                .setOption(RaftStorage.StartupOption.FORMAT)
-                .setStorageFreeSpaceMin(SizeInBytes.ZERO)
-                .build()) {
+        try (RaftStorage storage = storageIn(directory)) {
             SnapshotGuard guard = new SnapshotGuard();
             guard.beforeInstall(storage.getStorageDir(), log);
             assertThat(flushIndexes).isEmpty();

@@ -75,11 +75,11 @@ final class RatisDecoderTest {
     }
 
     private ConnectionDecoder connection() {
-        return new RatisDecoder(true).connection(N1, new Node("n2"), messages::add);
+        return new RatisDecoder().connection(N1, new Node("n2"), messages::add);
     }
 
     private RaftProtocol.FileDecoder file(String name) {
-        return new RatisDecoder(true).file(N1, "group/current/" + name, content);
+        return new RatisDecoder().file(N1, "group/current/" + name, content);
     }
 
     @ParameterizedTest
@@ -92,7 +92,7 @@ final class RatisDecoderTest {
 
         assertThat(messages)
                 .containsExactly(
-                        RaftMessage.of(MessageType.PRE_VOTE, "n1", "n2", 2).at(0, 1),
+                        RaftMessage.of(MessageType.PRE_VOTE, "n1", "n2", 2).at(0, 0),
                         RaftMessage.of(MessageType.APPEND, "n1", "n2", 3)
                                 .at(2, 8)
                                 .withEntries(List.of(LogSegment.entry(ENTRY))),
