@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +23,10 @@ import java.util.stream.Collectors;
  * <p>That takes two files per thread. {@code stat} shows a thread that waits for a disk as asleep. {@code syscall} shows
  * a thread that has been woken as still blocked, until its core has handled the wake-up ({@code TASK_WAKING}). That cannot
  * happen if the observer shares a single core with the process, and {@code syscall} then suffices.
+ *
+ * <p>FUSE locks a file or directory during its sync, so a held sync also blocks other calls on it. The kernel does not
+ * show which lock a thread waits for. While a sync is held, a thread therefore counts as waiting once it has slept through
+ * {@link #SCANS_UNTIL_BLOCKED} scans, and until it runs again.
  */
 final class ThreadStates implements AutoCloseable {
     private static final Set<SystemCall> POLLS =
@@ -29,6 +34,9 @@ final class ThreadStates implements AutoCloseable {
     private static final Set<SystemCall> SLEEPS = EnumSet.of(SystemCall.NANOSLEEP, SystemCall.CLOCK_NANOSLEEP);
     private static final Set<SystemCall> LOCKS = EnumSet.of(SystemCall.FUTEX, SystemCall.RESTART_SYSCALL);
     private static final Set<SystemCall> SYNCS = EnumSet.of(SystemCall.FSYNC, SystemCall.FDATASYNC);
+    /** At least two seconds, far longer than a file operation takes. Unlike a clock, scans pause when the machine does. */
+    private static final int SCANS_UNTIL_BLOCKED = 2_000;
+
     private static final int NO_CALL = -2;
     private static final char RUNNABLE = 'R';
     private static final char DEAD = 'X';
@@ -46,6 +54,14 @@ final class ThreadStates implements AutoCloseable {
     private long idleAt = Long.MIN_VALUE;
 
     private boolean threadExited;
+
+    /** The threads that may be blocked behind a held sync, and the number of scans that found the same ones. */
+    private Sleepers sleepers = new Sleepers(0, Map.of());
+
+    private int scansAsleep;
+
+    /** The context switches of each thread, by its ID. They change whenever it has run. */
+    private record Sleepers(int heldSyncs, Map<Integer, List<String>> switches) {}
 
     private static final class Task implements AutoCloseable {
         final int id;
@@ -100,26 +116,52 @@ final class ThreadStates implements AutoCloseable {
     boolean idle(int heldSyncs) throws IOException {
         long before = tracer.cpuNanos();
         int syncs = 0;
+        int otherCalls = 0;
         for (int i = 0; i < threads.size(); i++) {
             Task thread = threads.get(i);
             thread.call = currentCall(thread);
             if (thread.isIn(SYNCS)) {
                 syncs++;
+            } else if (!thread.waits() && heldSyncs > 0 && thread.call != NO_CALL) {
+                otherCalls++;
             } else if (!thread.waits()) {
                 // It is the most likely one to be busy in the next scan too.
                 Collections.swap(threads, 0, i);
                 return false;
             }
         }
-        if (syncs > heldSyncs
+        if (((syncs > heldSyncs || otherCalls > 0) && !blockedBehind(heldSyncs))
                 || (!sharesCore && threads.stream().anyMatch(thread -> state(thread) == RUNNABLE))
                 || findThreads()
                 || tracer.cpuNanos() != before) {
             return false;
         }
-        idleAt = syncs == 0 ? before : Long.MIN_VALUE;
+        boolean blocked = syncs + otherCalls > 0;
+        idleAt = blocked ? Long.MIN_VALUE : before;
         // A runtime with green threads notices a blocked system call only when its monitor thread wakes up.
-        return syncs == 0 || !interrupt(SLEEPS);
+        return !blocked || !interrupt(SLEEPS);
+    }
+
+    /** Returns whether the threads that seem busy have slept for so long that they must be waiting for a held sync. */
+    private boolean blockedBehind(int heldSyncs) {
+        if (heldSyncs == 0) {
+            return false;
+        }
+        Sleepers current = new Sleepers(
+                heldSyncs,
+                threads.stream()
+                        .filter(thread -> !thread.waits())
+                        .collect(Collectors.toMap(thread -> thread.id, this::contextSwitches)));
+        scansAsleep = current.equals(sleepers) ? scansAsleep + 1 : 0;
+        sleepers = current;
+        return scansAsleep >= SCANS_UNTIL_BLOCKED;
+    }
+
+    private List<String> contextSwitches(Task thread) {
+        return read(thread, "status")
+                .lines()
+                .filter(line -> line.contains("ctxt_switches"))
+                .toList();
     }
 
     /** Returns whether it is certain that no thread has run since the process was last found idle. */

@@ -38,8 +38,8 @@ class SteppedProcessIT {
         Path socket = directory.resolve("echo");
         try (ServerSocketChannel listener =
                         ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket));
-                SteppedProcess process =
-                        SteppedProcess.start(echoServer(socket), directory, directory.resolve("log"), CLOCK_NANOS)) {
+                SteppedProcess process = SteppedProcess.start(
+                        java(EchoServer.class, socket), directory, directory.resolve("log"), CLOCK_NANOS)) {
             process.awaitIdle(() -> 0);
             assertThat(process.exitStatus()).isEmpty();
             try (SocketChannel channel = listener.accept()) {
@@ -79,17 +79,11 @@ class SteppedProcessIT {
         }
     }
 
-    private static LaunchSpec echoServer(Path socket) {
+    static LaunchSpec java(Class<?> main, Path argument) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classPath = System.getProperty("java.class.path");
         return new LaunchSpec(
-                List.of(
-                        java,
-                        "-Xint",
-                        "-XX:+UseSerialGC",
-                        "-XX:-UsePerfData",
-                        EchoServer.class.getName(),
-                        socket.toString()),
+                List.of(java, "-Xint", "-XX:+UseSerialGC", "-XX:-UsePerfData", main.getName(), argument.toString()),
                 Map.of("CLASSPATH", classPath));
     }
 }
