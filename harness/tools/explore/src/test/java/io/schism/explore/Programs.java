@@ -3,6 +3,7 @@ package io.schism.explore;
 import io.schism.api.system.EmbeddedNode;
 import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -119,6 +120,24 @@ public final class Programs {
             // Only a step moves the clock.
         }
         say("done");
+    }
+
+    public static void retries(Path data) throws IOException {
+        AtomicBoolean synced = new AtomicBoolean();
+        retryOnNewThread(synced);
+        try (FileChannel file =
+                FileChannel.open(data.resolve("file"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            file.force(true);
+        }
+        synced.set(true);
+    }
+
+    private static void retryOnNewThread(AtomicBoolean synced) {
+        if (synced.get()) {
+            System.out.print("done");
+        } else {
+            new Thread(() -> retryOnNewThread(synced)).start();
+        }
     }
 
     public static void polls(Path data) {

@@ -117,7 +117,7 @@ public final class FileCalls {
     /** A file that was opened in an unknown way may be any file of the disk. */
     private static void beforeSync(@Nullable FileChannel channel) throws IOException {
         VirtualProcess process = Strand.require().process;
-        process.await(process.syncGate.get());
+        process.await(process.beginSync());
         if (process.disk != null && (channel == null || !process.disk.owns(channel))) {
             process.disk.syncAll();
         }

@@ -47,10 +47,19 @@ public final class VirtualProcess implements ControlledProcess {
     /** Far more than any reaction needs, so the strands are waking each other without end. */
     private static final int MAX_TURNS = 50_000;
 
+    /**
+     * After this many turns while a thread is parked or a sync is held, the strands are retrying until that ends. They then
+     * count as idle, like a single strand in a busy wait.
+     */
+    private static final int MAX_TURNS_WHILE_HELD = 2_000;
+
+    /** How many turns such strands get for each later input. They take them in order, so the input is still handled. */
+    private static final int TURNS_PER_RETRY = 200;
+
     final Preemption preemption = new Preemption();
     final RewritingLoader loader;
     final CarrierPool carriers = new CarrierPool();
-    final Supplier<BooleanSupplier> syncGate;
+
     final Map<String, String> properties = new HashMap<>();
     final IdentityHashMap<Thread, Strand> threads = new IdentityHashMap<>();
 
@@ -76,6 +85,7 @@ public final class VirtualProcess implements ControlledProcess {
     /** Whether the running strand must stop in its next loop, so that it cannot disturb later episodes. */
     volatile boolean overdue;
 
+    private final Supplier<BooleanSupplier> syncGate;
     private final Path logFile;
     private final ByteArrayOutputStream logged = new ByteArrayOutputStream();
     private final PrintStream log = new PrintStream(logged, false, StandardCharsets.UTF_8);
@@ -88,6 +98,13 @@ public final class VirtualProcess implements ControlledProcess {
     private final Thread engine = Thread.currentThread();
     private @Nullable Object node;
     private int turns;
+
+    /** Whether the last reaction was cut short; see {@link #MAX_TURNS_WHILE_HELD}. */
+    private boolean retrying;
+
+    /** The conditions under which the pending syncs may proceed. */
+    private final List<BooleanSupplier> syncs = new ArrayList<>();
+
     private long horizon;
     private long alarmCount;
     private OptionalInt exitStatus = OptionalInt.empty();
@@ -216,6 +233,19 @@ public final class VirtualProcess implements ControlledProcess {
         alarms.add(new Alarm(time, alarmCount++, action));
     }
 
+    /** Begins a sync, and returns the condition under which it may proceed. */
+    BooleanSupplier beginSync() {
+        BooleanSupplier released = syncGate.get();
+        syncs.removeIf(BooleanSupplier::getAsBoolean);
+        syncs.add(released);
+        return released;
+    }
+
+    /** Returns whether the schedule keeps a strand from continuing. */
+    private boolean holdsStrand() {
+        return !preemption.parked().isEmpty() || !syncs.stream().allMatch(BooleanSupplier::getAsBoolean);
+    }
+
     boolean unwinding() {
         return state == State.UNWINDING;
     }
@@ -228,6 +258,10 @@ public final class VirtualProcess implements ControlledProcess {
             return waiting.isEmpty() ? null : waiting.remove(waiting.size() - 1);
         }
         while (state == State.RUNNING && ++turns < MAX_TURNS) {
+            if (turns > (retrying ? TURNS_PER_RETRY : MAX_TURNS_WHILE_HELD) && holdsStrand()) {
+                retrying = true;
+                break;
+            }
             while (!alarms.isEmpty() && alarms.element().time() <= now) {
                 alarms.remove().action().run();
             }
@@ -240,6 +274,7 @@ public final class VirtualProcess implements ControlledProcess {
                 earliest = Math.min(earliest, strand.deadline());
             }
             if (earliest > horizon) {
+                retrying = false;
                 break;
             }
             now = earliest;

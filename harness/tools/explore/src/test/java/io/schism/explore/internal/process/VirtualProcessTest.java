@@ -136,6 +136,20 @@ class VirtualProcessTest {
     }
 
     @Test
+    void threadsThatRetryBehindAHeldSyncOrAParkedThreadAreIdle() throws IOException {
+        syncsProceed = false;
+        VirtualProcess process = start("retries");
+        assertThat(afterOneSecond(process)).isEmpty();
+
+        process.preemption().arm("Programs.retries:set", 0);
+        syncsProceed = true;
+        assertThat(afterOneSecond(process)).isEmpty();
+
+        process.preemption().resume("");
+        assertThat(afterOneSecond(process)).isEqualTo("done");
+    }
+
+    @Test
     void anExitEndsOnlyTheProcess() throws IOException {
         assertThat(start("exits").exitStatus()).hasValue(74);
         assertThat(output()).isEmpty();
