@@ -238,6 +238,11 @@ public final class Anomaly {
         return SystemFailure.of(id);
     }
 
+    /** Returns what tells this system failure from others of its kind; empty if it has no signature or is no such failure. */
+    public Optional<SystemFailure.Signature> signature() {
+        return systemFailure().flatMap(kind -> kind.signatureIn(id));
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Anomaly anomaly && id.equals(anomaly.id);

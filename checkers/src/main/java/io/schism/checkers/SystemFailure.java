@@ -3,6 +3,8 @@ package io.schism.checkers;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The ways in which a system fails other than by a consistency anomaly. Each makes a run invalid.
@@ -32,6 +34,33 @@ public enum SystemFailure {
     SystemFailure(String id, String label) {
         this.id = id;
         this.label = label;
+    }
+
+    /**
+     * What all occurrences of one failure have in common. Immutable.
+     *
+     * @param error what went wrong, without values, such as {@code panic: entry _ is missing}
+     * @param function where it went wrong, such as {@code store.Log.Read}; empty if that is not known
+     */
+    public record Signature(String error, String function) {
+
+        private static final Pattern WITH_FUNCTION = Pattern.compile("(.*) in (\\S+\\.\\S+)");
+
+        /** Returns the form that {@link SystemFailure#anomaly(String)} takes. */
+        @Override
+        public String toString() {
+            return function.isEmpty() ? error : error + " in " + function;
+        }
+    }
+
+    /** Returns the signature in an anomaly id of this kind, if it has one. */
+    Optional<Signature> signatureIn(String anomaly) {
+        if (!anomaly.endsWith(")")) {
+            return Optional.empty();
+        }
+        String text = anomaly.substring((id + " (").length(), anomaly.length() - 1);
+        Matcher parts = Signature.WITH_FUNCTION.matcher(text);
+        return Optional.of(parts.matches() ? new Signature(parts.group(1), parts.group(2)) : new Signature(text, ""));
     }
 
     /** Returns the kind of failure that an anomaly id denotes, or empty for a consistency anomaly. */

@@ -255,6 +255,23 @@ class LockStepIT {
     }
 
     @Test
+    void namesAFailedRestartAfterItsPanicEvenIfTheProcessHangs() throws IOException {
+        Path wrapper = Files.writeString(directory.resolve("etcd"), """
+                #!/bin/sh
+                case "$*" in *--name=n2*)
+                    if [ -d n2/member ]; then echo 'panic: entry 7 is missing'; exec sleep 600; fi
+                esac
+                exec etcd "$@"
+                """);
+        assertThat(wrapper.toFile().setExecutable(true)).isTrue();
+
+        JsonNode result = run(1, "replay " + schedule("voters=3", "crash n2\nheal") + " --binary " + wrapper);
+
+        assertThat(result.toString()).contains("failed-restart (panic: entry _ is missing)");
+        run(0, "replay " + schedule("voters=3", "crash n3\nheal") + " --binary " + wrapper);
+    }
+
+    @Test
     void rejectsWhatItCannotHonor() throws IOException {
         assertUsageError("explore --system etcd --set tls=mutual", "--set tls is not supported in lock-step");
         assertUsageError("explore --system etcd --against ./missing", "the reference ./missing cannot be used");

@@ -100,6 +100,9 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
         public void start(Context context) throws IOException {
             flaw = context.setting("flaw");
             Path file = context.data().resolve("log");
+            if (flaw.startsWith("unreadable_") && Files.exists(file)) {
+                throw new IllegalStateException("cannot open the log", new IOException(flaw + " at offset 12"));
+            }
             log = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             log.force(true);
             try (FileChannel directory = FileChannel.open(context.data())) {

@@ -1,5 +1,6 @@
 package io.schism.api.spi.process;
 
+import io.schism.checkers.SystemFailure;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -26,6 +27,7 @@ public record CrashReport(Severity severity, String message, String frame, List<
     }
 
     private static final int MAX_MESSAGES_AFTER_ERROR = 20;
+    private static final String CAUSED_BY = "Caused by: ";
     private static final int LINES_BEFORE = 3;
     private static final int LINES_AFTER = 25;
     private static final int MAX_LINE_LENGTH = 1_000;
@@ -122,7 +124,7 @@ public record CrashReport(Severity severity, String message, String frame, List<
         // The root cause of a Java exception can follow any number of frames.
         Stream<String> causes = log.stream()
                 .skip(end)
-                .filter(later -> later.startsWith("Caused by: "))
+                .filter(later -> later.startsWith(CAUSED_BY))
                 .limit(LINES_AFTER);
         List<String> lines = Stream.concat(log.subList(Math.max(0, index - LINES_BEFORE), end).stream(), causes)
                 .map(CrashReport::printable)
@@ -143,10 +145,21 @@ public record CrashReport(Severity severity, String message, String frame, List<
                 .orElse("");
     }
 
-    /** Returns what all occurrences of this error share: the message without its values, and the function. */
+    /** Returns what all occurrences of this error share: the message and its root cause without values, and the function. */
     public String signature() {
+        // Java wraps many different errors in one message, such as "failed to open the log".
+        String cause = lines.stream()
+                .dropWhile(line -> !namesError(line))
+                .filter(line -> line.startsWith(CAUSED_BY))
+                .map(line -> ", caused by " + withoutValues(line.substring(CAUSED_BY.length())))
+                .reduce("", (outer, inner) -> inner);
+        return new SystemFailure.Signature(withoutValues(message) + cause, frame).toString();
+    }
+
+    /** Returns the start of an error message, with an underscore for each value that differs between occurrences. */
+    public static String withoutValues(String message) {
         String text = VARIABLE.matcher(message).replaceAll("_").replaceAll("_(?:[ :,]*+_)++", "_");
-        return truncate(text, MAX_SIGNATURE_LENGTH) + (frame.isEmpty() ? "" : " in " + frame);
+        return truncate(text, MAX_SIGNATURE_LENGTH);
     }
 
     /** Returns a log line without control characters, and cut to a readable length. */

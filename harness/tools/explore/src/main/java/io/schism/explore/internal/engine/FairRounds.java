@@ -1,11 +1,9 @@
 package io.schism.explore.internal.engine;
 
-import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.Formats;
-import io.schism.explore.internal.process.ControlledProcess;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
@@ -137,11 +135,20 @@ final class FairRounds {
         return accepts ? otherwise : StallKind.REFUSING_MEMBER;
     }
 
-    /** Ends the episode with a stall, which a clause such as {@code no write succeeded} describes. */
+    /**
+     * Ends the episode with a stall, which a clause such as {@code no write succeeded} describes. If a node has logged a
+     * fatal error, its crash is reported instead.
+     */
     void reportStall(StallKind kind, List<Node> nodes, String clause) throws IOException {
+        for (SteppedNode node : stepper.running()) {
+            NodeExits.recordFatalError(cluster, node);
+        }
+        if (cluster.failures.stream().anyMatch(failure -> failure.kind() == SystemFailure.CRASH)) {
+            return;
+        }
         List<LoggedError> errors = new ArrayList<>();
         List<String> log = new ArrayList<>();
-        String cause = "";
+
         for (Node node : nodes) {
             List<LoggedError> logged = exceptionsOf(node);
             // The report supplies the heading of the first node.
@@ -150,11 +157,6 @@ final class FairRounds {
             }
             logged.forEach(error -> log.add((error.duringHeal() ? "during" : "before") + " the heal: " + error.text()));
             errors.addAll(logged);
-            Optional<CrashReport> fatal = fatalErrorOf(node);
-            if (fatal.isPresent() && cause.isEmpty()) {
-                cause = "; " + node + " had logged " + fatal.get().message();
-                log.addAll(fatal.get().lines());
-            }
         }
         log.addAll(cluster.threads.contention());
         cluster.failures.add(new Incident.Failed(
@@ -163,7 +165,7 @@ final class FairRounds {
                 (count() < MAX_ROUNDS ? StallKind.MESSAGE_LOOP : kind).signature(),
                 nodes.stream().map(Node::name).toList(),
                 clause + " in " + Formats.count(count(), "heartbeat interval")
-                        + ", although every message was delivered" + cause,
+                        + ", although every message was delivered",
                 Incident.NodeFacts.NONE.withErrors(errors),
                 log));
     }
@@ -176,17 +178,5 @@ final class FairRounds {
         String all = cluster.output(node.get(), node.get().logOffset);
         String during = cluster.output(node.get(), Math.max(node.get().logOffset, logOffsets.getOrDefault(name, 0L)));
         return StallLog.exceptions(all.substring(0, Math.max(0, all.length() - during.length())), during);
-    }
-
-    /** A program can block while it cleans up after a fatal error, instead of exiting. */
-    private Optional<CrashReport> fatalErrorOf(Node name) throws IOException {
-        Optional<SteppedNode> node =
-                cluster.find(name).filter(found -> found.process instanceof ControlledProcess.Native);
-        return node.isEmpty()
-                ? Optional.empty()
-                : CrashReport.in(cluster.output(node.get(), node.get().logOffset)
-                                .lines()
-                                .toList())
-                        .filter(report -> report.severity() == CrashReport.Severity.FATAL);
     }
 }

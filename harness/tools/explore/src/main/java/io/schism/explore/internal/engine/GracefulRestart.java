@@ -38,13 +38,12 @@ final class GracefulRestart {
                     node.name() + " did not finish its shutdown in " + Formats.count(MAX_TICKS, "heartbeat interval"),
                     List.of()));
         } else if (node.running() && !shutdown.succeeded()) {
+            String error = CrashReport.printable(shutdown.response.get().error().orElseThrow());
             cluster.failures.add(cluster.log.failure(
                     SystemFailure.FAILED_RESTART,
-                    "shutdown",
+                    "shutdown, " + CrashReport.withoutValues(error),
                     node.name(),
-                    "the shutdown of " + node.name() + " failed with "
-                            + CrashReport.printable(
-                                    shutdown.response.get().error().orElseThrow()),
+                    "the shutdown of " + node.name() + " failed with " + error,
                     List.of()));
         } else if (node.running()) {
             cluster.log.milestone(node.name() + " restarted");

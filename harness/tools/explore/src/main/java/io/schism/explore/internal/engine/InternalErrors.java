@@ -21,7 +21,6 @@ import java.util.regex.Pattern;
 public final class InternalErrors {
     private static final int MAX_FRAMES = 20;
 
-    private static final String THROWN_IN = " in ";
     private static final String HARNESS = "io.schism.";
     private static final Pattern EXCEPTION =
             Pattern.compile("\\b(?:[a-z]\\w*+\\.)++([A-Z][\\w$]*+)(?<=Exception|Error)");
@@ -48,7 +47,7 @@ public final class InternalErrors {
         }
     }
 
-    /** Returns the first error of each signature, which consists of its type and the class that threw it. */
+    /** Returns the first error of each signature, which consists of its type and the method that threw it. */
     static Map<String, CrashReport> in(String log) {
         Map<String, CrashReport> errors = new LinkedHashMap<>();
         List<String> lines = log.lines().toList();
@@ -67,25 +66,30 @@ public final class InternalErrors {
                 CrashReport.in(trace)
                         .filter(report ->
                                 report.frame().contains(".") && !report.frame().startsWith(HARNESS))
-                        .ifPresent(report ->
-                                errors.putIfAbsent(thrown.group(1) + THROWN_IN + classOf(report.frame()), report));
+                        .ifPresent(report -> errors.putIfAbsent(
+                                new SystemFailure.Signature(thrown.group(1), methodOf(report.frame())).toString(),
+                                report));
             }
         }
         return errors;
     }
 
-    /** Returns whether both anomalies are internal errors that differ at most in the class that threw them. */
+    /** Returns whether both anomalies are internal errors that differ at most in the method that threw them. */
     public static boolean haveSameType(Anomaly one, Anomaly other) {
         return one.systemFailure().equals(Optional.of(SystemFailure.INTERNAL_ERROR))
-                && other.id().startsWith(one.id().split(THROWN_IN, 2)[0] + THROWN_IN);
+                && one.systemFailure().equals(other.systemFailure())
+                && one.signature()
+                        .map(SystemFailure.Signature::error)
+                        .equals(other.signature().map(SystemFailure.Signature::error));
     }
 
     private static boolean isFrame(String line) {
         return line.startsWith("\tat ");
     }
 
-    private static String classOf(String frame) {
-        String name = frame.substring(0, frame.lastIndexOf('.'));
-        return name.substring(name.lastIndexOf('.') + 1);
+    /** Returns a frame without its package. A lambda counts as the method that contains it. */
+    private static String methodOf(String frame) {
+        int endOfPackage = frame.lastIndexOf('.', frame.lastIndexOf('.') - 1);
+        return frame.substring(endOfPackage + 1).replace(".lambda$", ".");
     }
 }

@@ -7,7 +7,6 @@ import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Message;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.RaftProtocol;
-import io.schism.checkers.SystemFailure;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.core.spi.protocol.DiskEvents;
@@ -37,7 +36,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /**
  * The processes of one episode. Each method gives one node an input, and returns when the node is idle again and its
@@ -45,8 +43,8 @@ import java.util.regex.Pattern;
  */
 final class SteppedCluster implements LockStep.Host, AutoCloseable {
     static final int KILLED = 128 + 9;
-    private static final Pattern EXHAUSTED =
-            Pattern.compile("(?i)no space left on device|cannot allocate memory|out of memory|too many open files");
+    /** Far more syncs and requests to its peers than a node makes in response to one input. */
+    private static final int MAX_WAITS_PER_INPUT = 10_000;
 
     /** A restart takes time, because servers derive their request IDs from the time at which they start. */
     private static final Duration RESTART_TIME = Duration.ofSeconds(1);
@@ -72,7 +70,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     private final ClassLoading loading;
     private final boolean onDisks;
 
-    private final LockStep.Driver driver;
+    final LockStep.Driver driver;
     private final RaftProtocol.Decoder decoder;
     private final DiskEvents diskEvents = new DiskEvents();
     private final Map<Node, SteppedNode> nodes = new LinkedHashMap<>();
@@ -148,10 +146,13 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         if (!driver.start(node.name(), running)) {
             return false;
         }
+        node.restarting = node.started;
         node.started = true;
         node.rejoins = false;
         node.stopped = false;
         settle(node);
+        NodeExits.recordFatalError(this, node);
+        node.restarting = false;
         if (node.running()) {
             node.gate.enable();
         }
@@ -356,9 +357,10 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             return;
         }
         reacting = node.name();
+        int waits = 0;
         while (true) {
             do {
-                awaitIdle(node, process);
+                awaitIdle(node, process, ++waits);
             } while (driver.poll());
             threads.observe(node);
             recordOutput();
@@ -376,7 +378,8 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         if (crashPoint.isPresent()) {
             crashedAt(node, crashPoint.get());
         } else if (process.exitStatus().isPresent()) {
-            exited(node, process.exitStatus().getAsInt());
+            kill(node);
+            NodeExits.record(this, node, process.exitStatus().getAsInt());
         }
     }
 
@@ -391,7 +394,10 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                 + CrashReport.printable(operation.path()));
     }
 
-    private static void awaitIdle(SteppedNode node, ControlledProcess process) throws IOException {
+    private static void awaitIdle(SteppedNode node, ControlledProcess process, int waits) throws IOException {
+        if (waits > MAX_WAITS_PER_INPUT) {
+            throw new IOException("cannot step " + node.name() + ": it kept syncing or sending after a single input");
+        }
         try {
             process.awaitIdle();
         } catch (IOException e) {
@@ -439,37 +445,6 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         }
     }
 
-    private void exited(SteppedNode node, int status) throws IOException {
-        kill(node);
-        log.reacted("exits");
-        String output = output(node, node.logOffset);
-        Optional<CrashReport> report = CrashReport.in(output.lines().toList());
-        String message = node.name() + " exited with status " + status
-                + report.map(found -> ": " + found.message()).orElse("");
-        if (status == KILLED || EXHAUSTED.matcher(message).find()) {
-            throw new IOException(message + ", which the machine may have caused; check its memory and /dev/shm");
-        }
-        if (status <= 1 && node.removalRequested && driver.exitedAfterRemoval(output)) {
-            log.milestone(node.name() + " left the cluster");
-            return;
-        }
-        if (status == 0 && driver.startsBeforeAddition() && (node.removalRequested || !voters.contains(node.name()))) {
-            // It believes that it is no member, which a new one may wrongly conclude. It can join again.
-            log.shutdowns += node.removalRequested ? 0 : 1;
-            log.milestone(node.name() + " shut itself down");
-            node.rejoins = true;
-            return;
-        }
-        failures.add(new Incident.Failed(
-                log.now(),
-                SystemFailure.CRASH,
-                report.map(CrashReport::signature).orElse("status " + status),
-                List.of(node.name().name()),
-                message,
-                Incident.NodeFacts.exited(status),
-                report.map(CrashReport::lines).orElse(List.of())));
-    }
-
     /** Returns how many bytes a node has logged. */
     long outputSize(SteppedNode node) {
         return workspace.log(node.name()).toFile().length();
@@ -477,6 +452,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     /** Returns what a node has logged, from an offset in bytes on. */
     String output(SteppedNode node, long offset) throws IOException {
+        if (outputSize(node) == 0) {
+            return "";
+        }
         try (InputStream in = Files.newInputStream(workspace.log(node.name()))) {
             in.skipNBytes(offset);
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);

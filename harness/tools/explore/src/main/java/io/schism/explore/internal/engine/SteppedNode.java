@@ -33,6 +33,9 @@ public final class SteppedNode {
 
     boolean started;
 
+    /** Whether it is starting, and has run before. */
+    boolean restarting;
+
     /** Whether it has shut itself down, and a {@code join} step starts it again. */
     boolean rejoins;
 

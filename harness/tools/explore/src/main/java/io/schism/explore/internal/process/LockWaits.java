@@ -82,7 +82,7 @@ public final class LockWaits {
         return new Blocked(
                 frames.stream()
                         .findFirst()
-                        .map(frame -> frame.getClassName().replaceFirst(".*\\.", "") + "."
+                        .map(frame -> frame.getClassName().replaceAll(".*\\.|\\$\\d+", "") + "."
                                 + SiteMarker.stableName(frame.getMethodName()))
                         .orElse("unknown"),
                 stack);

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class InternalErrorsTest {
     @Test
-    void selectsTheProgrammingErrorsOfTheLibraryByTheClassThatThrewThem() {
+    void selectsTheProgrammingErrorsOfTheLibraryByTheMethodThatThrewThem() {
         String log = """
                 WARN org.raft.Peer - send failed
                 java.io.IOException: java.lang.IllegalStateException: 6 -> 4
@@ -25,6 +25,6 @@ class InternalErrorsTest {
                 """;
 
         assertThat(InternalErrors.in(log))
-                .containsOnlyKeys("IllegalStateException in Index", "NullPointerException in Log$Segment");
+                .containsOnlyKeys("IllegalStateException in Index.raise", "NullPointerException in Log$Segment.load");
     }
 }

@@ -43,7 +43,7 @@ class SettlingTest {
         "mute-follower, settle, no-progress (unanswered read)",
         "mute-admin, compact n1; settle, no-progress (unanswered administration)",
         "mute-admin, restart n2, no-progress (shutdown)",
-        "failing-admin, restart n2, failed-restart (shutdown)",
+        "failing-admin, restart n2, 'failed-restart (shutdown, java.lang.UnsupportedOperationException)'",
         "unready, settle, no-progress (no read)",
         "idle-admin, remove n1 n3; settle, impossible-response (removal without effect)",
         "idle-admin, transfer n1 n2; heal, impossible-response (transfer without effect)",

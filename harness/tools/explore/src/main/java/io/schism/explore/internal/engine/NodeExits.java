@@ -1,0 +1,96 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.spi.process.CrashReport;
+import io.schism.checkers.SystemFailure;
+import io.schism.explore.internal.process.ControlledProcess;
+import io.schism.results.Incident;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Decides whether the end of a node's process is a failure, and names the failure after its cause. */
+final class NodeExits {
+
+    private static final Pattern EXHAUSTED =
+            Pattern.compile("(?i)no space left on device|cannot allocate memory|out of memory|too many open files");
+
+    private NodeExits() {}
+
+    /**
+     * Records the exit of a node.
+     *
+     * @throws IOException if the machine may have caused it
+     */
+    static void record(SteppedCluster cluster, SteppedNode node, int status) throws IOException {
+        EpisodeLog log = cluster.log;
+        log.reacted("exits");
+        String output = cluster.output(node, node.logOffset);
+        Optional<CrashReport> report = CrashReport.in(output.lines().toList());
+        String message = node.name() + " exited with status " + status
+                + report.map(found -> ": " + found.message()).orElse("");
+        if (status == SteppedCluster.KILLED || EXHAUSTED.matcher(message).find()) {
+            throw machineFailure(message);
+        }
+        if (status <= 1 && node.removalRequested && cluster.driver.exitedAfterRemoval(output)) {
+            log.milestone(node.name() + " left the cluster");
+        } else if (status == 0
+                && cluster.startsBeforeAddition()
+                && (node.removalRequested || !cluster.voters.contains(node.name()))) {
+            // It believes that it is no member, which a new one may wrongly conclude. It can join again.
+            log.shutdowns += node.removalRequested ? 0 : 1;
+            log.milestone(node.name() + " shut itself down");
+            node.rejoins = true;
+        } else {
+            cluster.failures.add(new Incident.Failed(
+                    log.now(),
+                    kindOf(node),
+                    report.filter(found -> found.severity() != CrashReport.Severity.NONE)
+                            .map(CrashReport::signature)
+                            .orElse("exit status " + status),
+                    List.of(node.name().name()),
+                    message,
+                    Incident.NodeFacts.exited(status),
+                    report.map(CrashReport::lines).orElse(List.of())));
+        }
+    }
+
+    /**
+     * Treats a running program as exited if it has logged a fatal error. It can block while it cleans up after one, not
+     * least because its clock stands still.
+     *
+     * @throws IOException if the machine may have caused the error
+     */
+    static void recordFatalError(SteppedCluster cluster, SteppedNode node) throws IOException {
+        if (!(node.process instanceof ControlledProcess.Native)) {
+            return;
+        }
+        String output = cluster.output(node, node.logOffset);
+        Optional<CrashReport> fatal = CrashReport.in(output.lines().toList())
+                .filter(report -> report.severity() == CrashReport.Severity.FATAL);
+        if (fatal.isEmpty() || (node.removalRequested && cluster.driver.exitedAfterRemoval(output))) {
+            return;
+        }
+        String message =
+                node.name() + " stopped after a fatal error: " + fatal.get().message();
+        if (EXHAUSTED.matcher(message).find()) {
+            throw machineFailure(message);
+        }
+        cluster.kill(node);
+        cluster.log.reacted("exits");
+        cluster.failures.add(cluster.log.failure(
+                kindOf(node),
+                fatal.get().signature(),
+                node.name(),
+                message,
+                fatal.get().lines()));
+    }
+
+    private static SystemFailure kindOf(SteppedNode node) {
+        return node.restarting ? SystemFailure.FAILED_RESTART : SystemFailure.CRASH;
+    }
+
+    private static IOException machineFailure(String message) {
+        return new IOException(message + ", which the machine may have caused; check its memory and /dev/shm");
+    }
+}
