@@ -8,7 +8,9 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.FailureStory;
+import io.schism.explore.internal.run.Investigation;
 import io.schism.explore.internal.run.LockStepTarget;
+import io.schism.explore.internal.run.SavedSchedule;
 import io.schism.explore.internal.run.ScheduleReplay;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
@@ -113,7 +115,7 @@ public final class Explorer {
         return this;
     }
 
-    /** Sets the further time for shrinking a failure, and for extending it to harm. */
+    /** Sets the further time for comparing and shrinking failures, and for extending one to harm. */
     public Explorer shrinkLimit(Duration limit) {
         shrinkLimit = limit;
         return this;
@@ -153,12 +155,12 @@ public final class Explorer {
                                     Optional.empty()),
                             line -> {})
                     .execute();
-            Optional<Exploration.Saved> saved = result.found().map(Exploration.Found::reproducer);
+            Optional<SavedSchedule> saved = result.found().map(Investigation::reproducer);
             return requireValid(
                     result.outcome(),
                     ", seed " + seed,
-                    saved.map(Exploration.Saved::story),
-                    saved.map(Exploration.Saved::file));
+                    saved.map(SavedSchedule::story),
+                    saved.map(SavedSchedule::file));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

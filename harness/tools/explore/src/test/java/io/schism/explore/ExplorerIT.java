@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.system.NodeIsolation;
+import io.schism.results.ReferenceComparison;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,9 +92,29 @@ class ExplorerIT {
                 .explore();
 
         assertThat(run.resolve("old-1.schedule")).exists();
-        assertThat(Json.object(Files.readString(run.resolve("verdict.json")))).containsEntry("verdict", "invalid");
+        assertThat(Json.object(Files.readString(run.resolve("verdict.json")))).containsEntry("verdict", "valid");
+        assertThat(Files.readString(run.resolve("report.html")))
+                .contains("Comparison with the reference", "old-1.schedule")
+                .doesNotContain("First new violation");
+        ReferenceComparison comparison = Json.readFile(run.resolve(ReferenceComparison.FILE), ReferenceComparison.class)
+                .orElseThrow();
+        assertThatThrownBy(() -> Explorer.of(new Forgetful()).runs(directory).replay(run.resolve("old-1.schedule")))
+                .hasMessageContaining(comparison.old().get(0).message());
         assertThatThrownBy(oneEpisode(NodeIsolation.ON_FAILURE, "amnesia").against(release)::explore)
                 .hasMessageStartingWith("INVALID");
+    }
+
+    @Test
+    void aReplayDescribesTheViolationThatItsScheduleShows() throws IOException {
+        String schedule = "system toy-store\ncluster voters=1\n%s\nwrite n1\ncrash n1\nread n1\ncheck-logs\n";
+        Path plain = Files.writeString(directory.resolve("plain.schedule"), schedule.formatted(""));
+        Path named = Files.writeString(
+                directory.resolve("named.schedule"),
+                schedule.formatted("shows 4 internal-error (IllegalStateException in assert_amnesia)"));
+        Explorer explorer = oneEpisode(NodeIsolation.ON_FAILURE, "assert_amnesia");
+
+        assertThatThrownBy(() -> explorer.replay(plain)).hasMessageContaining("Stale read");
+        assertThatThrownBy(() -> explorer.replay(named)).hasMessageContaining("n1 logged");
     }
 
     @Test

@@ -77,7 +77,8 @@ public final class Report {
                 Optional.of(verdict),
                 directory.readBugLabel(),
                 directory.readCards().stream().findFirst(),
-                directory.readSteps());
+                directory.readSteps(),
+                ComparisonSection.read(run.info(), directory));
         MergedLog logs = logs(run, directory, logFormat, MAX_LOG_BYTES);
         long violation =
                 run.result() == null ? -1 : run.result().firstViolationTime().orElse(-1);
@@ -101,7 +102,11 @@ public final class Report {
 
     /** What a run has stored about its failures. */
     private record Stored(
-            Optional<RunVerdict> verdict, Optional<BugLabel> bug, Optional<Failure.Card> card, List<String> steps) {}
+            Optional<RunVerdict> verdict,
+            Optional<BugLabel> bug,
+            Optional<Failure.Card> card,
+            List<String> steps,
+            Optional<ComparisonSection> comparison) {}
 
     /** A page, and the maximum number of evidence sections with which it was rendered. */
     private record Fitted(String html, int sections) {}
@@ -126,7 +131,7 @@ public final class Report {
         return withoutLogs(
                         run,
                         directory,
-                        new Stored(Optional.empty(), Optional.empty(), Optional.empty(), List.of()),
+                        new Stored(Optional.empty(), Optional.empty(), Optional.empty(), List.of(), Optional.empty()),
                         CrashPointTable.EMPTY,
                         TraceExcerpt.of(run, Optional.empty()))
                 .html();
@@ -195,6 +200,7 @@ public final class Report {
                 bug.filter(label -> label.confirmed() || headline.verdict().equals(Verdict.INVALID.id()))
                         .orElse(null),
                 stored.verdict().map(RunVerdict::decisions).orElse(List.of()),
+                stored.comparison().orElse(null),
                 card.orElse(null),
                 card.filter(lead -> !headline.reason().contains(lead.violation())
                                 || !lead.consequences().isEmpty())
@@ -352,6 +358,7 @@ public final class Report {
             String subheading,
             @Nullable BugLabel bug,
             List<Decision> decisions,
+            @Nullable ComparisonSection comparison,
             Failure.@Nullable Card card,
             boolean leadsWithCard,
             String issue,

@@ -3,6 +3,8 @@ package io.schism.core.internal.recognition;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.bugs.Violation;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import io.schism.results.Cause;
@@ -10,6 +12,7 @@ import io.schism.results.Failure;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
 import io.schism.results.spec.BugMatch;
 import io.schism.results.spec.BugMatch.After;
 import io.schism.results.spec.BugMatch.Logged;
@@ -76,6 +79,12 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
     /** Returns the bug to which a failure is attributed. */
     public Optional<KnownBug> behind(Failure failure) {
         return list.stream().filter(bug -> bug.id().equals(failure.bug())).findFirst();
+    }
+
+    /** Returns the first bug that explains a violation of a run whose record has the whole history. */
+    public Optional<KnownBug> behind(RunRecord run, Evidence evidence) {
+        Violation violation = new Surroundings(run, HistoryArchive.of(run.history()), system).violation(run, evidence);
+        return list.stream().filter(bug -> explains(bug, violation)).findFirst();
     }
 
     /** Excuses the broken rules that a bug explains by the trace alone, unless their total exceeds its limit. */

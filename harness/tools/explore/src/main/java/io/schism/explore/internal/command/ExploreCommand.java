@@ -1,7 +1,6 @@
 package io.schism.explore.internal.command;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
@@ -10,11 +9,10 @@ import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.ProgressLine;
 import io.schism.cli.spi.console.TestOptions;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.explore.internal.compare.Classifier;
 import io.schism.explore.internal.run.Exploration;
-import io.schism.explore.internal.run.Exploration.Found;
-import io.schism.explore.internal.run.Exploration.Saved;
+import io.schism.explore.internal.run.Investigation;
 import io.schism.explore.internal.run.LockStepTarget;
+import io.schism.explore.internal.run.SavedSchedule;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.ExtraSteps;
@@ -22,6 +20,7 @@ import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.results.Decision;
 import io.schism.results.ReferenceComparison;
+import io.schism.results.Status;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.Json;
@@ -66,7 +65,8 @@ public final class ExploreCommand extends LockStepCommand {
     @Option(
             names = "--shrink-limit",
             paramLabel = "TIME",
-            description = "Further time for shrinking a failure and extending it to harm (default: 60s).")
+            description =
+                    "Further time for comparing and shrinking failures, and for extending one to harm (default: 60s).")
     private Duration shrinkLimit = Duration.ofSeconds(60);
 
     @Option(
@@ -179,18 +179,18 @@ public final class ExploreCommand extends LockStepCommand {
                         command("replay", replayCommand(test, found.reproducer().file())));
     }
 
-    private void printFailure(Found found) {
-        Saved reproducer = found.reproducer();
+    private void printFailure(Investigation found) {
+        SavedSchedule reproducer = found.reproducer();
         row(
                 "steps",
-                Formats.count(reproducer.steps(), "step") + ", shrunk from " + reproducer.originalSteps()
+                Formats.count(reproducer.steps(), "step") + ", shrunk from " + found.originalSteps()
                         + (found.replays().isEmpty()
                                 ? "; not replayed"
                                 : "; " + found.confirmed() + " of "
                                         + found.replays().size() + " replays were the same"));
         new LockStepOutput(out()).steps(reproducer.lines());
         if (found.harm().isPresent()) {
-            Saved harm = found.harm().get();
+            SavedSchedule harm = found.harm().get();
             row("harm", harm.story().violation());
             command("", Formats.count(harm.steps(), "step") + " in " + harm.file());
         } else if (reproducer.story().rule().isPresent()) {
@@ -199,25 +199,22 @@ public final class ExploreCommand extends LockStepCommand {
     }
 
     private void printComparison(ReferenceComparison comparison, Exploration.Result result) {
-        ReferenceComparison.Build build = comparison.reference();
         String finding = result.found()
-                .map(found -> switch (found.kind()) {
-                    case OLD -> "; the failure is old, and --against would accept it";
-                    case NEW -> "; the failure is new";
+                .map(found -> switch (found.status()) {
+                    case OLD, ACCEPTED -> "; the failure is old, and --against would accept it";
+                    case NEW -> "; the failure is new: " + found.comparison().describe();
                     case UNDECIDED -> "; the failure could be old or new";
                 })
                 .orElse("");
-        row(
-                "against",
-                build.software()
-                        + (build.sha256().isEmpty()
-                                ? ""
-                                : " (sha256 " + build.sha256().substring(0, 12) + ")")
-                        + (build.unchanged() ? ", the tested build itself" : "")
-                        + finding);
-        comparison.undecided().forEach(undecided -> printFinding("unknown", undecided, result));
-        if (result.found().filter(found -> found.kind() == Classifier.Kind.NEW).isEmpty()) {
-            comparison.old().forEach(old -> printFinding("old", old, result));
+        row("build", result.outcome().record().info().build());
+        row("against", comparison.reference().describe() + finding);
+        if (result.found().filter(found -> found.status() == Status.NEW).isEmpty()) {
+            comparison
+                    .undecided()
+                    .forEach(undecided -> row(
+                            "unknown",
+                            describe(undecided) + "; " + undecided.comparison().describe()));
+            comparison.old().forEach(old -> row("old", describe(old)));
         } else if (comparison.oldEpisodes() > 0) {
             row(
                     "old",
@@ -227,24 +224,15 @@ public final class ExploreCommand extends LockStepCommand {
         if (comparison.slipped() > 0) {
             row(
                     "",
-                    "The reference reproduced " + comparison.slipped() + " of "
-                            + Formats.count(comparison.oldEpisodes(), "old episode") + " only in other steps.");
+                    "The reference did not reproduce " + comparison.slipped() + " of "
+                            + Formats.count(comparison.oldEpisodes(), "old episode")
+                            + " step for step; their failure rates were compared.");
         }
     }
 
-    private void printFinding(String label, ReferenceComparison.Finding finding, Exploration.Result result) {
-        List<String> harm = finding.harm().stream()
-                .filter(anomaly -> !anomaly.equals(finding.anomaly()))
-                .map(Anomaly::id)
-                .toList();
-        row(
-                label,
-                finding.anomaly() + " in " + Formats.count(finding.episodes(), "episode")
-                        + (harm.isEmpty() ? "" : ", followed by " + String.join(", ", harm)));
-        command(
-                "",
-                Formats.count(finding.steps(), "step") + " in "
-                        + result.outcome().directory().resolve(finding.reproducer()));
+    private static String describe(ReferenceComparison.Finding finding) {
+        return finding.describeCause() + ": " + finding.describeAnomalies() + " ("
+                + Formats.count(finding.episodes(), "episode") + ", " + finding.reproducer() + ")";
     }
 
     private void printThoroughness(Exploration.Result result) {
@@ -331,7 +319,7 @@ public final class ExploreCommand extends LockStepCommand {
             @Nullable ReferenceComparison comparison) {
         static JsonOutput of(Exploration.Result result) {
             RunOutcome outcome = result.outcome();
-            Optional<Saved> saved = result.found().map(Found::reproducer);
+            Optional<SavedSchedule> saved = result.found().map(Investigation::reproducer);
             return new JsonOutput(
                     outcome.verdict().verdict(),
                     saved.map(found -> found.story().violation())
@@ -353,10 +341,10 @@ public final class ExploreCommand extends LockStepCommand {
                     result.skipped(),
                     outcome.verdict().rejected(),
                     saved.map(found -> found.file().toString()).orElse(null),
-                    saved.map(Saved::steps).orElse(null),
-                    result.found().map(Found::confirmed).orElse(null),
+                    saved.map(SavedSchedule::steps).orElse(null),
+                    result.found().map(Investigation::confirmed).orElse(null),
                     result.found()
-                            .flatMap(Found::harm)
+                            .flatMap(Investigation::harm)
                             .map(harm -> harm.file().toString())
                             .orElse(null),
                     outcome.verdict().status(),

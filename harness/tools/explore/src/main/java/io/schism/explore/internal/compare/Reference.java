@@ -9,19 +9,23 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.InternalErrors;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Occurrence;
+import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.results.ReferenceComparison;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** The build that the tested one is compared with. It runs without the user's settings. Not thread-safe. */
 public final class Reference implements AutoCloseable {
@@ -30,7 +34,7 @@ public final class Reference implements AutoCloseable {
     private final Map<String, String> defaults;
     private final Map<String, String> description;
     private final ReferenceComparison.Build build;
-    private final Set<Anomaly> shown = new HashSet<>();
+    private Consumer<Episode> observer = episode -> {};
 
     /**
      * What the reference did with the steps of an episode.
@@ -42,33 +46,11 @@ public final class Reference implements AutoCloseable {
             return violations.stream().anyMatch(violation -> violation.anomaly().equals(anomaly));
         }
 
-        /**
-         * Returns whether an internal error may be an old one whose class was renamed: the reference threw the same type
-         * of exception from at least as many classes as the tested build.
-         */
-        boolean hasCounterpartOf(Hit hit) {
-            Anomaly error = hit.failure().anomaly();
-            long tested = countSimilar(error, hit.episode().violations());
-            return tested > 0 && countSimilar(error, violations) >= tested;
-        }
-
-        private static long countSimilar(Anomaly error, List<Occurrence> among) {
-            return among.stream()
-                    .map(Occurrence::anomaly)
-                    .filter(other -> InternalErrors.haveSameType(error, other))
-                    .distinct()
-                    .count();
-        }
-
         /** Returns whether it took and checked every step that led to a failure of the tested build. */
         boolean followed(Hit hit) {
             boolean brokenRule = hit.failure().checker().equals(ProtocolReport.NAME);
-            // A park step applies even if the build has no such site, as after a method was renamed.
-            boolean sameParks = hit.episode().parks().entrySet().stream()
-                    .allMatch(park ->
-                            park.getValue() > hit.step() || episode.parks().containsKey(park.getKey()));
             return script.appliedThrough(hit.step())
-                    && sameParks
+                    && hasSameParks(episode, hit.episode(), hit.step())
                     && episode.stuck().isEmpty()
                     && episode.result().verdict() != Verdict.UNKNOWN
                     && (!brokenRule
@@ -141,9 +123,53 @@ public final class Reference implements AutoCloseable {
         return replay(episode).violations();
     }
 
-    /** Returns whether any episode of the reference has had this anomaly. */
-    boolean hasShown(Anomaly anomaly) {
-        return shown.contains(anomaly);
+    /**
+     * Returns whether an internal error may be an old one whose class was renamed: the reference threw the same type
+     * of exception from at least as many classes as the tested build.
+     */
+    static boolean hasCounterpart(Episode played, Hit hit) {
+        Anomaly error = hit.failure().anomaly();
+        long tested = countSimilar(error, hit.episode().violations());
+        return tested > 0 && countSimilar(error, played.violations()) >= tested;
+    }
+
+    private static long countSimilar(Anomaly error, List<Occurrence> among) {
+        return among.stream()
+                .map(Occurrence::anomaly)
+                .filter(other -> InternalErrors.haveSameType(error, other))
+                .distinct()
+                .count();
+    }
+
+    /** A park step applies even if the build has no such site, as after a method was renamed. */
+    static boolean hasSameParks(Episode played, Episode original, int lastStep) {
+        return original.parks().entrySet().stream()
+                .allMatch(park -> park.getValue() > lastStep || played.parks().containsKey(park.getKey()));
+    }
+
+    /** Sets the receiver of every later episode. */
+    void observe(Consumer<Episode> receiver) {
+        observer = receiver;
+    }
+
+    String version() {
+        return description.getOrDefault("version", "");
+    }
+
+    /** Returns the description of the build with the settings of an episode. */
+    Map<String, String> describe(Map<String, String> settings) {
+        return pool.servers(settings).description();
+    }
+
+    /** Returns whether this build and this machine have the settings, requests and disks that a schedule needs. */
+    boolean supports(ScheduleFile schedule) {
+        ClusterShape shape = schedule.shape();
+        try {
+            StoreLimits.require(pool.servers(shape.settings()), shape.kind(), schedule.steps());
+        } catch (UsageException unsupported) {
+            return false;
+        }
+        return !shape.disks() || pool.disksUnsupportedReason().isEmpty();
     }
 
     Outcome replay(Episode episode) throws IOException {
@@ -151,11 +177,27 @@ public final class Reference implements AutoCloseable {
     }
 
     Outcome play(ClusterShape shape, ReplayScript steps) throws IOException {
+        Episode episode = run(shape, steps, () -> true).orElseThrow();
+        return new Outcome(episode, steps, steps.violationsOf(episode));
+    }
+
+    Optional<Episode> run(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed) throws IOException {
+        return observed(() -> pool.run(shape, script, proceed));
+    }
+
+    Optional<Episode> run(EpisodeSource source, long index, BooleanSupplier proceed) throws IOException {
+        return observed(() -> source.play(pool, index, proceed));
+    }
+
+    private interface Playback {
+        Optional<Episode> run() throws IOException;
+    }
+
+    private Optional<Episode> observed(Playback playback) throws IOException {
         try {
-            Episode episode = pool.run(shape, steps, () -> true).orElseThrow();
-            List<Occurrence> violations = steps.violationsOf(episode);
-            violations.forEach(violation -> shown.add(violation.anomaly()));
-            return new Outcome(episode, steps, violations);
+            Optional<Episode> episode = playback.run();
+            episode.ifPresent(observer);
+            return episode;
         } catch (IOException | UsageException e) {
             throw new IOException("the reference cannot be used: " + e.getMessage(), e);
         }

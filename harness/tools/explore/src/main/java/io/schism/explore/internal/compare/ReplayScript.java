@@ -15,21 +15,28 @@ final class ReplayScript implements Stepper.Script {
     private final List<ScheduleStep> steps;
     private final int nodeSeed;
     private final boolean lenient;
+    private final Stepper.Script continuation;
 
     /** For each step of the new episode, the number of the original one. The setup is step 0 of both. */
     private final List<Integer> origins = new ArrayList<>(List.of(0));
 
     private int firstSkipped = 1;
 
-    private ReplayScript(List<ScheduleStep> steps, int nodeSeed, boolean lenient) {
+    private ReplayScript(List<ScheduleStep> steps, int nodeSeed, boolean lenient, Stepper.Script continuation) {
         this.steps = steps;
         this.nodeSeed = nodeSeed;
         this.lenient = lenient;
+        this.continuation = continuation;
     }
 
     /** Plays these steps and no others. */
     static ReplayScript exact(List<ScheduleStep> steps, int nodeSeed) {
-        return new ReplayScript(steps, nodeSeed, false);
+        return new ReplayScript(steps, nodeSeed, false, cluster -> {});
+    }
+
+    /** Plays these steps, and then another script. */
+    static ReplayScript continued(List<ScheduleStep> steps, int nodeSeed, Stepper.Script continuation) {
+        return new ReplayScript(steps, nodeSeed, false, continuation);
     }
 
     /**
@@ -37,7 +44,7 @@ final class ReplayScript implements Stepper.Script {
      * every node at the end, since a wrong state shows only in the next message.
      */
     static ReplayScript lenient(List<ScheduleStep> steps, int nodeSeed) {
-        return new ReplayScript(steps, nodeSeed, true);
+        return new ReplayScript(steps, nodeSeed, true, cluster -> {});
     }
 
     @Override
@@ -61,6 +68,7 @@ final class ReplayScript implements Stepper.Script {
                 apply(cluster, ScheduleStep.of(StepKind.TICK, node.name()), steps.size());
             }
         }
+        continuation.play(cluster);
     }
 
     private boolean apply(Stepper cluster, ScheduleStep step, int number) throws IOException {

@@ -1,4 +1,4 @@
-/** Decides whether a failure is old or new, by playing its steps on a reference build. */
+/** Gathers the evidence on whether a failure is old or new, by playing episodes on a reference build. */
 @NullMarked
 package io.schism.explore.internal.compare;
 

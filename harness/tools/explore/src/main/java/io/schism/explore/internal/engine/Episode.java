@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * An episode that has ended and been checked. In its history and trace, the time in whole seconds is the number of the
@@ -193,10 +194,24 @@ public record Episode(
         return broken;
     }
 
+    /** Returns the evidence that covers a violation, or else the first of its anomaly. */
+    public Optional<Evidence> evidenceOf(Occurrence violation) {
+        return result.allEvidence()
+                .filter(evidence -> evidence.anomaly().equals(violation.anomaly()))
+                .min(Comparator.comparing(
+                        evidence -> timesOf(evidence).noneMatch(time -> stepOfEvent(time) == violation.step())));
+    }
+
     private Optional<Evidence> evidenceOf(Failure failure) {
         return result.allEvidence()
                 .filter(evidence -> evidence.anomaly().equals(failure.anomaly()))
                 .findFirst();
+    }
+
+    private static LongStream timesOf(Evidence evidence) {
+        return evidence.details(ProtocolReport.Details.class)
+                .map(rule -> rule.occurrences().stream().mapToLong(ProtocolReport.Occurrence::time))
+                .orElseGet(() -> evidence.time().stream());
     }
 
     private int stepOfEvent(long time) {

@@ -9,6 +9,7 @@ import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.Formats;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.results.Failure;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,14 +30,16 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
     /** Checkers state times, whose whole seconds are steps here. */
     private static final Pattern TIME = Pattern.compile("at ([\\d,]+)\\.\\d+ s");
 
-    static FailureStory of(Episode episode, Failure failure) {
+    static FailureStory of(Hit hit) {
+        Episode episode = hit.episode();
+        Failure failure = hit.failure();
         ClusterShape shape = episode.shape();
         List<String> events = new ArrayList<>();
         events.add("n1 led " + Formats.count(shape.voters(), "voter")
                 + (shape.learners() == 0 ? "" : " and " + Formats.count(shape.learners(), "learner")) + ".");
-        int last = episode.stepOf(failure);
+
         List<Episode.Milestone> before = episode.milestones().stream()
-                .filter(milestone -> milestone.step() <= last)
+                .filter(milestone -> milestone.step() <= hit.step())
                 .distinct()
                 .toList();
         if (before.size() > MAX_EVENTS) {

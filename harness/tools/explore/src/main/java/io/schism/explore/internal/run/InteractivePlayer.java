@@ -26,6 +26,7 @@ import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RecordedCall;
@@ -224,7 +225,7 @@ public final class InteractivePlayer {
                 episode.failures().stream()
                         .min(Comparator.comparingInt(episode::stepOf))
                         .ifPresent(failure -> {
-                            FailureStory story = FailureStory.of(episode, failure);
+                            FailureStory story = FailureStory.of(new Hit(episode, failure));
                             long time = start(episode.stepOf(failure) + 1) - 1;
                             notes.add(new Note(
                                     time,

@@ -20,6 +20,7 @@ import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Comparison;
 import io.schism.results.Failure;
@@ -103,13 +104,33 @@ final class LockStepRun {
                 .resolvedAgainst(Path.of("")));
     }
 
+    /**
+     * Writes or replaces the schedule of a failure.
+     *
+     * @param old the violations that the reference has in the same steps
+     */
+    SavedSchedule save(String name, Hit hit, List<Occurrence> old) throws IOException {
+        Episode episode = hit.episode();
+        FailureStory story = FailureStory.of(hit);
+        // Listed as old, so that they do not fail the schedule once its own bug is fixed.
+        Stream<Occurrence> incidental = acceptedIn(episode)
+                .filter(violation -> !violation.anomaly().equals(hit.failure().anomaly()));
+        List<Occurrence> listed =
+                Stream.concat(old.stream(), incidental).distinct().toList();
+        Optional<Occurrence> shows =
+                Optional.of(hit.occurrence()).filter(own -> episode.violations().size() > 1);
+        return new SavedSchedule(save(name, episode, story.violation(), listed, shows), episode.lines(), story);
+    }
+
     /** Writes or replaces a schedule file, and returns its path. */
-    Path save(String name, Episode episode, String failure, List<Occurrence> old) throws IOException {
+    Path save(String name, Episode episode, String failure, List<Occurrence> old, Optional<Occurrence> shows)
+            throws IOException {
         ScheduleFile reproducer = new ScheduleFile(
                 info.system(),
                 episode.shape().withSettings(target.over(episode.shape().settings())),
                 episode.lines(),
-                old);
+                old,
+                shows);
         Path file = directory.path().resolve(name + ".schedule");
         Path partial = directory.path().resolve(name + ".partial");
         Files.writeString(partial, reproducer.format(List.of("Recorded on " + info.software() + ".", failure)));
@@ -117,7 +138,7 @@ final class LockStepRun {
     }
 
     /** Returns the violations that the baseline accepts. */
-    Stream<Occurrence> acceptedIn(Episode episode) {
+    private Stream<Occurrence> acceptedIn(Episode episode) {
         if (target.baseline().entries().isEmpty()) {
             return Stream.empty();
         }

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.run;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
@@ -8,10 +9,13 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.results.Decision;
+import io.schism.results.Failure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,7 +46,7 @@ public final class ScheduleReplay {
      *
      * @param episode empty if the harness failed
      * @param divergence where that episode differed
-     * @param story its earliest failure that the baseline does not accept
+     * @param story the failure that the schedule shows, or else the earliest one, unless the baseline accepts it
      */
     public record Result(
             RunOutcome outcome,
@@ -127,7 +131,8 @@ public final class ScheduleReplay {
 
         Optional<Episode> episode = played.map(Played::episode);
         Optional<Divergence> divergence = played.flatMap(Played::divergence);
-        List<CheckResult> parts = new ArrayList<>(episode.map(shown -> shown.result().parts()).orElse(List.of()));
+        List<CheckResult> parts =
+                new ArrayList<>(episode.map(shown -> shown.result().parts()).orElse(List.of()));
         CheckResult recording = problem.or(() -> episode.flatMap(Episode::stuck).map(Episode.Stuck::describe))
                 .or(() -> divergence.map(found -> "the replay diverged: " + found.description()))
                 .map(reason -> CheckResult.unknown("recording", reason))
@@ -150,9 +155,24 @@ public final class ScheduleReplay {
                 outcome,
                 episode,
                 divergence,
-                episode.flatMap(shown -> outcome.verdict().rejected().stream()
-                        .map(Decision::failure)
-                        .min(Comparator.comparingInt(shown::stepOf))
-                        .map(failure -> FailureStory.of(shown, failure))));
+                episode.flatMap(shown ->
+                                failureToDescribe(shown, outcome.verdict().rejected()))
+                        .map(FailureStory::of));
+    }
+
+    private Optional<Hit> failureToDescribe(Episode episode, List<Decision> rejected) {
+        List<Anomaly> anomalies = rejected.stream()
+                .flatMap(decision -> decision.failures().stream())
+                .map(Failure::anomaly)
+                .toList();
+        List<Occurrence> violations = episode.violations().stream()
+                .filter(violation -> anomalies.contains(violation.anomaly()))
+                .toList();
+        return schedule.shows()
+                .flatMap(recorded -> violations.stream()
+                        .filter(violation -> violation.anomaly().equals(recorded.anomaly()))
+                        .min(Comparator.comparingInt(violation -> Math.abs(violation.step() - recorded.step()))))
+                .or(() -> violations.stream().findFirst())
+                .map(violation -> Hit.of(episode, violation));
     }
 }

@@ -21,8 +21,10 @@ import java.util.regex.Pattern;
  * @param system the name of the system, as for {@code --system}
  * @param old the violations that the reference build had in these steps or that the baseline accepted, which do not
  *     fail a replay
+ * @param shows the anomaly that a replay describes if it has several, with the step in which it was recorded
  */
-public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, List<Occurrence> old) {
+public record ScheduleFile(
+        String system, ClusterShape shape, List<Line> lines, List<Occurrence> old, Optional<Occurrence> shows) {
     private static final String ARROW = "->";
     private static final String INCOMPLETE =
             "a schedule needs a line \"system NAME\", a line \"cluster voters=3\", and at least one step";
@@ -31,7 +33,7 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
     private static final Pattern CLUSTER =
             Pattern.compile("cluster +voters=(\\d{1,3})(?: +learners=(\\d{1,3}))?(?: +disks=(on|off))?"
                     + "(?: +workload=(store|list-append))?(?: +clock=(shared|independent))?");
-    private static final Pattern OLD = Pattern.compile("old +(\\d{1,6}) +(.+)");
+    private static final Pattern VIOLATION = Pattern.compile("(?:old|shows) +(\\d{1,6}) +(.+)");
     private static final Pattern SETTING = Pattern.compile("set +([\\w.-]+)=(.*)");
 
     /**
@@ -55,7 +57,7 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
 
     /** Creates a schedule in which no violation is old. */
     public ScheduleFile(String system, ClusterShape shape, List<Line> lines) {
-        this(system, shape, lines, List.of());
+        this(system, shape, lines, List.of(), Optional.empty());
     }
 
     /** Returns the steps without their recordings. */
@@ -73,6 +75,7 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
                 + (shape.kind().sharedClock() ? " clock=shared" : ""));
         shape.settings().forEach((name, value) -> text.add("set " + name + "=" + value));
         old.forEach(violation -> text.add("old " + violation.step() + " " + violation.anomaly()));
+        shows.ifPresent(violation -> text.add("shows " + violation.step() + " " + violation.anomaly()));
         text.add("");
         lines.forEach(line -> text.add(line.toString()));
         return String.join("\n", text) + "\n";
@@ -146,6 +149,7 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
         private final Map<String, String> settings = new LinkedHashMap<>();
         private final List<Line> lines = new ArrayList<>();
         private final List<Occurrence> old = new ArrayList<>();
+        private Optional<Occurrence> shows = Optional.empty();
         private Optional<String> system = Optional.empty();
         private Optional<ClusterShape> cluster = Optional.empty();
 
@@ -171,10 +175,9 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
                             new EpisodeKind(
                                     EpisodeKind.STORE.equals(shape.group(4)), "shared".equals(shape.group(5)))));
                 }
-                case "old" -> {
-                    Matcher violation = header(OLD, line, true, "old STEP ANOMALY");
-                    old.add(new Occurrence(Integer.parseInt(violation.group(1)), Anomaly.of(violation.group(2))));
-                }
+                case "old" -> old.add(occurrence(header(VIOLATION, line, true, "old STEP ANOMALY")));
+                case "shows" ->
+                    shows = Optional.of(occurrence(header(VIOLATION, line, shows.isEmpty(), "shows STEP ANOMALY")));
                 case "set" -> {
                     Matcher setting = header(SETTING, line, true, "set NAME=VALUE");
                     settings.put(setting.group(1), setting.group(2));
@@ -186,6 +189,10 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
                             parts.length == 1 ? Optional.empty() : Optional.of(parts[1].strip())));
                 }
             }
+        }
+
+        private static Occurrence occurrence(Matcher violation) {
+            return new Occurrence(Integer.parseInt(violation.group(1)), Anomaly.of(violation.group(2)));
         }
 
         private Matcher header(Pattern pattern, String line, boolean first, String form) {
@@ -201,7 +208,7 @@ public record ScheduleFile(String system, ClusterShape shape, List<Line> lines, 
                 throw new UsageException(INCOMPLETE);
             }
             ClusterShape shape = cluster.get();
-            return new ScheduleFile(system.get(), shape.withSettings(settings), lines, old);
+            return new ScheduleFile(system.get(), shape.withSettings(settings), lines, old, shows);
         }
     }
 }

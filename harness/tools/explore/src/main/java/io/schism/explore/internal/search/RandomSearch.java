@@ -37,6 +37,7 @@ public final class RandomSearch {
     private static final int[] EXTENSIONS = {0, 20, 60, 60};
 
     private final EpisodePool pool;
+    private final long seed;
     private final SplittableRandom seeds;
     private SearchFocus focus = SearchFocus.NONE;
     private boolean checksLogs;
@@ -63,7 +64,13 @@ public final class RandomSearch {
                     .filter(found -> found.anomaly().equals(violation.anomaly()))
                     .findFirst()
                     .orElseThrow();
-            return new Hit(episode, failure, violation.step());
+            return new Hit(
+                    episode, episode.evidenceOf(violation).map(failure::shownBy).orElse(failure), violation.step());
+        }
+
+        /** Returns its step and anomaly. */
+        public Occurrence occurrence() {
+            return new Occurrence(step, failure.anomaly());
         }
 
         /** Returns the steps up to the one that completed the failure. */
@@ -94,6 +101,7 @@ public final class RandomSearch {
     public RandomSearch(EpisodePool pool, long seed, Set<ExtraSteps> extras) {
         this.extras = extras;
         this.pool = pool;
+        this.seed = seed;
         seeds = new SplittableRandom(seed);
     }
 
@@ -132,12 +140,39 @@ public final class RandomSearch {
         // Only on a shared clock can a disk be slow, so more of those episodes get one.
         boolean onDisks = shape.disks() || (disks && kind.sharedClock() && random.nextBoolean());
         return new Draw(
-                new ClusterShape(shape.voters(), shape.learners(), onDisks, shape.settings(), kind), cluster -> {
-                    Policy.play(cluster, random, length, extras, focus);
-                    if (checksLogs && servers instanceof EmbeddedServers) {
-                        cluster.apply(ScheduleStep.of(StepKind.CHECK_LOGS));
-                    }
-                });
+                new ClusterShape(shape.voters(), shape.learners(), onDisks, shape.settings(), kind),
+                cluster -> play(cluster, random, length));
+    }
+
+    private void play(Stepper cluster, RandomGenerator random, int length) throws IOException {
+        Policy.play(cluster, random, length, extras, focus);
+        if (checksLogs && pool.servers(cluster.shape().settings()) instanceof EmbeddedServers) {
+            cluster.apply(ScheduleStep.of(StepKind.CHECK_LOGS));
+        }
+    }
+
+    /** Returns the episodes that the first call of {@link #explore} runs with the same arguments. */
+    public EpisodeSource episodes(OptionalInt voters, SettingSpace settings) {
+        return new EpisodeSource() {
+            @Override
+            public Optional<Episode> play(EpisodePool build, long index, BooleanSupplier proceed) throws IOException {
+                SplittableRandom sequence = new SplittableRandom(seed);
+                for (long i = 0; i < index; i++) {
+                    var unused = sequence.split();
+                }
+                Draw draw = draw(
+                        sequence.split(), voters, pool.disksUnsupportedReason().isEmpty(), settings);
+                return build.run(draw.shape(), draw.script(), proceed);
+            }
+
+            @Override
+            public Stepper.Script continuation(long continuationSeed) {
+                return cluster -> {
+                    RandomGenerator random = new SplittableRandom(continuationSeed);
+                    RandomSearch.this.play(cluster, random, cluster.length() + anyOf(EXTENSIONS, random));
+                };
+            }
+        };
     }
 
     /** Continues an episode that has broken a rule with random steps, until a client or an operator would see harm. */

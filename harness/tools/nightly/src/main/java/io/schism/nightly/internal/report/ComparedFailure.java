@@ -59,7 +59,7 @@ record ComparedFailure(
         Stream<Anomaly> harm() {
             return finding()
                     .map(found -> Stream.concat(
-                            found.harm().stream(),
+                            found.otherAnomalies().stream(),
                             Stream.of(found.anomaly())
                                     .filter(own -> own.systemFailure().isPresent()
                                             || own.guarantee().isPresent())))

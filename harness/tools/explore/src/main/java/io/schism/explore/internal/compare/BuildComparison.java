@@ -1,0 +1,324 @@
+package io.schism.explore.internal.compare;
+
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.StatusRule;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.Occurrence;
+import io.schism.explore.internal.search.Deadline;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.EpisodeSource;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.results.Comparison;
+import io.schism.results.Status;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Gathers the evidence from which {@link StatusRule} decides whether the failures of a search are old or new. Not
+ * thread-safe.
+ *
+ * <p>The reference replays each failing episode, and usually has the same violations in the same steps. Any other symptom
+ * becomes a {@link Suspect}, on which three experiments gather trials:
+ *
+ * <ul>
+ *   <li>The reference plays the next episodes of the search too, so that a rare old failure cannot absorb a frequent new one.
+ *   <li>{@link ScheduleTrials} detect a new bug even if it is rare and shares its anomaly with an old one.
+ *   <li>The known schedules and {@linkplain Mutation mutations} search the reference for a symptom that it has not shown.
+ * </ul>
+ */
+public final class BuildComparison {
+    /** How many episodes may follow the search even if its time is spent. A rare failure needs about four. */
+    private static final int GUARANTEED_EPISODES = 8;
+
+    /** A drifting schedule of a symptom that the reference has is compared at most once in this many episodes. */
+    private static final int EPISODES_PER_SPOT_CHECK = 16;
+
+    private final EpisodePool tested;
+    private final Reference reference;
+    private final Catalog catalog;
+    private final EpisodeSource source;
+    private final Limits limits;
+    private final ReferenceFailures onReference;
+    private final Map<Symptom, FailureGroup> reproduced = new LinkedHashMap<>();
+    private final Map<Symptom, Suspect> suspects = new LinkedHashMap<>();
+    private final SplittableRandom random = new SplittableRandom(0);
+    private int nextIndex;
+    private int ordinals;
+    private boolean previousMismatched;
+
+    /**
+     * The time for gathering evidence.
+     *
+     * @param running passes only if the run is stopped
+     * @param evidence the end of the budget
+     * @param shrinking the end of all shrinking, which leaves time for other trials
+     * @param perShrink the time for shrinking a violation that is probably new; others get a third of it
+     */
+    public record Limits(Deadline running, Deadline evidence, Deadline shrinking, Duration perShrink) {}
+
+    /** A new failure, with the length of its episode before shrinking and the evidence that it is new. */
+    public record NewFailure(Hit hit, int originalSteps, Comparison comparison) {}
+
+    /**
+     * The failures that are not new, the most urgent first.
+     *
+     * @see io.schism.results.ReferenceComparison
+     */
+    public record Summary(
+            List<FailureGroup> old,
+            List<FailureGroup> undecided,
+            long oldEpisodes,
+            long slipped,
+            long undecidedEpisodes) {}
+
+    /** Creates a comparison of two open builds. */
+    public BuildComparison(
+            EpisodePool tested, Reference reference, Catalog catalog, EpisodeSource source, Limits limits) {
+        this.tested = tested;
+        this.reference = reference;
+        this.catalog = catalog;
+        this.source = source;
+        this.limits = limits;
+        onReference = new ReferenceFailures(reference, catalog);
+        reference.observe(onReference::add);
+    }
+
+    /**
+     * Takes the next episode of the search, and returns a failure that has turned out to be new, which may be that of an
+     * earlier episode. Call this for every episode in order, including those that pass.
+     *
+     * @param violations those of its violations that no baseline accepts, in order
+     */
+    public Optional<NewFailure> add(Episode episode, List<Occurrence> violations) throws IOException {
+        int index = nextIndex++;
+        if (reference.build().unchanged()) {
+            countReproduced(index, episode, violations, new Comparison.SameBuild());
+            return Optional.empty();
+        }
+        // Whether an episode is a trial must not depend on its own result.
+        if (previousMismatched || any(Suspect::needsEpisodes)) {
+            compareEpisode(index, episode, limits.evidence());
+        }
+        previousMismatched = false;
+        if (!violations.isEmpty()) {
+            replay(index, episode, violations);
+        }
+        if (isOpen()) {
+            searchReference();
+        }
+        if (isOpen() && nextIndex % EPISODES_PER_SPOT_CHECK == 0) {
+            spotCheck();
+        }
+        while (isOpen() && any(Suspect::awaitsReference)) {
+            searchReference();
+        }
+        return takeNew(false);
+    }
+
+    /** Gathers evidence after the search until no failure is undecided or the budget is spent, and returns a new one. */
+    public Optional<NewFailure> finish() throws IOException {
+        for (int i = 0; i < GUARANTEED_EPISODES && !foundNew() && any(Suspect::needsEpisodes); i++) {
+            compareFurtherEpisode(limits.running());
+        }
+        while (isOpen() && any(suspect -> suspect.status(false) == Status.UNDECIDED)) {
+            if (!any(Suspect::awaitsReference)) {
+                compareFurtherEpisode(limits.evidence());
+            }
+            searchReference();
+        }
+        for (Suspect suspect : suspects.values()) {
+            boolean overlooked = !suspect.symptom().explained() && suspect.examinations() == 0;
+            if (overlooked
+                    && suspect.hasScheduleToCompare()
+                    && isOpen()
+                    && limits.shrinking().getAsBoolean()) {
+                compareDriftingSchedule(suspect);
+            }
+        }
+        return takeNew(true);
+    }
+
+    private void replay(int index, Episode episode, List<Occurrence> violations) throws IOException {
+        Reference.Outcome outcome = reference.replay(episode);
+        List<Occurrence> shared =
+                violations.stream().filter(outcome.violations()::contains).toList();
+        List<Occurrence> unmatched = violations.stream()
+                .filter(violation -> !shared.contains(violation))
+                .toList();
+        countReproduced(index, episode, shared, new Comparison.Reproduced());
+        previousMismatched = !unmatched.isEmpty();
+        boolean compared = false;
+        for (Map.Entry<Symptom, Hit> mismatch :
+                catalog.symptomsIn(episode, unmatched).entrySet()) {
+            onReference.playKnownSchedules(limits.running());
+            Hit hit = mismatch.getValue();
+            Suspect suspect = suspects.computeIfAbsent(
+                    mismatch.getKey(), symptom -> new Suspect(symptom, hit, ++ordinals, onReference));
+            suspect.addMismatch(index, hit);
+            // Later mismatches probably follow from the first, so they can wait if the reference has their symptom.
+            boolean urgent = outcome.followed(hit) && !(compared && suspect.seenOnReference());
+            if (urgent && suspect.hasScheduleToCompare() && !foundNew()) {
+                compareSchedule(suspect, outcome, limits.perShrink());
+                compared = true;
+            }
+        }
+    }
+
+    private void countReproduced(int index, Episode episode, List<Occurrence> violations, Comparison evidence) {
+        catalog.symptomsIn(episode, violations)
+                .forEach((symptom, hit) -> reproduced
+                        .computeIfAbsent(symptom, first -> new FailureGroup(symptom.bug(), hit, evidence))
+                        .add(index, hit));
+    }
+
+    private void compareFurtherEpisode(Deadline deadline) throws IOException {
+        int index = nextIndex++;
+        Optional<Episode> episode = source.play(tested, index, deadline);
+        if (episode.isPresent()) {
+            compareEpisode(index, episode.get(), deadline);
+        }
+    }
+
+    /** Lets the reference play an episode with the same random choices, which is a trial for every suspect. */
+    private void compareEpisode(int index, Episode episode, Deadline deadline) throws IOException {
+        Optional<Episode> control = reference.run(source, index, deadline).filter(BuildComparison::isConclusive);
+        if (control.isEmpty() || !isConclusive(episode)) {
+            return;
+        }
+        Map<Symptom, Hit> ofBuild = catalog.symptomsIn(episode);
+        Map<Symptom, Hit> ofReference = catalog.symptomsIn(control.get());
+        suspects.forEach((symptom, suspect) -> {
+            Hit hit = ofBuild.get(symptom);
+            boolean renamed = hit != null && suspect.seenOnReference() && Reference.hasCounterpart(control.get(), hit);
+            suspect.addEpisode(hit != null, renamed || ofReference.containsKey(symptom));
+        });
+    }
+
+    private static boolean isConclusive(Episode episode) {
+        return episode.stuck().isEmpty() && episode.result().verdict() != Verdict.UNKNOWN;
+    }
+
+    /** Makes one attempt to find a symptom on the reference that it has not shown. The suspects take turns. */
+    private void searchReference() throws IOException {
+        Optional<Suspect> next = suspects.values().stream()
+                .filter(suspect -> !suspect.seenOnReference())
+                .min(Comparator.comparing((Suspect suspect) -> !suspect.awaitsReference())
+                        .thenComparingInt(Suspect::mutations));
+        if (next.isEmpty()) {
+            return;
+        }
+        if (next.get().needsShrinking() && limits.shrinking().getAsBoolean()) {
+            compareDriftingSchedule(next.get());
+        } else {
+            compareMutation(next.get());
+        }
+    }
+
+    private void compareMutation(Suspect suspect) throws IOException {
+        Hit example = suspect.example();
+        ClusterShape shape = example.episode().shape();
+        Mutation mutation = Mutation.of(example.steps(), random);
+        ReplayScript script = mutation.script(source);
+        Optional<Episode> control =
+                reference.run(shape, script, limits.evidence()).filter(BuildComparison::isConclusive);
+        suspect.countMutation();
+        int length = mutation.prefix().size();
+        boolean followed = control.isPresent()
+                && script.appliedThrough(length)
+                && Reference.hasSameParks(control.get(), example.episode(), length);
+        if (followed && !suspect.seenOnReference() && !suspect.awaitsReference()) {
+            tested.run(shape, mutation.script(source), limits.evidence())
+                    .filter(BuildComparison::isConclusive)
+                    .ifPresent(trial ->
+                            suspect.addMutation(catalog.symptomsIn(trial).containsKey(suspect.symptom())));
+        }
+    }
+
+    /** Compares one of the schedules that the reference could not follow, in case a new bug hides among them. */
+    private void spotCheck() throws IOException {
+        Optional<Suspect> next = suspects.values().stream()
+                .filter(Suspect::hasScheduleToCompare)
+                .min(Comparator.comparingInt(Suspect::examinations)
+                        .thenComparing(suspect -> suspect.symptom().explained()));
+        if (next.isPresent() && limits.shrinking().getAsBoolean()) {
+            compareDriftingSchedule(next.get());
+        }
+    }
+
+    private void compareDriftingSchedule(Suspect suspect) throws IOException {
+        compareSchedule(
+                suspect,
+                reference.replay(suspect.nextSchedule().episode()),
+                limits.perShrink().dividedBy(3));
+    }
+
+    private void compareSchedule(Suspect suspect, Reference.Outcome replay, Duration shrinkLimit) throws IOException {
+        ScheduleTrials trials = new ScheduleTrials(
+                tested, reference, suspect.ordinal(), limits.shrinking().within(shrinkLimit));
+        suspect.addSchedule(trials.compare(suspect.nextSchedule(), replay));
+    }
+
+    private boolean isOpen() {
+        return limits.evidence().getAsBoolean() && !foundNew();
+    }
+
+    private boolean foundNew() {
+        return any(suspect -> suspect.status(false) == Status.NEW);
+    }
+
+    private boolean any(Predicate<Suspect> condition) {
+        return suspects.values().stream().anyMatch(condition);
+    }
+
+    private Optional<NewFailure> takeNew(boolean last) throws IOException {
+        Optional<Suspect> found = suspects.values().stream()
+                .filter(suspect -> suspect.status(last) == Status.NEW)
+                .findFirst();
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        Suspect suspect = found.get();
+        suspects.remove(suspect.symptom());
+        Comparison evidence = suspect.comparison(last);
+        if (suspect.examinations() == 0) {
+            compareDriftingSchedule(suspect); // only to shrink it
+        }
+        return Optional.of(new NewFailure(suspect.example(), suspect.originalSteps(), evidence));
+    }
+
+    /** Returns the old and the undecided failures so far. */
+    public Summary summary() {
+        List<FailureGroup> sampled = groupsWith(Status.OLD);
+        List<FailureGroup> old =
+                Stream.concat(reproduced.values().stream(), sampled.stream()).toList();
+        List<FailureGroup> undecided = groupsWith(Status.UNDECIDED);
+        BitSet undecidedEpisodes = FailureGroup.episodesOf(undecided);
+        BitSet oldEpisodes = FailureGroup.episodesOf(old);
+        oldEpisodes.andNot(undecidedEpisodes);
+        BitSet slipped = FailureGroup.episodesOf(sampled);
+        slipped.and(oldEpisodes);
+        return new Summary(
+                FailureGroup.byCause(old),
+                FailureGroup.byCause(undecided),
+                oldEpisodes.cardinality(),
+                slipped.cardinality(),
+                undecidedEpisodes.cardinality());
+    }
+
+    private List<FailureGroup> groupsWith(Status status) {
+        return suspects.values().stream()
+                .filter(suspect -> suspect.status(true) == status)
+                .map(Suspect::toGroup)
+                .toList();
+    }
+}

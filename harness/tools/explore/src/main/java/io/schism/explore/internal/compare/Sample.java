@@ -1,0 +1,36 @@
+package io.schism.explore.internal.compare;
+
+import io.schism.core.spi.verdict.StatusRule;
+import io.schism.results.Comparison;
+import io.schism.results.Comparison.Sampled;
+import io.schism.results.Status;
+import io.schism.results.Trials;
+
+/**
+ * Trials that both builds were given alike. Immutable.
+ *
+ * @param ordinal see {@link Sampled#ordinal}
+ */
+record Sample(Trials build, Trials reference, int ordinal) {
+    static Sample empty(int ordinal) {
+        return new Sample(Trials.NONE, Trials.NONE, ordinal);
+    }
+
+    Sample plus(boolean buildFailed, boolean referenceFailed) {
+        return new Sample(build.plus(buildFailed), reference.plus(referenceFailed), ordinal);
+    }
+
+    Comparison toComparison(boolean seenOnReference) {
+        return new Sampled(build, reference, seenOnReference, ordinal);
+    }
+
+    /** Returns whether these trials make a failure new. */
+    boolean showsRise() {
+        return StatusRule.of(toComparison(true)) == Status.NEW;
+    }
+
+    /** Returns whether these trials make a failure old, provided that the reference has it at all. */
+    boolean rulesOutRise() {
+        return StatusRule.of(toComparison(true)) == Status.OLD;
+    }
+}

@@ -1,0 +1,150 @@
+package io.schism.explore.internal.compare;
+
+import io.schism.checkers.Anomaly;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.Occurrence;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.explore.internal.search.ScheduleShrinker;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Shrinks one failing schedule, and plays it on both builds. Not thread-safe.
+ *
+ * <p>The search selected the schedule because it fails on the tested build, and shrinking fits it to that build even
+ * more. A harmless change can move a timeout or a message, after which the steps mean something else. To offset that bias,
+ * the trials use other random numbers than the search, and count only if the reference takes every step. The reference
+ * also plays the {@link Variants}, and a single failure on it voids the trials.
+ */
+final class ScheduleTrials {
+    /** With how many seeds of the nodes' random numbers the reference plays a schedule in any case. */
+    private static final int MIN_SEEDS = 8;
+
+    private static final int MAX_SEEDS = 24;
+
+    private final EpisodePool tested;
+    private final Reference reference;
+    private final int ordinal;
+    private final BooleanSupplier shrinkTime;
+
+    /**
+     * What the trials showed.
+     *
+     * @param reproduced whether the reference had the anomaly in some form of the schedule; the sample is then empty
+     */
+    record Result(Hit shrunk, boolean reproduced, Sample sample) {}
+
+    ScheduleTrials(EpisodePool tested, Reference reference, int ordinal, BooleanSupplier shrinkTime) {
+        this.tested = tested;
+        this.reference = reference;
+        this.ordinal = ordinal;
+        this.shrinkTime = shrinkTime;
+    }
+
+    /** Compares the builds on a violation that the reference lacked when it replayed the episode. */
+    Result compare(Hit hit, Reference.Outcome replay) throws IOException {
+        Result result = shrinkAndPlay(hit, replay);
+        return result.sample().showsRise() && settlesDifferently(result.shrunk()) ? compareUnrolled(result) : result;
+    }
+
+    private Result shrinkAndPlay(Hit hit, Reference.Outcome replay) throws IOException {
+        Anomaly anomaly = hit.failure().anomaly();
+        // Preserving only the anomaly strips what made the builds drift apart, but can slip to an old bug of that kind.
+        Result plain = replay.has(anomaly) ? reproduced(hit) : play(ScheduleShrinker.shrink(tested, hit, shrinkTime));
+        if (plain.sample().showsRise() || !replay.followed(hit)) {
+            return plain;
+        }
+        Result differential =
+                play(ScheduleShrinker.shrink(tested, hit, trial -> unmatched(trial, anomaly), shrinkTime));
+        return differential.sample().showsRise() ? differential : plain;
+    }
+
+    /** Returns the first violation of an anomaly that the reference lacks although it took the same steps. */
+    private Optional<Hit> unmatched(Episode trial, Anomaly anomaly) throws IOException {
+        List<Occurrence> candidates = trial.violations().stream()
+                .filter(violation -> violation.anomaly().equals(anomaly))
+                .toList();
+        if (candidates.isEmpty()) {
+            return Optional.empty();
+        }
+        Reference.Outcome outcome = reference.replay(trial);
+        return candidates.stream()
+                .filter(violation -> !outcome.violations().contains(violation))
+                .findFirst()
+                .map(violation -> Hit.of(trial, violation))
+                .filter(outcome::followed);
+    }
+
+    private Result play(Hit hit) throws IOException {
+        Anomaly anomaly = hit.failure().anomaly();
+        ClusterShape shape = hit.episode().shape();
+        List<ScheduleStep> steps = hit.episode().steps();
+        Reference.Outcome original = reference.play(shape, ReplayScript.lenient(steps, 0));
+        if (original.has(anomaly) || Reference.hasCounterpart(original.episode(), hit)) {
+            return reproduced(hit);
+        }
+        Sample sample = Sample.empty(ordinal);
+        for (int seed = 1; seed <= MIN_SEEDS || (seed <= MAX_SEEDS && isPromising(sample)); seed++) {
+            Reference.Outcome outcome = reference.play(shape, ReplayScript.lenient(steps, seed));
+            if (outcome.has(anomaly)) {
+                return reproduced(hit);
+            } else if (outcome.followed(hit) && !sample.showsRise()) {
+                Optional<Episode> trial = tested.run(shape, ReplayScript.exact(steps, seed), () -> true);
+                sample = sample.plus(trial.flatMap(hit::in).isPresent(), false);
+            }
+        }
+        Episode passing = reference.replay(hit.episode()).episode();
+        for (List<ScheduleStep> variant : Variants.of(hit.episode().lines(), passing.lines(), shape.voters())) {
+            if (reference.play(shape, ReplayScript.lenient(variant, 0)).has(anomaly)) {
+                return reproduced(hit);
+            }
+        }
+        return new Result(hit, false, sample);
+    }
+
+    private static boolean isPromising(Sample sample) {
+        return sample.build().failed() > 0 && !sample.showsRise() && !sample.rulesOutRise();
+    }
+
+    private Result reproduced(Hit hit) {
+        return new Result(hit, true, Sample.empty(ordinal));
+    }
+
+    /**
+     * Returns whether the reference may have passed only because it took other steps within {@code settle} or {@code heal}.
+     * A crash or a stall is comparable nonetheless, since both go on until the cluster has recovered.
+     */
+    private boolean settlesDifferently(Hit hit) throws IOException {
+        return hit.failure().systemFailure().isEmpty()
+                && !reference
+                        .replay(hit.episode())
+                        .episode()
+                        .counts()
+                        .equals(hit.episode().counts());
+    }
+
+    /** Compares again, with {@code settle} and {@code heal} replaced by the steps that the tested build took in them. */
+    private Result compareUnrolled(Result rolled) throws IOException {
+        Hit hit = rolled.shrunk();
+        ClusterShape shape = hit.episode().shape();
+        List<ScheduleStep> unrolled = new ArrayList<>();
+        Stepper.Script recorder = cluster -> {
+            Stepper.Script.of(hit.steps()).play(cluster);
+            unrolled.addAll(cluster.unrolled());
+        };
+        var unused = tested.run(shape, recorder, () -> true);
+        Optional<Hit> explicit =
+                tested.run(shape, Stepper.Script.of(unrolled), () -> true).flatMap(hit::in);
+        // If only the checks at the end of settle or heal show the failure, it is comparable as a stall is.
+        return explicit.isPresent()
+                ? shrinkAndPlay(explicit.get(), reference.replay(explicit.get().episode()))
+                : rolled;
+    }
+}

@@ -1,0 +1,165 @@
+package io.schism.explore.internal.compare;
+
+import io.schism.core.spi.verdict.StatusRule;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.results.Comparison;
+import io.schism.results.Comparison.Sampled;
+import io.schism.results.Status;
+import java.util.Optional;
+
+/** A symptom that the reference lacked when it replayed an episode, with the evidence gathered since. Not thread-safe. */
+final class Suspect {
+    /** How many mutations the reference gets to show a symptom, before its absence there counts. */
+    private static final int MUTATIONS_BEFORE_NEW = 48;
+
+    /** After this many mutations in vain, the example is shrunk further. */
+    private static final int MUTATIONS_PER_SHRINK = 24;
+
+    private final Symptom symptom;
+    private final ReferenceFailures onReference;
+    private final FailureGroup group;
+    private Hit example;
+
+    /** The length of the episode from which the example was shrunk. */
+    private int originalSteps;
+
+    /** The latest violation whose schedule has not been compared. */
+    private Optional<Hit> unexamined = Optional.empty();
+
+    private int examinations;
+    private int mutations;
+
+    /** The random episodes after the one that revealed the symptom. Neither build is favored in them. */
+    private Sample episodes;
+
+    /** Those episodes up to the one at which the sequential test ruled out a rise. */
+    private Optional<Sample> withoutRise = Optional.empty();
+
+    /** The {@link ScheduleTrials} of the example. */
+    private Sample schedule;
+
+    /** The mutations of the example whose prefix the reference could follow. */
+    private Sample nearby;
+
+    Suspect(Symptom symptom, Hit example, int ordinal, ReferenceFailures onReference) {
+        this.symptom = symptom;
+        this.example = example;
+        originalSteps = example.episode().lines().size();
+        this.onReference = onReference;
+        group = new FailureGroup(symptom.bug(), example, Sampled.PENDING);
+        episodes = Sample.empty(ordinal);
+        schedule = episodes;
+        nearby = episodes;
+    }
+
+    /**
+     * Returns the evidence that decides the status.
+     *
+     * @param last whether the budget is spent, so that the reference cannot be searched further
+     */
+    Comparison comparison(boolean last) {
+        boolean seen = seenOnReference();
+        boolean absent = !seen && (last || mutations >= MUTATIONS_BEFORE_NEW);
+        if (schedule.showsRise() && (absent || !symptom.identifiesDefect())) {
+            return schedule.toComparison(seen);
+        } else if (nearby.showsRise() && absent) {
+            return nearby.toComparison(false);
+        }
+        return (seen && !episodes.showsRise() ? withoutRise.orElse(episodes) : episodes).toComparison(seen);
+    }
+
+    Status status(boolean last) {
+        return StatusRule.of(comparison(last));
+    }
+
+    /** Counts an episode of the search in which the reference lacked this symptom. */
+    void addMismatch(int index, Hit hit) {
+        group.add(index, hit);
+        unexamined = Optional.of(hit);
+    }
+
+    void addEpisode(boolean buildFailed, boolean referenceFailed) {
+        episodes = episodes.plus(buildFailed, referenceFailed);
+        withoutRise = withoutRise.or(() -> Optional.of(episodes).filter(Sample::rulesOutRise));
+    }
+
+    void addSchedule(ScheduleTrials.Result result) {
+        if (result.reproduced()) {
+            onReference.add(symptom);
+        } else if (result.sample().showsRise() || result.shrunk().step() <= example.step()) {
+            example = result.shrunk();
+            originalSteps = unexamined.map(hit -> hit.episode().lines().size()).orElse(originalSteps);
+            schedule = result.sample();
+        }
+        unexamined = Optional.empty();
+        examinations++;
+    }
+
+    /** Counts a mutation that the reference has played. */
+    void countMutation() {
+        mutations++;
+    }
+
+    /** Adds the tested build's result in a mutation that the reference has followed and passed. */
+    void addMutation(boolean buildFailed) {
+        nearby = nearby.plus(buildFailed, false);
+    }
+
+    boolean seenOnReference() {
+        return onReference.contains(symptom);
+    }
+
+    /** Returns whether the rates in random episodes are still open. */
+    boolean needsEpisodes() {
+        return withoutRise.isEmpty();
+    }
+
+    /** Returns whether the symptom is new unless a search of the reference finds it. */
+    boolean awaitsReference() {
+        return !seenOnReference() && (schedule.showsRise() || nearby.showsRise());
+    }
+
+    /** Returns whether comparing the latest schedule could show that it is a new bug. */
+    boolean hasScheduleToCompare() {
+        return unexamined.isPresent() && !schedule.showsRise() && !(symptom.identifiesDefect() && seenOnReference());
+    }
+
+    /** Returns whether the search of the reference should go on with shrinking rather than with a mutation. */
+    boolean needsShrinking() {
+        return !awaitsReference() && mutations >= examinations * MUTATIONS_PER_SHRINK;
+    }
+
+    /** Returns the violation whose schedule is compared next. */
+    Hit nextSchedule() {
+        return unexamined.orElse(example);
+    }
+
+    /** Returns its episodes, with the final evidence. */
+    FailureGroup toGroup() {
+        return group.with(status(true) == Status.OLD ? group.example() : example, comparison(true));
+    }
+
+    Symptom symptom() {
+        return symptom;
+    }
+
+    Hit example() {
+        return example;
+    }
+
+    int originalSteps() {
+        return originalSteps;
+    }
+
+    int ordinal() {
+        return episodes.ordinal();
+    }
+
+    int examinations() {
+        return examinations;
+    }
+
+    int mutations() {
+        return mutations;
+    }
+}

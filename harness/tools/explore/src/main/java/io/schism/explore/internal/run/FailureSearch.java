@@ -1,0 +1,292 @@
+package io.schism.explore.internal.run;
+
+import io.schism.api.system.SettingSpace;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.explore.internal.compare.BuildComparison;
+import io.schism.explore.internal.compare.BuildComparison.NewFailure;
+import io.schism.explore.internal.compare.Catalog;
+import io.schism.explore.internal.compare.FailureGroup;
+import io.schism.explore.internal.compare.Reference;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.Occurrence;
+import io.schism.explore.internal.search.Deadline;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.RandomSearch;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.explore.internal.search.ScheduleShrinker;
+import io.schism.results.Comparison;
+import io.schism.results.Decision;
+import io.schism.results.RunVerdict;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The phases of a search on an open build, in call order: search, compare, confirm, shrink, look for harm. The results so
+ * far remain available if a phase throws. Not thread-safe.
+ */
+final class FailureSearch {
+    private final LockStepTarget target;
+    private final Exploration.Options options;
+    private final EpisodePool pool;
+    private final LockStepRun run;
+    private final SearchProgress progress;
+    private final Optional<String> sought;
+    private final Deadline running;
+    private final Confirmation confirmation;
+    private final Map<String, Long> accepted = new TreeMap<>();
+    private Optional<Episode> lastPassed = Optional.empty();
+    private Optional<NewFailure> newFailure = Optional.empty();
+    private Optional<Investigation> found = Optional.empty();
+    private Optional<FailureListing> listing = Optional.empty();
+    private Duration searchTime = Duration.ZERO;
+
+    /**
+     * Creates a search.
+     *
+     * @param sought the only guarantee whose violations count; empty for all
+     */
+    FailureSearch(
+            LockStepTarget target,
+            Exploration.Options options,
+            EpisodePool pool,
+            LockStepRun run,
+            SearchProgress progress,
+            Optional<String> sought) {
+        this.target = target;
+        this.options = options;
+        this.pool = pool;
+        this.run = run;
+        this.progress = progress;
+        this.sought = sought;
+        running = new Deadline(() -> !progress.stopped());
+        confirmation = new Confirmation(pool, run, running);
+    }
+
+    /** Searches until the first failure that the baseline does not accept. */
+    void searchAlone(RandomSearch search, SettingSpace variants) throws IOException {
+        Optional<Hit> first = search(search, variants, episode -> {
+            Optional<Hit> hit = count(episode).stream().findFirst().map(violation -> Hit.of(episode, violation));
+            return hit.isPresent() && confirm(hit.get()) ? hit : Optional.empty();
+        });
+        if (first.isPresent()) {
+            Hit hit = first.get();
+            progress.log("found " + hit.failure().anomaly() + " after "
+                    + Formats.count(progress.totals().episodes(), "episode") + "; shrinking "
+                    + Formats.count(hit.episode().lines().size(), "step"));
+            shrinkAndInvestigate(hit, hit::in, new Comparison.NoReference(), running.within(shrinkShare(3)), search);
+        }
+    }
+
+    /** Searches for a new failure. An old one must not hide it, so it ends no search. */
+    void searchAgainst(Reference reference, RandomSearch search, SettingSpace variants) throws IOException {
+        reference.open(options.voters().orElse(3));
+        if (options.acceptsOld() && !reference.build().unchanged()) {
+            // Some servers log such errors routinely, so only a difference between two builds counts.
+            search.checkLogs();
+        }
+        Deadline budget = running.within(options.timeLimit().plus(options.shrinkLimit()));
+        Deadline shrinking = running.within(options.timeLimit().plus(shrinkShare(2)));
+        Catalog catalog = new Catalog(target.system(), pool, reference);
+        BuildComparison comparison = new BuildComparison(
+                pool,
+                reference,
+                catalog,
+                search.episodes(options.voters(), variants),
+                new BuildComparison.Limits(running, budget, shrinking, shrinkShare(3)));
+        try {
+            if (search(search, variants, episode -> compare(episode, comparison))
+                    .isEmpty()) {
+                progress.enter("comparing");
+                keepIfConfirmed(comparison.finish());
+            }
+        } finally {
+            list(reference, comparison.summary(), FailureGroup::example);
+        }
+        if (newFailure.isPresent()) {
+            NewFailure failure = newFailure.get();
+            List<Occurrence> old = reference.violationsIn(failure.hit().episode());
+            investigate(failure.hit(), failure.originalSteps(), failure.comparison(), old, search);
+        } else if (!reference.intact()) {
+            throw new IOException("the reference was replaced during the search; run it again");
+        } else if (options.acceptsOld()) {
+            shrinkUnexplained(reference, comparison.summary(), catalog, budget);
+        } else {
+            reportMostUrgent(comparison.summary(), catalog, search);
+        }
+    }
+
+    private Optional<Hit> search(RandomSearch search, SettingSpace variants, RandomSearch.Examiner examiner)
+            throws IOException {
+        progress.enter("searching");
+        long start = System.nanoTime();
+        Deadline deadline = running.within(options.timeLimit());
+        try {
+            return search.explore(
+                    options.voters(),
+                    variants,
+                    examiner,
+                    () -> deadline.getAsBoolean() || (progress.totals().episodes() == 0 && !progress.stopped()));
+        } finally {
+            searchTime = Duration.ofNanos(System.nanoTime() - start);
+        }
+    }
+
+    /** Counts an episode, and returns its violations that are sought and that the baseline does not accept. */
+    private List<Occurrence> count(Episode episode) {
+        progress.totals().add(episode);
+        if (episode.result().verdict() != Verdict.INVALID) {
+            lastPassed = Optional.of(episode);
+            return List.of();
+        }
+        RunVerdict verdict = run.verdictOf(episode);
+        List<Occurrence> violations = new ArrayList<>(episode.violations());
+        for (Decision decision : verdict.accepted()) {
+            accepted.merge(decision.id(), 1L, Long::sum);
+            violations.removeIf(
+                    violation -> violation.anomaly().equals(decision.failure().anomaly()));
+        }
+        sought.ifPresent(guarantee -> violations.removeIf(violation ->
+                !Fingerprint.guarantee(Hit.of(episode, violation).failure()).equals(guarantee)));
+        return verdict.rejected().isEmpty() ? List.of() : violations;
+    }
+
+    private Optional<Hit> compare(Episode episode, BuildComparison comparison) throws IOException {
+        List<Occurrence> violations = count(episode);
+        if (violations.isEmpty()) {
+            keepIfConfirmed(comparison.add(episode, violations));
+        } else {
+            progress.enter("comparing");
+            // Comparing can take as long as shrinking, and the episode must survive whatever happens to this process.
+            Path file = run.save("unclassified", Hit.of(episode, violations.get(0)), List.of())
+                    .file();
+            keepIfConfirmed(comparison.add(episode, violations));
+            Files.delete(file);
+            progress.enter("searching");
+        }
+        return newFailure.map(NewFailure::hit);
+    }
+
+    private void keepIfConfirmed(Optional<NewFailure> failure) throws IOException {
+        if (failure.isPresent() && confirm(failure.get().hit())) {
+            newFailure = failure;
+        }
+    }
+
+    private boolean confirm(Hit hit) throws IOException {
+        progress.enter("confirming " + hit.failure().anomaly());
+        boolean confirmed = confirmation.confirm(hit);
+        progress.enter("searching");
+        return confirmed;
+    }
+
+    private void list(Reference reference, BuildComparison.Summary summary, FailureListing.Shrinker shrinker)
+            throws IOException {
+        listing = Optional.of(
+                FailureListing.store(run, reference.build(), progress.totals().episodes(), summary, shrinker));
+    }
+
+    /** Shrinks the old failures that no report explains. They do not fail the run, so they get little of its time. */
+    private void shrinkUnexplained(
+            Reference reference, BuildComparison.Summary summary, Catalog catalog, Deadline budget) throws IOException {
+        Duration limit =
+                Collections.min(List.of(shrinkShare(2), options.timeLimit().dividedBy(4)));
+        Deadline deadline = budget.within(limit);
+        list(reference, summary, group -> {
+            Hit example = group.example();
+            progress.enter("shrinking " + example.failure().anomaly());
+            return group.explained()
+                    ? example
+                    : ScheduleShrinker.shrink(
+                            pool, example, catalog.sameSymptomAs(example), deadline.within(limit.dividedBy(2)));
+        });
+    }
+
+    /** Makes an undecided or an old failure that of the run, because the user accepts neither. */
+    private void reportMostUrgent(BuildComparison.Summary summary, Catalog catalog, RandomSearch search)
+            throws IOException {
+        Optional<FailureGroup> group = Stream.concat(summary.undecided().stream(), summary.old().stream())
+                .findFirst();
+        if (group.isPresent() && confirm(group.get().example())) {
+            Hit example = group.get().example();
+            shrinkAndInvestigate(
+                    example,
+                    catalog.sameSymptomAs(example),
+                    group.get().comparison(),
+                    running.within(shrinkShare(2)),
+                    search);
+        }
+    }
+
+    private void shrinkAndInvestigate(
+            Hit original, ScheduleShrinker.Goal goal, Comparison comparison, Deadline deadline, RandomSearch search)
+            throws IOException {
+        int originalSteps = original.episode().lines().size();
+        found = Optional.of(new Investigation(run, original, originalSteps, comparison, List.of()));
+        progress.enter("shrinking");
+        Hit shrunk = ScheduleShrinker.shrink(pool, original, goal, deadline);
+        // Shrinking can end at a failure that is accepted or needs shared classes.
+        boolean usable = !run.verdictOf(shrunk.episode()).rejected().isEmpty()
+                && (shrunk.equals(original) || confirmation.recurs(shrunk));
+        investigate(usable ? shrunk : original, originalSteps, comparison, List.of(), search);
+    }
+
+    private void investigate(
+            Hit shrunk, int originalSteps, Comparison comparison, List<Occurrence> old, RandomSearch search)
+            throws IOException {
+        Deadline deadline = running.within(shrinkShare(1));
+        Investigation investigation = new Investigation(run, shrunk, originalSteps, comparison, old);
+        found = Optional.of(investigation);
+        investigation.replay(pool, deadline);
+        if (shrunk.failure().checker().equals(ProtocolReport.NAME)) {
+            progress.enter("looking for harm");
+            Optional<Hit> harm = search.extend(
+                    shrunk.episode(), deadline.within(shrinkShare(1).dividedBy(2)));
+            if (harm.isPresent()) {
+                investigation.addHarm(ScheduleShrinker.shrink(pool, harm.get(), deadline), confirmation);
+            }
+        }
+    }
+
+    private Duration shrinkShare(int quarters) {
+        return options.shrinkLimit().multipliedBy(quarters).dividedBy(4);
+    }
+
+    /** Returns the failure that makes the run invalid. */
+    Optional<Investigation> found() {
+        return found;
+    }
+
+    /** Returns the old and the undecided failures; empty without a reference. */
+    Optional<FailureListing> listing() {
+        return listing;
+    }
+
+    Optional<Episode> lastPassed() {
+        return lastPassed;
+    }
+
+    /** Returns in how many episodes the baseline accepted a failure, by its id. */
+    Map<String, Long> accepted() {
+        return accepted;
+    }
+
+    List<String> unconfirmed() {
+        return confirmation.unconfirmed();
+    }
+
+    Duration searchTime() {
+        return searchTime;
+    }
+}
