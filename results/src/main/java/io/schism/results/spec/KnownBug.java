@@ -46,6 +46,7 @@ public final class KnownBug {
             Map.entry("versions", ValueTypes.NAMES),
             Map.entry("fixed", ValueTypes.NAMES),
             Map.entry("documented", ValueTypes.SWITCH),
+            Map.entry("replaces-rule", ValueTypes.SWITCH),
             Map.entry("corrupts", ValueTypes.SWITCH),
             Map.entry("workaround", ValueTypes.TEXT),
             Map.entry("standalone", ValueTypes.TEXT),
@@ -204,6 +205,14 @@ public final class KnownBug {
     /** Returns whether this is no bug, but the documented effect of a setting or of a misuse. */
     public boolean documented() {
         return input.flag("documented");
+    }
+
+    /**
+     * Returns whether the setting keeps a guarantee by other means than the matched rule of Raft, as a leader lease does.
+     * The rule then does not apply, so breaking it needs no baseline.
+     */
+    public boolean replacesRule() {
+        return input.flag("replaces-rule");
     }
 
     /** Returns whether the bug does lasting damage that could hide another. A run with it is at best unknown. */

@@ -9,6 +9,7 @@ import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import io.schism.checkers.spi.raft.ProtocolReport.Occurrence;
 import io.schism.checkers.spi.raft.SequenceDiagram.Step;
 import io.schism.core.internal.recognition.ApplicableBugs;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.Failure;
 import io.schism.results.spec.KnownBug;
 import java.util.List;
@@ -31,12 +32,30 @@ final class RuleRecognitionTest extends RecognitionFixture {
         "release, 3.3.0, linearizable, one-vote-per-term,    restarted,         ''",
         "custom,  3.3.0, lease,        read-index-confirmed, retried,           ratis-leader-lease"
     })
-    void excusesTheBugsOfAReleaseAndTheSettingsOfAnyBuild(
+    void excusesTheBugsOfAReleaseAndTheReplacedRulesOfAnyBuild(
             String build, String version, String read, String rule, String fact, String bug) {
         ApplicableBugs bugs = ApplicableBugs.excusable(
                 PLUGINS.system("ratis"), Map.of("build", build, "version", version, "read", read));
 
         assertThat(excuses(bugs, finding(rule, fact, 1))).containsExactly(bug);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "etcd, 3.7.5, unsafe-no-fsync, on, etcd-unsafe-no-fsync",
+        "ratis, 3.3.0, flush, unsafe, ratis-unsafe-flush"
+    })
+    void onlyTheUsersBaselineAcceptsASettingThatGivesUpAGuarantee(
+            String system, String version, String setting, String value, String id) {
+        Map<String, String> unsafe = Map.of("build", "release", "version", version, setting, value);
+        Finding unsynced = finding("ack-synced", "neverSynced", 3);
+        report(unsynced);
+        Baseline own = new Baseline(List.of(KnownBug.of(id, "only a cache")));
+
+        assertThat(excuses(ApplicableBugs.excusable(PLUGINS.system(system), unsafe), unsynced))
+                .containsExactly("");
+        assertThat(verdict(system, unsafe, shippedBaseline()).verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(verdict(system, unsafe, own).verdict()).isEqualTo(Verdict.VALID);
     }
 
     @Test

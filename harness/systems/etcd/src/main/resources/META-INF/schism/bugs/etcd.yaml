@@ -516,6 +516,12 @@
     - anomaly: "*"
       cause: power-loss
   workaround: leave out --set unsafe-no-fsync=on
-  reproducer: {nodes: 3, workload: set, set: {unsafe-no-fsync: on}, time-limit: 16s, plan: builtin:power-failure}
+  reproducer:
+    nodes: 3
+    workload: set
+    set: {unsafe-no-fsync: on}
+    protocol: advisory # to show a lost write, not only the missing sync
+    time-limit: 16s
+    plan: builtin:power-failure
   control: {set: {unsafe-no-fsync: off}}
   reproduced: 2 of 2

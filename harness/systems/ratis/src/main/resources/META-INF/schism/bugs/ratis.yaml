@@ -227,6 +227,7 @@
 
 - id: ratis-leader-lease
   documented: true
+  replaces-rule: true
   reason: With read=lease, a lease replaces the heartbeats that confirm a read index
   settings: {read: lease}
   match:
@@ -248,6 +249,7 @@
   reproducer:
     nodes: 3
     set: {flush: unsafe}
+    protocol: advisory # to show a lost write, not only the missing sync
     workload: set
     concurrency: 1
     time-limit: 6s

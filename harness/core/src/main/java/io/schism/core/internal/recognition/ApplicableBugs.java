@@ -64,12 +64,14 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
     }
 
     /**
-     * Returns the bugs whose violations of Raft's rules need no baseline: documented behavior in any build, and the listed
-     * bugs of an unmodified release.
+     * Returns the bugs whose violations of Raft's rules need no baseline: the listed bugs of an unmodified release,
+     * and in any build the rules that a setting {@linkplain KnownBug#replacesRule replaces}. Only the user's baseline can
+     * accept a setting that gives up a guarantee.
      */
     public static ApplicableBugs excusable(DatabaseProvider provider, Map<String, String> description) {
         boolean release = KnownBugs.RELEASE.equals(description.get(KnownBugs.BUILD));
-        return of(provider, description, List.of()).only(bug -> bug.documented() || (release && !bug.corrupts()));
+        return of(provider, description, List.of())
+                .only(bug -> bug.documented() ? bug.replacesRule() : release && !bug.corrupts());
     }
 
     ApplicableBugs only(Predicate<KnownBug> selected) {

@@ -28,7 +28,7 @@ final class ProtocolIT {
     Path directory;
 
     @Test
-    void strictModeDetectsMissingSyncsWithoutAnyDiskFault() throws IOException {
+    void detectsMissingSyncsWithoutAnyDiskFault() throws IOException {
         Requires.etcd();
         Requires.fuse();
         RunOptions strict = configuration().faults("none").protocol(ProtocolMode.STRICT);
@@ -40,7 +40,7 @@ final class ProtocolIT {
         assertThat(control.record().info().versions())
                 .containsEntry("sha256", Sha256.of(SearchPath.find("etcd").orElseThrow()));
 
-        RunOutcome unsynced = WholeRun.of(strict.settings(Map.of("unsafe-no-fsync", "on")));
+        RunOutcome unsynced = WholeRun.of(strict.protocol(ProtocolMode.AUTO).settings(Map.of("unsafe-no-fsync", "on")));
         assertThat(unsynced.result().verdict()).as(unsynced.result().reason()).isEqualTo(Verdict.INVALID);
         assertThat(protocol(unsynced).findings())
                 .isNotEmpty()
