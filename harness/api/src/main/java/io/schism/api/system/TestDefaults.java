@@ -71,8 +71,9 @@ public interface TestDefaults {
     }
 
     /**
-     * Returns settings under which a node that is down for a few seconds needs a snapshot to catch up. Runs with
-     * {@code --faults targeted} apply them.
+     * Returns settings under which a node that is down for a few seconds needs a snapshot to catch up. They should
+     * also make other rare file operations frequent, such as log rolls. Runs with {@code --faults targeted} or
+     * {@code crash-point} apply them, and so does a campaign that has yet to see a snapshot installed.
      */
     default Map<String, String> frequentSnapshotSettings() {
         return Map.of();
@@ -85,14 +86,6 @@ public interface TestDefaults {
      */
     default Map<String, String> shortTimeoutSettings(Duration electionTimeout) {
         return Map.of();
-    }
-
-    /**
-     * Returns settings under which a node soon performs its rare file operations, such as snapshots and log rolls. Runs
-     * with {@code --faults crash-point} apply them. By default, the {@link #frequentSnapshotSettings}.
-     */
-    default Map<String, String> crashPointSettings() {
-        return frequentSnapshotSettings();
     }
 
     /** Returns settings that enable the system's internal assertions. Some runs of a campaign apply them. */

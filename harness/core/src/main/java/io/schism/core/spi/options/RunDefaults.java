@@ -93,7 +93,7 @@ record RunDefaults(
             }
         } else if (targeted() || faultsAre(CrashPointSweep.ID)) {
             TestDefaults defaults = TestDefaults.of(system);
-            implied.putAll(targeted() ? defaults.frequentSnapshotSettings() : defaults.crashPointSettings());
+            implied.putAll(defaults.frequentSnapshotSettings());
             // The timers of a client library do not shrink with those of the servers, and other machines are not
             // measured.
             if (!workload.testsClients() && environment.placement() == Placement.PROCESSES) {

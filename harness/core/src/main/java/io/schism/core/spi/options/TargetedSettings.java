@@ -72,7 +72,6 @@ final class TargetedSettings {
         Map<String, String> chosen = new HashMap<>(settings);
         chosen.keySet()
                 .removeIf(name -> !defaults.frequentSnapshotSettings().containsKey(name)
-                        && !defaults.crashPointSettings().containsKey(name)
                         && !varied(system, Map.of()).contains(name)
                         && !defaults.shortTimeoutSettings(LONGEST).containsKey(name));
         return chosen;

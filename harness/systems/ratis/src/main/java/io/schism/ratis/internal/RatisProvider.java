@@ -188,7 +188,7 @@ public final class RatisProvider
 
     /** Makes snapshots frequent, and with them log rolls and purges. */
     @Override
-    public Map<String, String> crashPointSettings() {
+    public Map<String, String> frequentSnapshotSettings() {
         return Map.of(RatisSettings.SNAPSHOT_THRESHOLD.name(), "100");
     }
 

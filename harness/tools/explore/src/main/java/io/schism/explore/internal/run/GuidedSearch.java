@@ -93,10 +93,7 @@ public final class GuidedSearch {
         TestDefaults defaults = TestDefaults.of(system);
         SettingSpace varied = VariedSettings.of(system).realTimeSettings(Map.of());
         Map<String, String> chosen = new TreeMap<>(recorded);
-        Stream.of(
-                        defaults.shortTimeoutSettings(Duration.ofSeconds(1)),
-                        defaults.frequentSnapshotSettings(),
-                        defaults.crashPointSettings())
+        Stream.of(defaults.shortTimeoutSettings(Duration.ofSeconds(1)), defaults.frequentSnapshotSettings())
                 .forEach(scaled -> chosen.keySet().removeAll(scaled.keySet()));
         chosen.entrySet().removeIf(setting -> varied.offers(setting.getKey(), setting.getValue()));
         return chosen;
