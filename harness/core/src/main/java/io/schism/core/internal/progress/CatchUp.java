@@ -63,6 +63,11 @@ final class CatchUp {
         return advanced.contains(node);
     }
 
+    /** Excuses the time until now for a node that is ready and has caught up, and so has nothing to apply. */
+    void upToDate(Node node, long time) {
+        idleSince.put(node, time);
+    }
+
     /** Excuses all time until now. */
     void disturbed(long time) {
         start = time;

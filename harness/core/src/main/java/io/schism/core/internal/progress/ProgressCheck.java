@@ -109,10 +109,16 @@ public final class ProgressCheck {
         Set<Node> waiting;
         do {
             Set<Node> unready = completely ? unready() : Set.of();
-            waiting = catchUp.behind(events.nanos(), statuses());
+            Map<Node, NodeStatus> statuses = statuses();
+            waiting = catchUp.behind(events.nanos(), statuses);
             waiting.removeIf(node -> !completely && catchUp.hasAdvanced(node));
             waiting.addAll(unready);
             long now = events.nanos();
+            for (Node node : statuses.keySet()) {
+                if (!waiting.contains(node)) {
+                    catchUp.upToDate(node, now);
+                }
+            }
             if (disturbedSince(polled)) {
                 catchUp.disturbed(now);
             }

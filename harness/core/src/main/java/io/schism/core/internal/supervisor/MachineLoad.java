@@ -98,21 +98,28 @@ public final class MachineLoad {
         }
     }
 
-    /** Returns a clause with the measurement if the machine was overloaded between two times. */
-    synchronized Optional<String> starvation(long from, long to) {
-        Map<Long, Double> window =
-                samples.subMap(Objects.requireNonNullElse(samples.floorKey(from), from), true, to, true);
+    /** Returns a clause with the measurement if the harness was suspended or the machine overloaded between two times. */
+    Optional<String> starvation(long from, long to) {
+        return suspension(from, to).or(() -> overload(from, to));
+    }
+
+    /** Returns a clause with the measurement if the harness did not run for a while between two times. */
+    synchronized Optional<String> suspension(long from, long to) {
         long previous = from;
         long gap = 0;
-        for (long time : window.keySet()) {
+        for (long time : window(from, to).keySet()) {
             gap = Math.max(gap, time - previous);
             previous = time;
         }
         gap = Math.max(gap, to - previous);
-        if (gap > MAX_GAP.toNanos()) {
-            return Optional.of("the harness itself did not run for " + Formats.duration(gap));
-        }
-        double mean = window.values().stream()
+        return gap > MAX_GAP.toNanos()
+                ? Optional.of("the harness itself did not run for " + Formats.duration(gap))
+                : Optional.empty();
+    }
+
+    /** Returns a clause with the measurement if the machine was overloaded between two times. */
+    synchronized Optional<String> overload(long from, long to) {
+        double mean = window(from, to).values().stream()
                 .mapToDouble(Double::doubleValue)
                 .average()
                 .orElse(0);
@@ -120,5 +127,9 @@ public final class MachineLoad {
                 ? Optional.of("the machine was overloaded (tasks waited for CPU, memory or I/O "
                         + Math.round(100 * mean) + "% of the time)")
                 : Optional.empty();
+    }
+
+    private Map<Long, Double> window(long from, long to) {
+        return samples.subMap(Objects.requireNonNullElse(samples.floorKey(from), from), true, to, true);
     }
 }

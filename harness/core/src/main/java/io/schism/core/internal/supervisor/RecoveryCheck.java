@@ -8,6 +8,7 @@ import io.schism.api.system.Lifecycle;
 import io.schism.api.system.LogPatterns;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.Exemption;
+import io.schism.checkers.replica.Observation;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Hazard;
@@ -24,13 +25,19 @@ import java.util.Set;
 
 /**
  * Demands progress once all faults are healed. A stall is a failure of the system only if it lasted long, all
- * processes were alive, and the machine had capacity to spare; otherwise the run is unknown. Thread-safe, except for
- * {@link #awaitReady}.
+ * processes were alive, and the load of the machine does not {@linkplain PeerComparison explain} it; otherwise the run
+ * is unknown. Thread-safe, except for {@link #awaitReady}.
  */
 public final class RecoveryCheck {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
     private static final int LOG_LINES = 30;
+
+    /** How long before a stall a node may have been started and still be starting on an overloaded machine. */
+    private static final Duration SLOW_START = Duration.ofSeconds(30);
+
+    private static final String NODE_NOT_READY = "node not ready";
+    private static final String CLUSTER_NOT_READY = "cluster not ready";
 
     /** Stands in for a fault's id while a node is added again. Planned faults have positive ids. */
     private static final int READMISSION = -1;
@@ -48,6 +55,9 @@ public final class RecoveryCheck {
 
         /** Returns the highest log index that a node reported as applied. */
         Optional<Long> appliedIndex(Node node);
+
+        /** Returns the polls of the replicas so far, in order of arrival; empty if the system reports no status. */
+        List<Observation> observations();
 
         /** Performs a repair, and records it as a fault of the given family so that checkers allow for it. */
         void repair(String family, String name, Node node, Runnable work);
@@ -184,7 +194,7 @@ public final class RecoveryCheck {
         String symptom = nodes.equals(environment.nodes())
                 ? "no node became ready"
                 : Node.names(nodes) + " did not become ready";
-        return stalled(nodes, minority ? "node not ready" : "cluster not ready", symptom, waited);
+        return stalled(nodes, minority ? NODE_NOT_READY : CLUSTER_NOT_READY, symptom, waited);
     }
 
     /** Records that nodes have applied nothing for the {@link #stallLimit}; {@code ready} is whether they serve reads. */
@@ -217,8 +227,7 @@ public final class RecoveryCheck {
     public String stalled(List<Node> nodes, String signature, String symptom, Duration duration) {
         long now = supervisor.now();
         String message = symptom + " within " + Formats.duration(duration.toNanos()) + " after healing";
-        Optional<String> doubt =
-                doubt(nodes, duration).or(() -> supervisor.load.starvation(Math.max(0, now - duration.toNanos()), now));
+        Optional<String> doubt = doubt(nodes, duration).or(() -> starvation(nodes, signature, duration, now));
         if (doubt.isPresent()) {
             String inconclusive = message + ", but " + doubt.get();
             supervisor.incidents.add(new Incident.Inconclusive(now, inconclusive));
@@ -271,6 +280,28 @@ public final class RecoveryCheck {
                                 + exemption.rule().description())
                         .stream())
                 .findFirst();
+    }
+
+    /** Returns a clause with the measurement if a lack of resources can explain a stall that lasted until {@code end}. */
+    private Optional<String> starvation(List<Node> nodes, String signature, Duration duration, long end) {
+        long start = Math.max(0, end - duration.toNanos());
+        return supervisor
+                .load
+                .suspension(start, end)
+                .or(() -> supervisor
+                        .load
+                        .overload(start, end)
+                        .filter(overload -> loadExplains(nodes, signature, duration, end)));
+    }
+
+    private boolean loadExplains(List<Node> nodes, String signature, Duration duration, long end) {
+        long recently = System.nanoTime() - duration.plus(SLOW_START).toNanos();
+        PeerComparison peers = new PeerComparison(environment.nodes(), run.observations(), duration, end);
+        Set<Node> ready = supervisor.ready(environment.nodes(), PROBE_TIMEOUT);
+        // This probe waits for longer than those that found the stall.
+        boolean onlySlow = signature.equals(NODE_NOT_READY) && ready.containsAll(nodes);
+        return onlySlow
+                || peers.loadExplains(nodes, ready, node -> controls.processes().restartedAfter(node, recently));
     }
 
     private Incident.NodeFacts facts(Node node) {

@@ -7,6 +7,7 @@ import io.schism.api.system.ElectionTimeout;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.FaultTimeline;
+import io.schism.checkers.replica.Observation;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.liveness.Outages;
 import io.schism.checkers.spi.liveness.Outages.Requests;
@@ -247,6 +248,11 @@ final class RunRecovery implements RecoveryCheck.Run {
     @Override
     public Optional<Long> appliedIndex(Node node) {
         return recording.cluster.highestApplied(node);
+    }
+
+    @Override
+    public List<Observation> observations() {
+        return recording.cluster.observations();
     }
 
     @Override

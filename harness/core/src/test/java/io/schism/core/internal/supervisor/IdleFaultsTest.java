@@ -7,6 +7,7 @@ import io.schism.api.system.AdminRequests;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.CompositeSession;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.replica.Observation;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.internal.progress.IdleControl;
 import io.schism.core.internal.progress.ProgressCheck;
@@ -22,6 +23,7 @@ import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.Session;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -187,6 +189,11 @@ class IdleFaultsTest implements RecoveryCheck.Run {
     @Override
     public Optional<Long> appliedIndex(Node node) {
         return Optional.empty();
+    }
+
+    @Override
+    public List<Observation> observations() {
+        return List.of();
     }
 
     @Override

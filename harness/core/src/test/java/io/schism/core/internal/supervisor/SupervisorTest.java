@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.system.Lifecycle;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.replica.Observation;
 import io.schism.core.internal.event.EventBus;
 import io.schism.nemesis.Hazard;
 import io.schism.nemesis.control.Node;
@@ -216,7 +217,7 @@ class SupervisorTest implements RecoveryCheck.Run {
     @ParameterizedTest
     @CsvSource({
         "0.1, PT0S, , INVALID, No progress: n2 did not become ready",
-        "0.9, PT0S, , UNKNOWN, 90% of the time",
+        "0.9, PT0S, , INVALID, No progress: n2 did not become ready",
         "0.1, PT1H, , UNKNOWN, --ready-timeout",
         "0.1, PT0S, the run was stopped, UNKNOWN, stopped"
     })
@@ -247,6 +248,17 @@ class SupervisorTest implements RecoveryCheck.Run {
 
         assertThat(recover(0, Duration.ZERO)).isPresent();
         assertThat(result().verdict()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.1, INVALID, did not become ready", "0.9, UNKNOWN, 90% of the time"})
+    void overloadExplainsAStallThatThePeersShare(double pressure, Verdict verdict, String reason) {
+        cluster.hung.addAll(List.of(N1, N2));
+
+        assertThat(recover(pressure, Duration.ZERO)).isPresent();
+
+        assertThat(result().verdict()).isEqualTo(verdict);
+        assertThat(result().reason()).contains(reason);
     }
 
     @Test
@@ -306,6 +318,11 @@ class SupervisorTest implements RecoveryCheck.Run {
     @Override
     public Optional<Long> appliedIndex(Node node) {
         return Optional.empty();
+    }
+
+    @Override
+    public List<Observation> observations() {
+        return List.of();
     }
 
     @Override
