@@ -47,6 +47,7 @@ public final class RecoveryCheck {
     private final Controls controls;
     private final Duration stallLimit;
     private final Run run;
+    private volatile boolean reported;
 
     /** What the check needs from its run. */
     public interface Run {
@@ -208,6 +209,11 @@ public final class RecoveryCheck {
                 : notReady(nodes, stallLimit);
     }
 
+    /** Returns whether a stall has been recorded, as a failure or as inconclusive. */
+    public boolean hasReported() {
+        return reported;
+    }
+
     /** Returns the shortest stall that is a failure. */
     public Duration stallLimit() {
         return stallLimit;
@@ -218,6 +224,11 @@ public final class RecoveryCheck {
         return supervisor.exemptions.forHalt(node).isPresent() || !supervisor.allAlive();
     }
 
+    /** Returns the exemption of a node that may have stopped serving in correct response to a fault. */
+    public Optional<Exemption> haltExemption(Node node) {
+        return supervisor.exemptions.forHalt(node);
+    }
+
     /**
      * Records a stall that has lasted until now, as a failure or as inconclusive, and returns its description.
      *
@@ -225,6 +236,7 @@ public final class RecoveryCheck {
      * @param symptom a clause such as {@code n2 did not become ready}
      */
     public String stalled(List<Node> nodes, String signature, String symptom, Duration duration) {
+        reported = true;
         long now = supervisor.now();
         String message = symptom + " within " + Formats.duration(duration.toNanos()) + " after healing";
         Optional<String> doubt = doubt(nodes, duration).or(() -> starvation(nodes, signature, duration, now));

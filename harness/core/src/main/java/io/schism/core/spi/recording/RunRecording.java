@@ -13,6 +13,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.liveness.MemberOutages;
 import io.schism.checkers.spi.liveness.Outages;
 import io.schism.core.internal.coverage.ClusterEvents;
 import io.schism.core.internal.coverage.CoverageCheck;
@@ -51,6 +52,7 @@ public final class RunRecording implements AutoCloseable {
     public final Aggregates.Builder activity;
     public final CoverageCheck coverage;
     public final Outages outages;
+    public final MemberOutages memberOutages;
     public final UnsavedWrites unsaved = new UnsavedWrites();
     public final OnlineChecking checking;
 
@@ -81,6 +83,7 @@ public final class RunRecording implements AutoCloseable {
         coverage = new CoverageCheck(
                 info, () -> new ClusterEvents(cluster.faults(), cluster.roles(), nodes.installedSnapshots()));
         outages = new Outages(info::nodeOf);
+        memberOutages = new MemberOutages(info::nodeOf);
         events.subscribeRequired(OperationRecorded.class, this::count);
         events.subscribeDirect(FaultChanged.class, event -> unsaved.record(event.fault(), recorder.size()));
         checking = new OnlineChecking(events, options, recorder, retention);
@@ -115,6 +118,7 @@ public final class RunRecording implements AutoCloseable {
             coverageFailed = true;
         }
         outages.accept(event.operation());
+        memberOutages.accept(event.operation());
     }
 
     /**

@@ -6,14 +6,18 @@ import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
+import io.schism.checkers.history.Operation;
 import io.schism.checkers.replica.Observation;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.liveness.MemberOutages;
 import io.schism.checkers.spi.liveness.Outages;
 import io.schism.checkers.spi.liveness.Outages.Requests;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.internal.progress.IdleControl;
 import io.schism.core.internal.progress.ProgressCheck;
+import io.schism.core.internal.progress.ServingCheck;
 import io.schism.core.internal.progress.UnansweredWrites;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.supervisor.RecoveryCheck;
@@ -35,12 +39,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the {@link RecoveryCheck} to a run: after healing, all nodes must become ready, every replica must catch up,
- * and both reads and writes must be served. Only {@link #awaitAdvance} is thread-safe.
+ * both reads and writes must be served, and every member must respond. Only {@link #awaitAdvance} is thread-safe.
  */
 final class RunRecovery implements RecoveryCheck.Run {
     private static final Duration MIN_STALL = Duration.ofSeconds(30);
@@ -48,9 +53,6 @@ final class RunRecovery implements RecoveryCheck.Run {
 
     /** The slowest transfer of a snapshot that is allowed for. A node shows no progress while it receives one. */
     private static final long SNAPSHOT_BYTES_PER_SECOND = 5_000_000;
-
-    /** The shortest outage at the end of the history that is probed. */
-    private static final Duration MIN_OUTAGE = Duration.ofSeconds(3);
 
     private final RunConfiguration configuration;
     private final EventBus events;
@@ -158,26 +160,64 @@ final class RunRecovery implements RecoveryCheck.Run {
     }
 
     /**
-     * If the history ends in an outage, sends more requests to find out whether it has ended. They are not part of the
-     * history, so call this only after the final reads and {@link #awaitReplicas}.
+     * If the history ends in an outage of the cluster or of a member, sends more requests to find out whether it has
+     * ended. They are not part of the history, so call this only after the final reads and {@link #awaitReplicas}.
      */
     void probeOutages(Probe probe) {
+        probeCluster(probe);
+        checkMembers(Optional.of(probe));
+    }
+
+    /** Checks the members of a run whose workload cannot be repeated, by its history alone. */
+    void checkMembers() {
+        checkMembers(Optional.empty());
+    }
+
+    private void checkMembers(Optional<Probe> probe) {
+        if (!ready || check.hasReported()) {
+            return; // the verdict already has a stall, of which an outage is a symptom
+        }
+        events.catchUp();
+        long healedAt = faults().stream()
+                .filter(fault -> !fault.stallsHarness())
+                .mapToLong(fault -> fault.endOr(events.nanos()))
+                .max()
+                .orElse(0);
+        ServingCheck members = new ServingCheck(check, recording.info.nodes(), recording.memberOutages, healedAt);
+        if (probe.isPresent() && healedAsPlanned) {
+            MemberOutages probed = new MemberOutages(recording.info::nodeOf);
+            members.conclude(probed, send(probe.get(), probed::accept, () -> members.isSettledBy(probed)));
+        } else {
+            members.concludeWithoutProbe(obstacle().orElse("the workload cannot be repeated to confirm it"));
+        }
+        members.exemptions().ifPresent(problems::add);
+    }
+
+    private void probeCluster(Probe probe) {
         events.catchUp();
         Outages recorded = recording.outages;
         List<Requests> suspects = Stream.of(Requests.values())
                 .filter(recorded::everServed)
                 .filter(requests -> recorded.current(requests)
-                        .filter(outage -> outage.duration().compareTo(MIN_OUTAGE) >= 0)
+                        .filter(outage -> outage.duration().compareTo(ServingCheck.MIN_OUTAGE) >= 0)
                         .isPresent())
                 .toList();
         if (suspects.isEmpty() || !demandsProgress()) {
             return;
         }
         Outages probed = new Outages(recording.info::nodeOf);
+        Duration waited = send(probe, probed::accept, () -> suspects.stream().allMatch(probed::everServed));
+        suspects.stream()
+                .filter(requests -> !probed.everServed(requests))
+                .findFirst()
+                .ifPresent(requests -> report(requests, probed, waited));
+    }
+
+    /** Sends requests until the outage has ended or counts as a stall, and returns how long that took. */
+    private Duration send(Probe probe, Consumer<Operation> observer, BooleanSupplier ended) {
         long start = events.nanos();
-        BooleanSupplier done = () -> progress.stopped()
-                || suspects.stream().allMatch(probed::everServed)
-                || events.nanos() - start > stallLimit.toNanos();
+        long limit = Math.min(stallLimit.toNanos(), configuration.readyTimeout().toNanos());
+        BooleanSupplier done = () -> progress.stopped() || ended.getAsBoolean() || events.nanos() - start > limit;
         boolean usable = true;
         while (usable && !done.getAsBoolean()) {
             try (Recorder recorder = Recorder.open(
@@ -185,17 +225,13 @@ final class RunRecovery implements RecoveryCheck.Run {
                     events::nanos,
                     recording.info::nodeOf,
                     null,
-                    probed::accept)) {
+                    observer)) {
                 usable = probe.run(recorder, done).reason() != PhaseEnd.Reason.BROKEN && recorder.size() > 0;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
-        Duration waited = Duration.ofNanos(events.nanos() - start);
-        suspects.stream()
-                .filter(requests -> !probed.everServed(requests))
-                .findFirst()
-                .ifPresent(requests -> report(requests, probed, waited));
+        return Duration.ofNanos(events.nanos() - start);
     }
 
     private void report(Requests requests, Outages probed, Duration waited) {
@@ -239,10 +275,14 @@ final class RunRecovery implements RecoveryCheck.Run {
         if (events.failure().isPresent()) {
             return events.failure();
         }
-        return FaultTimeline.of(recording.activity.nemesisHistory()).periods().stream()
+        return faults().stream()
                 .filter(fault -> fault.healed() == null)
                 .findFirst()
                 .map(fault -> "\"" + fault.name() + "\" was not healed");
+    }
+
+    private List<FaultPeriod> faults() {
+        return FaultTimeline.of(recording.activity.nemesisHistory()).periods();
     }
 
     @Override

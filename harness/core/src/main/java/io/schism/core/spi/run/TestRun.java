@@ -181,6 +181,8 @@ public final class TestRun {
             if (!run.planning().interactive() && !failedFast()) {
                 deployment.inspect();
                 recovery.probeOutages(load.probe(environment));
+            } else {
+                recovery.checkMembers();
             }
         } finally {
             watchdog.memoryShortage(recording.checking.buffering()).ifPresent(run.problems()::harnessFailed);
