@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RequirementsTest {
     private static final String TARGET = "ratis, local";
@@ -129,12 +131,13 @@ class RequirementsTest {
         assertThat(steered("", "kill@one", tried, tried, tried, tried)).isEqualTo("set kill@one");
     }
 
-    @Test
-    void requiresASnapshotInstallationAndProvokesItWithFrequentSnapshots() {
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd", "ratis"})
+    void requiresASnapshotInstallationAndProvokesItWithFrequentSnapshots(String system) {
         Plugins plugins = Plugins.installed();
         CampaignTarget target = new CampaignTarget(
                 TARGET,
-                TestSpec.parse("--system etcd"),
+                TestSpec.parse("--system " + system),
                 List.of("set", "store"),
                 List.of("kill@one", "partition@one"),
                 1,
