@@ -49,6 +49,8 @@ final class RuleRecognitionTest extends RecognitionFixture {
             String system, String version, String setting, String value, String id) {
         Map<String, String> unsafe = Map.of("build", "release", "version", version, setting, value);
         Finding unsynced = finding("ack-synced", "neverSynced", 3);
+        call("a", 0, 1, "write", 1L, 1L);
+        call("a", 0, 2, "read", null, 1L);
         report(unsynced);
         Baseline own = new Baseline(List.of(KnownBug.of(id, "only a cache")));
 

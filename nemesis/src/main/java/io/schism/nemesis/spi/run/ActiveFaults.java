@@ -19,6 +19,8 @@ final class ActiveFaults {
     /** The planned end of each fault, relative to the start of the run. */
     private final Map<Integer, Duration> ends = new HashMap<>();
 
+    private long removals;
+
     /** Whether a fault may be injected alongside the active faults. */
     enum Admission {
         ADMITTED("no active fault conflicts with it"),
@@ -114,8 +116,20 @@ final class ActiveFaults {
     }
 
     synchronized void remove(int id) {
-        impacts.remove(id);
+        if (impacts.remove(id) != null) {
+            removals++;
+        }
         ends.remove(id);
+    }
+
+    /** Returns the number of active faults. */
+    synchronized int size() {
+        return impacts.size();
+    }
+
+    /** Returns the number of faults that have ended. */
+    synchronized long removals() {
+        return removals;
     }
 
     private static boolean majorityIntact(Set<Node> dataAtRisk, Set<Node> more, int nodes) {

@@ -90,6 +90,11 @@ final class FaultEvents {
         emit(new FaultEvent(fault, since, name, targets, problem));
     }
 
+    /** Removes from the summary that a fault could not be healed. The event remains in the log. */
+    synchronized void withdrawNotHealed(int fault) {
+        problems.removeIf(problem -> problem.fault() == fault && problem.kind() == Problem.Kind.NOT_HEALED);
+    }
+
     /** Records a failure of the nemesis itself. */
     synchronized void nemesisFailed(String message) {
         problems.add(new Problem(0, Problem.Kind.DIED, message));

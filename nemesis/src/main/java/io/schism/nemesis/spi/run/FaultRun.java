@@ -15,7 +15,6 @@ import io.schism.nemesis.event.FaultEvent.Aborted;
 import io.schism.nemesis.event.FaultEvent.Before;
 import io.schism.nemesis.event.FaultEvent.Begun;
 import io.schism.nemesis.event.FaultEvent.Evidence;
-import io.schism.nemesis.event.FaultEvent.Healed;
 import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.EventSource.Occurrence;
@@ -51,7 +50,7 @@ final class FaultRun implements Runnable {
     private static final Duration FIRST_VERIFY_INTERVAL = Duration.ofMillis(25);
     private static final Duration VERIFY_INTERVAL = Duration.ofMillis(200);
     private static final int MAX_VERIFY_RETRIES = 2;
-    private static final Duration HEAL_RETRY_INTERVAL = Duration.ofMillis(200);
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final PlannedFault planned;
@@ -60,6 +59,7 @@ final class FaultRun implements Runnable {
     private final NemesisOptions options;
     private final ActiveFaults activeFaults;
     private final FaultEvents events;
+    private final FaultHealer healer;
     private final CountDownLatch stopping;
     private final CountDownLatch settled = new CountDownLatch(1);
     private volatile String name;
@@ -91,6 +91,7 @@ final class FaultRun implements Runnable {
             NemesisOptions options,
             ActiveFaults activeFaults,
             FaultEvents events,
+            FaultHealer healer,
             CountDownLatch stopping) {
         this.planned = planned;
         this.catalog = catalog;
@@ -99,6 +100,7 @@ final class FaultRun implements Runnable {
         this.options = options;
         this.activeFaults = activeFaults;
         this.events = events;
+        this.healer = healer;
         this.stopping = stopping;
         this.name = planned.label();
     }
@@ -439,31 +441,8 @@ final class FaultRun implements Runnable {
     }
 
     private void heal(ActiveFault activeFault) {
-        long startNanos = events.now();
-        long healDeadline = System.nanoTime() + options.healRetryTimeout().toNanos();
-        for (int attempt = 1; ; attempt++) {
-            // An interrupt asks this thread to stop, but it must heal the fault first.
-            boolean interrupted = Thread.interrupted();
-            try {
-                TimedCall.call("healing " + name, options.healTimeout(), () -> closed(activeFault), tooLate -> {});
-                controls.hazards().end(planned.id(), false);
-                events.event(planned, name, targets, new Healed(Duration.ofNanos(events.now() - startNanos), attempt));
-                return;
-            } catch (FaultException e) {
-                Optional<String> lost = controls.cluster().lost();
-                if (lost.isPresent() || System.nanoTime() > healDeadline) {
-                    unhealed = true;
-                    problem(
-                            Problem.Kind.NOT_HEALED,
-                            name + " could not be healed: " + lost.orElse(String.valueOf(e.getMessage())));
-                    return;
-                }
-                Polling.sleep(HEAL_RETRY_INTERVAL);
-            } finally {
-                if (interrupted) {
-                    Thread.currentThread().interrupt();
-                }
-            }
+        if (!healer.heal(new FaultHealer.Injected(planned, name, targets, activeFault))) {
+            unhealed = true;
         }
     }
 
@@ -500,11 +479,6 @@ final class FaultRun implements Runnable {
         } finally {
             heal(activeFault);
         }
-    }
-
-    private static boolean closed(ActiveFault activeFault) {
-        activeFault.close();
-        return true;
     }
 
     private boolean stopped(long nanos) {

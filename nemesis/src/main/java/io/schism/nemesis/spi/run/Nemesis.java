@@ -43,6 +43,7 @@ public final class Nemesis implements AutoCloseable {
     private final Controls controls;
     private final NemesisOptions options;
     private final FaultEvents events;
+    private final FaultHealer healer;
     private final ActiveFaults activeFaults = new ActiveFaults();
     private final CountDownLatch stopping = new CountDownLatch(1);
     /** The signal that ends each active fault that {@link #inject} started, by id. */
@@ -72,6 +73,7 @@ public final class Nemesis implements AutoCloseable {
         this.controls = controls;
         this.options = options;
         this.events = new FaultEvents(clock, listener);
+        this.healer = new FaultHealer(controls, options, activeFaults, events);
     }
 
     /**
@@ -136,7 +138,7 @@ public final class Nemesis implements AutoCloseable {
         CountDownLatch release = new CountDownLatch(1);
         releases.put(id, release);
         FaultRun run = new FaultRun(
-                fault.without(PlannedFault.LEADER), catalog, controls, options, activeFaults, events, release);
+                fault.without(PlannedFault.LEADER), catalog, controls, options, activeFaults, events, healer, release);
         on.ifPresent(run::arm);
         launch("nemesis fault " + id, () -> {
             try {
@@ -253,6 +255,24 @@ public final class Nemesis implements AutoCloseable {
         }
     }
 
+    /**
+     * Tries once more to heal the faults that could not be healed, and blocks until done. Call this after {@link #stop}, when
+     * no other fault can take the quorum that healing needs.
+     *
+     * @param repair called first if there is such a fault; restarts the nodes that other faults have left out of service,
+     *     and returns whether there were any
+     */
+    public void retryHealing(BooleanSupplier repair) {
+        List<FaultHealer.Unhealed> unhealed = healer.takeUnhealed();
+        if (unhealed.isEmpty() || controls.cluster().lost().isPresent()) {
+            return;
+        }
+        boolean repaired = repair.getAsBoolean();
+        unhealed.forEach(pending ->
+                launch("nemesis fault " + pending.fault().planned().id(), () -> healer.retry(pending, repaired)));
+        stop();
+    }
+
     /** Calls {@link #stop}. */
     @Override
     public void close() {
@@ -272,7 +292,7 @@ public final class Nemesis implements AutoCloseable {
             events.skipped(fault, fault.label(), List.of(), skipped.get());
             return Optional.empty();
         }
-        FaultRun run = new FaultRun(fault, catalog, controls, timeouts, activeFaults, events, stopping);
+        FaultRun run = new FaultRun(fault, catalog, controls, timeouts, activeFaults, events, healer, stopping);
         launch("nemesis fault " + fault.id(), run);
         return Optional.of(run);
     }

@@ -123,7 +123,15 @@ public record NemesisSummary(
                 .collect(Collectors.joining(", "));
     }
 
-    /** Returns a one-line summary that starts with the first problem, if any. */
+    /** Returns the first problem that left a fault in effect, and so may have caused the others. */
+    public Optional<Problem> lastingProblem() {
+        return problems.stream()
+                .filter(problem ->
+                        problem.kind() == Problem.Kind.PARTIALLY_INJECTED || problem.kind() == Problem.Kind.NOT_HEALED)
+                .findFirst();
+    }
+
+    /** Returns a one-line summary that starts with the {@link #lastingProblem}, or else with the first one, if any. */
     public String describe() {
         String summary = String.format(
                 Locale.ROOT,
@@ -144,6 +152,6 @@ public record NemesisSummary(
             return summary;
         }
         String more = problems.size() == 1 ? "" : " (and " + Plurals.count(problems.size() - 1, "more problem") + ")";
-        return problems.get(0).message() + more + "; " + summary;
+        return lastingProblem().orElse(problems.get(0)).message() + more + "; " + summary;
     }
 }

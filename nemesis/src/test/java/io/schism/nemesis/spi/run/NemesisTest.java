@@ -35,6 +35,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
@@ -441,6 +442,49 @@ class NemesisTest {
                                     1,
                                     Problem.Kind.NOT_HEALED,
                                     "scripted n1 could not be healed: healing scripted n1 failed: java.lang.IllegalStateException: gone"));
+        }
+    }
+
+    @Test
+    void healsAnObstructedFaultOnceTheOthersHaveEnded() {
+        fault.onClose = () -> {
+            if (other.activeCount.get() > 0) {
+                throw new FaultException("no leader");
+            }
+        };
+        try (Nemesis nemesis = nemesis(catalog())) {
+            injectAndVerify(nemesis, "scripted", "any", Map.of());
+            injectAndVerify(nemesis, "other", "any", Map.of());
+            nemesis.heal(1);
+            awaitCondition(() -> kinds(1).contains(Problem.class));
+            nemesis.stop();
+
+            nemesis.retryHealing(() -> false);
+
+            assertThat(fault.activeCount).hasValue(0);
+            assertThat(nemesis.summary().problems()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, true, '1 fault: 1 injected'",
+        "1, false, 'scripted n1 could not be healed: no leader'",
+        "2, true, 'scripted n1 could not be healed, even after'"
+    })
+    void keepsTheProblemIfTheRetryFailsOrNothingExplainsIt(int failures, boolean repaired, String summary) {
+        fault.onClose = () -> {
+            if (fault.healAttempts.get() <= failures) {
+                throw new FaultException("no leader");
+            }
+        };
+        try (Nemesis nemesis = started(plan(planned(1, "scripted", SHORT)))) {
+            assertThat(nemesis.await(LONG)).isTrue();
+            nemesis.stop();
+
+            nemesis.retryHealing(() -> repaired);
+
+            assertThat(nemesis.summary().describe()).startsWith(summary);
         }
     }
 

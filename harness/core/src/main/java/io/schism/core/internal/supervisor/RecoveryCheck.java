@@ -8,6 +8,7 @@ import io.schism.api.system.Lifecycle;
 import io.schism.api.system.LogPatterns;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.Exemption;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.replica.Observation;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.FaultException;
@@ -20,8 +21,10 @@ import io.schism.nemesis.family.Controls;
 import io.schism.results.Incident;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Demands progress once all faults are healed. A stall is a failure of the system only if it lasted long, all
@@ -90,6 +93,52 @@ public final class RecoveryCheck {
         return problem.map(this::diagnose);
     }
 
+    /**
+     * Demands that the other nodes serve requests while membership changes remain unhealed. Healing those needs a leader,
+     * so they must not excuse its absence. Does nothing unless the other nodes are an undamaged quorum.
+     *
+     * @param unhealed all faults that are still in effect
+     * @param stopped whether the user has stopped the run, which ends the wait
+     */
+    public void requireQuorum(List<FaultPeriod> unhealed, BooleanSupplier stopped) {
+        List<Node> others = environment.nodes().stream()
+                .filter(node -> unhealed.stream().noneMatch(fault -> fault.affects(node.name())))
+                .toList();
+        if (unhealed.isEmpty() || !unhealed.stream().allMatch(FaultPeriod::changesMembership) || !isQuorum(others)) {
+            return;
+        }
+        long start = supervisor.now();
+        long restarts = supervisor.restarts();
+        boolean ended = Polling.until(
+                Boolean::booleanValue,
+                () -> stopped.getAsBoolean()
+                        || !supervisor.ready(others, PROBE_TIMEOUT).isEmpty(),
+                RETRY_INTERVAL,
+                stallLimit);
+        if (ended || supervisor.restarts() != restarts || !isQuorum(others)) {
+            return;
+        }
+        long now = supervisor.now();
+        Duration waited = Duration.ofNanos(now - start);
+        String message = Node.names(others) + " form a quorum, but none became ready within "
+                + Formats.duration(waited.toNanos()) + " after the other faults had ended, so \""
+                + unhealed.get(0).name() + "\" could not be healed";
+        Optional<String> doubt = doubt(others, waited).or(() -> supervisor.load.starvation(start, now));
+        var unused = record(others, CLUSTER_NOT_READY, message, doubt);
+    }
+
+    /** Returns whether these nodes are a running majority, and every member that a fault has added responds too. */
+    private boolean isQuorum(List<Node> nodes) {
+        if (2 * nodes.size() <= environment.nodes().size() || !supervisor.allAlive(nodes)) {
+            return false;
+        }
+        Map<Node, List<Node>> views =
+                controls.find(Control.MEMBERSHIP).map(MembershipControl::views).orElse(Map.of());
+        return views.values().stream()
+                .flatMap(List::stream)
+                .allMatch(member -> environment.nodes().contains(member) || views.containsKey(member));
+    }
+
     /** A wait that failed; {@code waited} is zero if a node was restarted in that time. */
     private record NotReady(String reason, Duration waited) {}
 
@@ -148,6 +197,15 @@ public final class RecoveryCheck {
         });
     }
 
+    /** Restarts the nodes that have stopped serving in correct response to a fault that has ended. Returns whether it did. */
+    public boolean restartHalted() {
+        boolean restarted = false;
+        for (Node node : unready()) {
+            restarted |= !supervisor.exemptions.exposed(node) && restartHalted(node);
+        }
+        return restarted;
+    }
+
     /** Restarts a node that may have stopped serving in correct response to a fault. Returns whether it did. */
     private boolean restartHalted(Node node) {
         Optional<Exemption> exemption = supervisor.exemptions.forHalt(node);
@@ -173,8 +231,8 @@ public final class RecoveryCheck {
     }
 
     private String diagnose(NotReady problem) {
-        String reason =
-                "the cluster did not recover: " + environment.lossReason().orElse(problem.reason());
+        String reason = "the cluster did not recover: "
+                + environment.lossReason().or(this::keptDown).orElse(problem.reason());
         if (environment.lossReason().isPresent() || problem.waited().isZero() || !supervisor.allAlive()) {
             return reason;
         }
@@ -188,6 +246,14 @@ public final class RecoveryCheck {
                 .map(report -> " (" + stuck.get(0) + ": " + report.message() + ")")
                 .orElse("");
         return notReady(stuck, problem.waited()) + lastWords;
+    }
+
+    /** Names a node that an unhealed fault keeps down, which would otherwise be reported as having exited. */
+    private Optional<String> keptDown() {
+        return environment.nodes().stream()
+                .filter(node -> controls.processes().heldDead(node))
+                .findFirst()
+                .map(node -> node + " is still stopped by a fault that was not healed");
     }
 
     private String notReady(List<Node> nodes, Duration waited) {
@@ -236,10 +302,18 @@ public final class RecoveryCheck {
      * @param symptom a clause such as {@code n2 did not become ready}
      */
     public String stalled(List<Node> nodes, String signature, String symptom, Duration duration) {
-        reported = true;
         long now = supervisor.now();
         String message = symptom + " within " + Formats.duration(duration.toNanos()) + " after healing";
-        Optional<String> doubt = doubt(nodes, duration).or(() -> starvation(nodes, signature, duration, now));
+        Optional<String> doubt = run.obstacle()
+                .or(() -> doubt(nodes, duration))
+                .or(() -> supervisor.allAlive() ? Optional.empty() : Optional.of("a node was down"))
+                .or(() -> starvation(nodes, signature, duration, now));
+        return record(nodes, signature, message, doubt);
+    }
+
+    private String record(List<Node> nodes, String signature, String message, Optional<String> doubt) {
+        reported = true;
+        long now = supervisor.now();
         if (doubt.isPresent()) {
             String inconclusive = message + ", but " + doubt.get();
             supervisor.incidents.add(new Incident.Inconclusive(now, inconclusive));
@@ -269,8 +343,8 @@ public final class RecoveryCheck {
     }
 
     private Optional<String> doubt(List<Node> nodes, Duration duration) {
-        Optional<String> obstacle = run.obstacle()
-                .or(supervisor::environmentProblem)
+        Optional<String> obstacle = supervisor
+                .environmentProblem()
                 .or(() -> nodes.stream()
                         .flatMap(node -> Lifecycle.of(supervisor.system).clientFailure(node, duration).stream())
                         .findFirst());
@@ -281,9 +355,7 @@ public final class RecoveryCheck {
             return Optional.of(
                     "only a stall of " + stallLimit.toSeconds() + " s counts as a failure; see --ready-timeout");
         }
-        if (!supervisor.allAlive()) {
-            return Optional.of("a node was down");
-        }
+
         return nodes.stream()
                 .flatMap(node -> supervisor
                         .exemptions

@@ -291,8 +291,13 @@ public final class Supervisor implements AutoCloseable {
 
     /** Returns whether every node is known to have a process. */
     boolean allAlive() {
+        return allAlive(environment.nodes());
+    }
+
+    /** Returns whether each of these nodes is known to have a process. */
+    boolean allAlive(List<Node> nodes) {
         AtomicBoolean alive = new AtomicBoolean();
-        return onInspector(() -> alive.set(environment.nodes().stream()
+        return onInspector(() -> alive.set(nodes.stream()
                                 .noneMatch(node -> environment.processes().state(node) == State.DEAD)))
                         .isEmpty()
                 && alive.get();

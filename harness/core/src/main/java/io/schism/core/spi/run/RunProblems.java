@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 public final class RunProblems implements ResultSource {
     private final List<CheckResult> findings = new ArrayList<>();
     private final Queue<String> notes = new ConcurrentLinkedQueue<>();
+    private boolean faultRemains;
 
     public RunProblems(EventStream events) {
         events.subscribeDirect(Noted.class, note -> notes.add(note.message()));
@@ -49,10 +50,10 @@ public final class RunProblems implements ResultSource {
 
     /**
      * Records that the cluster did not recover. This finding is listed first, because any problems that the nemesis
-     * reported are its symptoms.
+     * reported are its symptoms, unless a fault has remained in effect.
      */
     void notRecovered(String reason) {
-        findings.add(0, CheckResult.unknown("recovery", reason));
+        findings.add(faultRemains ? findings.size() : 0, CheckResult.unknown("recovery", reason));
     }
 
     /** Records a result that the history alone does not show. */
@@ -126,6 +127,7 @@ public final class RunProblems implements ResultSource {
                 medians,
                 maxima,
                 summary.problems().stream().map(Problem::message).toList());
+        faultRemains = summary.lastingProblem().isPresent();
         boolean complete = summary.hasNoProblems() && missing.isEmpty();
         String reason =
                 (summary.hasNoProblems() ? missing.map(what -> what + "; ").orElse("") : "") + summary.describe();

@@ -112,6 +112,11 @@ final class RunRecovery implements RecoveryCheck.Run {
         }
     }
 
+    /** Restarts the nodes that have stopped serving in correct response to a fault, and returns whether there were any. */
+    boolean restartHalted() {
+        return check.restartHalted();
+    }
+
     /** Records that the nemesis has stopped, and adds what was found until then to the verdict. */
     void healed(NemesisSummary summary) {
         nemesis = summary;
@@ -124,6 +129,9 @@ final class RunRecovery implements RecoveryCheck.Run {
 
     /** Waits for all nodes to become ready, and records it in the verdict if they do not. */
     void awaitReady() {
+        if (interference().isEmpty()) {
+            check.requireQuorum(unhealed(), progress::stopped);
+        }
         Optional<String> problem = check.awaitReady(configuration.readyTimeout());
         ready = problem.isEmpty();
         problem.ifPresent(reason -> {
@@ -256,6 +264,15 @@ final class RunRecovery implements RecoveryCheck.Run {
 
     @Override
     public Optional<String> obstacle() {
+        // Until the nemesis has stopped, the ProgressCheck allows for the faults itself.
+        return interference()
+                .or(() -> nemesis == null
+                        ? Optional.empty()
+                        : unhealed().stream().findFirst().map(fault -> "\"" + fault.name() + "\" was not healed"));
+    }
+
+    /** Returns an obstacle other than an unhealed fault. */
+    private Optional<String> interference() {
         if (progress.stopped()) {
             return Optional.of("the run was stopped");
         }
@@ -264,7 +281,7 @@ final class RunRecovery implements RecoveryCheck.Run {
         }
         NemesisSummary summary = nemesis;
         if (summary == null) {
-            return Optional.empty(); // the ProgressCheck allows for the faults itself
+            return Optional.empty();
         }
         if (summary.problems().stream()
                 .map(Problem::kind)
@@ -272,13 +289,11 @@ final class RunRecovery implements RecoveryCheck.Run {
             return Optional.of("the nemesis failed");
         }
         events.catchUp();
-        if (events.failure().isPresent()) {
-            return events.failure();
-        }
-        return faults().stream()
-                .filter(fault -> fault.healed() == null)
-                .findFirst()
-                .map(fault -> "\"" + fault.name() + "\" was not healed");
+        return events.failure();
+    }
+
+    private List<FaultPeriod> unhealed() {
+        return faults().stream().filter(fault -> fault.healed() == null).toList();
     }
 
     private List<FaultPeriod> faults() {

@@ -163,7 +163,7 @@ public final class TestRun {
                 conclusion.storeAsReplay();
             }
 
-            heal(nemesis);
+            heal(nemesis, recovery);
             if (broken.getAsBoolean()) {
                 return;
             }
@@ -195,9 +195,12 @@ public final class TestRun {
         return failedFast() || companion.filter(Companion::failed).isPresent();
     }
 
-    private void heal(Nemesis nemesis) {
+    private void heal(Nemesis nemesis, RunRecovery recovery) {
         progress().enter(Phase.HEALING);
         nemesis.stop();
+        if (!progress().stopped()) {
+            nemesis.retryHealing(recovery::restartHalted);
+        }
         NemesisSummary summary = nemesis.summary();
         run.problems()
                 .faults(summary, endsEarly() ? Optional.empty() : run.planning().missing(summary));

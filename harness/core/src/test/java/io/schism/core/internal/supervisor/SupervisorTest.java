@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.system.Lifecycle;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.replica.Observation;
 import io.schism.core.internal.event.EventBus;
 import io.schism.nemesis.Hazard;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -274,6 +276,41 @@ class SupervisorTest implements RecoveryCheck.Run {
         assertThat(anomalies()).containsExactly("no-progress (node not ready)");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "membership, false, false, 0.1, VALID",
+        "membership, true, false, 0.1, INVALID",
+        "membership, true, false, 0.9, UNKNOWN",
+        "membership, true, true, 0.1, VALID",
+        "partition, true, false, 0.1, VALID"
+    })
+    void anUnhealedMembershipChangeDoesNotExcuseAQuorumWithoutALeader(
+            String family, boolean leaderless, boolean secondNodeDown, double pressure, Verdict expected) {
+        recordLoad(pressure);
+        cluster.kill(N2);
+        if (leaderless) {
+            cluster.hung.addAll(cluster.nodes());
+        }
+        if (secondNodeDown) {
+            cluster.kill(N1);
+        }
+        List<String> targets = List.of(N2.name());
+        FaultPeriod unhealed = new FaultPeriod(
+                1, family, "", family, targets, 0L, 0L, null, true, "", "", null, targets, List.of(), Map.of(), 0);
+
+        new RecoveryCheck(supervisor, Duration.ZERO, this).requireQuorum(List.of(unhealed), () -> false);
+
+        assertThat(result().verdict()).isEqualTo(expected);
+    }
+
+    @Test
+    void aNodeThatAFaultKeepsDownIsNotSaidToHaveExited() {
+        try (var unused = cluster.controls.processes().kill(N2)) {
+            assertThat(recover(0, Duration.ZERO).orElseThrow())
+                    .endsWith("n2 is still stopped by a fault that was not healed");
+        }
+    }
+
     @Test
     void anUndecidedStallIsUnknown() {
         assertThat(result().verdict()).isEqualTo(Verdict.VALID);
@@ -293,10 +330,14 @@ class SupervisorTest implements RecoveryCheck.Run {
                 .isPresent();
     }
 
-    private Optional<String> recover(double pressure, Duration stallLimit) {
+    private void recordLoad(double pressure) {
         for (int second = 0; second < 600; second++) {
             supervisor.load.record(Duration.ofSeconds(second).toNanos(), pressure);
         }
+    }
+
+    private Optional<String> recover(double pressure, Duration stallLimit) {
+        recordLoad(pressure);
         return new RecoveryCheck(supervisor, stallLimit, this).awaitReady(Duration.ZERO);
     }
 

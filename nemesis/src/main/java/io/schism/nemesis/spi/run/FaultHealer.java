@@ -1,0 +1,119 @@
+package io.schism.nemesis.spi.run;
+
+import io.schism.nemesis.ActiveFault;
+import io.schism.nemesis.FaultException;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.event.FaultEvent.Healed;
+import io.schism.nemesis.event.Problem;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.plan.PlannedFault;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Heals the faults of a run, and keeps those that could not be healed for a later retry. Thread-safe. */
+final class FaultHealer {
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+
+    private final Controls controls;
+    private final NemesisOptions options;
+    private final ActiveFaults activeFaults;
+    private final FaultEvents events;
+    private final List<Unhealed> unhealed = new ArrayList<>();
+
+    /** An injected fault, with the name and the targets under which its events are recorded. */
+    record Injected(PlannedFault planned, String name, List<Node> targets, ActiveFault handle) {}
+
+    /** A fault whose healing failed; {@code obstructed} is whether another fault was active meanwhile. */
+    record Unhealed(Injected fault, boolean obstructed) {}
+
+    FaultHealer(Controls controls, NemesisOptions options, ActiveFaults activeFaults, FaultEvents events) {
+        this.controls = controls;
+        this.options = options;
+        this.activeFaults = activeFaults;
+        this.events = events;
+    }
+
+    /** Heals a fault or records a problem, and returns whether it was healed. */
+    boolean heal(Injected fault) {
+        long endedBefore = activeFaults.removals();
+        Optional<String> error = attempt(fault, options.healRetryTimeout());
+        if (error.isEmpty()) {
+            return true;
+        }
+        boolean obstructed = activeFaults.size() > 1 || activeFaults.removals() > endedBefore;
+        synchronized (this) {
+            unhealed.add(new Unhealed(fault, obstructed));
+        }
+        report(fault, " could not be healed: " + error.get());
+        return false;
+    }
+
+    /** Returns the faults that could not be healed, each only once. */
+    synchronized List<Unhealed> takeUnhealed() {
+        List<Unhealed> taken = List.copyOf(unhealed);
+        unhealed.clear();
+        return taken;
+    }
+
+    /**
+     * Tries again to heal a fault. Its problem is withdrawn only if something explains the first failure, because the
+     * cluster has otherwise stalled by itself.
+     *
+     * @param repaired whether a node that another fault had stopped was restarted since
+     */
+    void retry(Unhealed pending, boolean repaired) {
+        Injected fault = pending.fault();
+        int id = fault.planned().id();
+        Optional<String> error = attempt(fault, options.healRetryTimeout().dividedBy(2));
+        if (error.isPresent()) {
+            events.withdrawNotHealed(id);
+            report(fault, " could not be healed, even after the other faults had ended: " + error.get());
+            return;
+        }
+        activeFaults.remove(id);
+        if (pending.obstructed() || repaired) {
+            events.withdrawNotHealed(id);
+        }
+    }
+
+    /** Tries to heal a fault until the timeout, and returns the last error if that failed. */
+    private Optional<String> attempt(Injected fault, Duration timeout) {
+        long startNanos = events.now();
+        long deadline = System.nanoTime() + timeout.toNanos();
+        for (int attempt = 1; ; attempt++) {
+            // An interrupt asks this thread to stop, but it must heal the fault first.
+            boolean interrupted = Thread.interrupted();
+            try {
+                TimedCall.call(
+                        "healing " + fault.name(), options.healTimeout(), () -> closed(fault.handle()), tooLate -> {});
+                controls.hazards().end(fault.planned().id(), false);
+                Healed healed = new Healed(Duration.ofNanos(events.now() - startNanos), attempt);
+                events.event(fault.planned(), fault.name(), fault.targets(), healed);
+                return Optional.empty();
+            } catch (FaultException e) {
+                Optional<String> lost = controls.cluster().lost();
+                if (lost.isPresent() || System.nanoTime() > deadline) {
+                    return Optional.of(lost.orElse(String.valueOf(e.getMessage())));
+                }
+                Polling.sleep(RETRY_INTERVAL);
+            } finally {
+                if (interrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+    }
+
+    private static boolean closed(ActiveFault handle) {
+        handle.close();
+        return true;
+    }
+
+    private void report(Injected fault, String predicate) {
+        events.problem(
+                fault.planned(), fault.name(), fault.targets(), Problem.Kind.NOT_HEALED, fault.name() + predicate);
+    }
+}
