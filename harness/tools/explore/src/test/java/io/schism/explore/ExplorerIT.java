@@ -110,7 +110,7 @@ class ExplorerIT {
         Path plain = Files.writeString(directory.resolve("plain.schedule"), schedule.formatted(""));
         Path named = Files.writeString(
                 directory.resolve("named.schedule"),
-                schedule.formatted("shows 4 internal-error (IllegalStateException in assert_amnesia)"));
+                schedule.formatted("shows 4 internal-error (IllegalStateException in assert_amnesia.append)"));
         Explorer explorer = oneEpisode(NodeIsolation.ON_FAILURE, "assert_amnesia");
 
         assertThatThrownBy(() -> explorer.replay(plain)).hasMessageContaining("Stale read");

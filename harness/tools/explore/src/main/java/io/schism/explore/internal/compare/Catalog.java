@@ -5,7 +5,6 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Evidence;
 import io.schism.core.spi.verdict.BugLookup;
 import io.schism.explore.internal.engine.Episode;
-import io.schism.explore.internal.engine.InternalErrors;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.EpisodePool;
@@ -48,7 +47,7 @@ public final class Catalog {
         return hit.episode()
                 .evidenceOf(hit.occurrence())
                 .map(evidence -> symptomOf(hit.episode(), evidence))
-                .orElseGet(() -> new Symptom(hit.failure().anomaly(), "", ""));
+                .orElseGet(() -> new Symptom(hit.failure().anomaly(), ""));
     }
 
     /** Returns the first violation of each symptom in an episode. */
@@ -86,8 +85,7 @@ public final class Catalog {
                 .map(KnownBug::id)
                 .findFirst()
                 .orElse("");
-        return new Symptom(
-                evidence.anomaly(), bug, InternalErrors.methodOf(evidence).orElse(""));
+        return new Symptom(evidence.anomaly(), bug);
     }
 
     private RunRecord recordOf(Episode episode, Map<String, String> description, String version) {

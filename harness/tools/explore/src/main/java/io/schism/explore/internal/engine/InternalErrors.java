@@ -2,9 +2,7 @@ package io.schism.explore.internal.engine;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
-import io.schism.results.Incident;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -83,16 +81,6 @@ public final class InternalErrors {
                 && one.signature()
                         .map(SystemFailure.Signature::error)
                         .equals(other.signature().map(SystemFailure.Signature::error));
-    }
-
-    /** Returns the method that threw an internal error, without the number of a lambda; empty for other evidence. */
-    public static Optional<String> methodOf(Evidence evidence) {
-        return evidence.anomaly()
-                .systemFailure()
-                .filter(SystemFailure.INTERNAL_ERROR::equals)
-                .flatMap(kind -> evidence.details(Incident.Details.class))
-                .flatMap(details -> CrashReport.in(details.log()))
-                .map(report -> report.frame().replaceAll("\\$\\d+", ""));
     }
 
     private static boolean isFrame(String line) {
