@@ -61,6 +61,7 @@ final class ElectionRules {
                             .cite(member.start)
                             .cite(sent)
                             .between(member, first, sent)
+                            .fact("ownVote", voter.equals(chosen) || voter.equals(candidate(sent.message())))
                             .forgot(member.disk, content -> content.hasVote(term.number, chosen)));
         }
 
@@ -94,6 +95,7 @@ final class ElectionRules {
                     .citeAll(term.grantsTo(term.leader))
                     .citeAll(term.grantsTo(sender))
                     .cite(sent)
+                    .fact("unusedVotes", hasUnusedVotes(term, sender))
                     .fact(
                             "powerLost",
                             same || term.supporters(sender).stream().anyMatch(voter -> lostVoteForLeader(term, voter)));
@@ -116,8 +118,20 @@ final class ElectionRules {
                     RaftRule.ONE_VOTE_PER_TERM,
                     "%s voted for %s in term %s, but led that term"
                             .formatted(leader, candidate(vote.message()), term.number),
-                    cite(vote).cite(led));
+                    cite(vote).cite(led).fact("formerLeader", ledBefore(term, leader)));
         }
+    }
+
+    private boolean ledBefore(TermState term, String member) {
+        return logs.terms.headMap(term.number).values().stream().anyMatch(earlier -> earlier.leader.equals(member));
+    }
+
+    /** Returns whether a member has received more votes in an earlier term, which nobody led, than in this one. */
+    private boolean hasUnusedVotes(TermState term, String member) {
+        int votes = term.grantsTo(member).size();
+        return logs.terms.headMap(term.number).values().stream()
+                .anyMatch(earlier ->
+                        !earlier.hasLeader() && earlier.grantsTo(member).size() > votes);
     }
 
     /** Returns whether the leader of a term lost power, and then campaigned in that term again. */
@@ -171,7 +185,7 @@ final class ElectionRules {
                     RaftRule.ELECTED_BY_QUORUM,
                     "%s led term %s with %s besides its own"
                             .formatted(leader, term.number, Formats.count(grants.size(), "vote")),
-                    cite(campaign).citeAll(grants).cite(sent));
+                    cite(campaign).citeAll(grants).cite(sent).fact("unusedVotes", hasUnusedVotes(term, leader)));
         }
         TermState checked = term;
         for (TermState earlier :

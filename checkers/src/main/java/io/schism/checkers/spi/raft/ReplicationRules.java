@@ -98,7 +98,10 @@ final class ReplicationRules {
                     rule,
                     "%s committed entry %s in term %s before a quorum had acknowledged %s"
                             .formatted(term.leader, index, term.number, own ? "it" : "an entry of that term"),
-                    cite(term.campaigns.get(term.leader)).citeAll(term.matched).cite(sent));
+                    cite(term.campaigns.get(term.leader))
+                            .citeAll(term.matched)
+                            .cite(sent)
+                            .fact("firstEntry", index == term.baseIndex + 1));
         }
         term.announcement = sent;
         if (index > logs.commit()) {

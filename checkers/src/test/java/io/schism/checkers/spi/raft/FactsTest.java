@@ -37,6 +37,69 @@ final class FactsTest {
                                 : List.of("one-vote-per-term restarted", "one-leader-per-term"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, one-vote-per-term ownVote", "false, one-vote-per-term"})
+    void tellsTheSecondVoteOfACandidateFromThatOfAFollower(boolean candidate, String expected) {
+        RaftScript script = new RaftScript()
+                .firstTerm()
+                .pass(campaign("a", "b", 2, 1, 1))
+                .pass(campaign("c", "b", 2, 1, 1))
+                .send(candidate ? campaign("b", "a", 2, 1, 1) : vote("b", "a", 2))
+                .send(vote("b", "c", 2));
+
+        assertThat(script.facts()).containsExactly(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, one-vote-per-term formerLeader", "c, one-vote-per-term"})
+    void notesWhetherAVoterThatActsAsTheLeaderHasLedBefore(String voter, String expected) {
+        RaftScript script = new RaftScript()
+                .firstTerm()
+                .pass(campaign("b", voter, 2, 1, 1))
+                .send(vote(voter, "b", 2))
+                .send(append(voter, "b", 2));
+
+        assertThat(script.facts()).containsExactly(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, elected-by-quorum unusedVotes", "true, elected-by-quorum"})
+    void notesWhetherAnUnelectedLeaderReceivedVotesInAnEarlierTerm(boolean lost, String expected) {
+        RaftScript script = new RaftScript()
+                .firstTerm()
+                .pass(campaign("b", "c", 2, 1, 1))
+                .passUnless(lost, vote("c", "b", 2))
+                .send(campaign("b", "c", 3, 1, 1))
+                .send(append("b", "c", 3));
+
+        assertThat(script.facts()).containsExactly(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, commit-by-quorum firstEntry", "3, commit-by-quorum"})
+    void notesWhetherAnEarlyCommitEndsAtTheFirstEntryOfItsTerm(long index, String expected) {
+        RaftScript script = new RaftScript()
+                .firstTerm()
+                .elect("b", "c", 2, 1, 1)
+                .send(append("b", "c", 2, entry(2, 2), entry(2, 3)))
+                .commit("b", 2, index);
+
+        assertThat(script.facts()).containsExactly(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, ack-synced firstIndex", "2, ack-synced"})
+    void notesWhetherAnUnsyncedEntryIsTheFirstOfTheLog(long index, String expected) {
+        RaftScript script = new RaftScript()
+                .write("b", 1, "a", 0)
+                .sync("b")
+                .elect("a", "b", 1, 0, 0)
+                .pass(append("a", "b", 1, entry(1, 1), entry(1, 2)))
+                .send(ack("b", "a", 1, index));
+
+        assertThat(script.facts()).containsExactly(expected);
+    }
+
     @Test
     void forgottenVoteExplainsNoLeaderWhoDidNotReceiveIt() {
         RaftScript script = restart(new RaftScript().firstTerm().elect("b", "c", 2, 1, 1), "c", true)
@@ -87,7 +150,7 @@ final class FactsTest {
 
         assertThat(script.facts())
                 .containsExactly(
-                        "ack-synced recovered",
+                        "ack-synced firstIndex recovered",
                         "ack-survives-restart " + (unsynced ? "neverSynced powerLost recovered" : "powerLost")
                                 + " restarted");
     }
