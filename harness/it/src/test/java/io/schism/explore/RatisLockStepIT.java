@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs Ratis in lock-step, from the command line and from a test. */
@@ -89,6 +90,7 @@ class RatisLockStepIT {
                 "ratis-reverted-configuration",
                 "ratis-append-after-vote",
                 "ratis-double-vote",
+                "ratis-forgotten-vote",
                 "ratis-unelected-leader",
                 "ratis-stale-entries-after-snapshot",
                 "ratis-skipped-joint-consensus"
@@ -101,10 +103,19 @@ class RatisLockStepIT {
         assertThat(result.get("reason").asText()).startsWith("Raft rule ");
     }
 
-    @Test
-    void forgetsAVoteInAPowerFailure() throws IOException {
-        assertThat(run(1, "replay builtin:ratis-forgotten-vote").get("reason").asText())
-                .contains("one-vote-per-term");
+    @ParameterizedTest
+    @CsvSource({
+        "ratis-forgotten-vote, one-vote-per-term",
+        "ratis-double-vote, one-vote-per-term",
+        "ratis-notification-in-new-term, one-vote-per-term",
+        "ratis-unelected-leader, one-leader-per-term",
+        "ratis-unsynced-first-entry, ack-synced",
+        "ratis-replied-index, commit-by-quorum",
+        "ratis-add-drops-listeners, Lost member",
+        "ratis-single-voter-stale-read, Stale read"
+    })
+    void reproducesABugOfTheCatalog(String bug, String violation) throws IOException {
+        assertThat(run(1, "replay builtin:" + bug).get("reason").asText()).contains(violation);
     }
 
     @Test

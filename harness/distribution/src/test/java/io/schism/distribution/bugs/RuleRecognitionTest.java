@@ -30,6 +30,14 @@ final class RuleRecognitionTest extends RecognitionFixture {
         "release, 3.3.0, linearizable, read-index-confirmed, retried,           ''",
         "release, 3.3.0, linearizable, one-vote-per-term,    powerLost,         ratis-forgotten-vote",
         "release, 3.3.0, linearizable, one-vote-per-term,    restarted,         ''",
+        "release, 3.2.2, linearizable, one-vote-per-term,    ownVote,           ratis-double-vote",
+        "custom,  3.3.0, linearizable, one-vote-per-term,    ownVote,           ''",
+        "release, 3.3.0, linearizable, one-vote-per-term,    ownVote restarted, ''",
+        "release, 3.3.0, linearizable, one-vote-per-term,    formerLeader,      ''",
+        "release, 3.3.0, linearizable, one-leader-per-term,  unusedVotes,       ''",
+        "release, 3.3.0, linearizable, commit-by-quorum,     firstEntry,        ''",
+        "release, 3.3.0, linearizable, ack-synced,           firstIndex,        ''",
+        "release, 3.3.0, linearizable, term-survives-restart, powerLost rejection, ratis-forgotten-vote",
         "custom,  3.3.0, lease,        read-index-confirmed, retried,           ratis-leader-lease"
     })
     void excusesTheBugsOfAReleaseAndTheReplacedRulesOfAnyBuild(
@@ -58,6 +66,28 @@ final class RuleRecognitionTest extends RecognitionFixture {
                 .containsExactly("");
         assertThat(verdict(system, unsafe, shippedBaseline()).verdict()).isEqualTo(Verdict.INVALID);
         assertThat(verdict(system, unsafe, own).verdict()).isEqualTo(Verdict.VALID);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "one-vote-per-term, formerLeader, ratis-notification-in-new-term",
+        "elected-by-quorum, unusedVotes,  ratis-unelected-leader",
+        "commit-by-quorum,  firstEntry,   ratis-replied-index",
+        "ack-synced,        firstIndex,   ratis-unsynced-first-entry"
+    })
+    void leavesTheSameRuleWithOtherFactsUnexplained(String rule, String fact, String bug) {
+        Map<String, String> settings = Map.of(
+                "version", "3.3.0",
+                "build", "release",
+                "bootstrap", "per-node",
+                "raft.server.log.appender.install.snapshot.enabled", "false",
+                "raft.server.log.async-flush.enabled", "true",
+                "raft.server.read.read-index.type", "REPLIED_INDEX");
+        report(finding(rule, fact, 1), finding(rule, "restarted", 1));
+
+        assertThat(classify("ratis", settings).failures())
+                .extracting(Failure::bug)
+                .containsExactlyInAnyOrder(bug, "");
     }
 
     @Test

@@ -6,7 +6,7 @@
   description: >-
     Reads at the same commit index share one round of heartbeats, so responses to earlier heartbeats confirm a new
     read. See [the report](../found/ratis-stale-linearizable-reads.md).
-  versions: [3.2.1, 3.3.0]
+  versions: [3.2.1, 3.2.2, 3.3.0]
   settings: {read: [linearizable, lease]}
   match:
     - anomaly: read-index-confirmed
@@ -34,7 +34,7 @@
 
 - id: ratis-early-read-index
   reason: A new leader returns a read index below its commit index
-  versions: [3.3.0]
+  versions: [3.2.2, 3.3.0]
   match:
     - anomaly: [read-index-current, read-index-confirmed]
       evidence: {firstEntry: true, staleLeader: absent}
@@ -63,11 +63,11 @@
 
 - id: ratis-unsynced-term
   reason: A candidate responds to leaders with its new term before syncing it
-  description: No harm is known.
-  versions: [3.3.0]
+  description: No harm is known. See [the report](../found/ratis-double-vote.md) of the same race.
+  versions: [3.2.2, 3.3.0]
   match:
     - anomaly: [term-synced, term-survives-restart]
-      evidence: {rejection: true, recovered: absent}
+      evidence: {rejection: true, recovered: absent, powerLost: absent}
     - anomaly: term-synced
       evidence: {candidateHeartbeat: true, recovered: absent}
     - anomaly: term-survives-restart
@@ -76,7 +76,7 @@
 - id: ratis-forgotten-vote
   reason: A power failure undoes the term and the vote of a server
   description: A server renames `raft-meta` into place without syncing its directory, so a term can get two leaders.
-  versions: [3.3.0]
+  versions: [3.2.2, 3.3.0]
   match:
     - anomaly: [vote-survives-restart, term-survives-restart, one-vote-per-term, one-leader-per-term]
       evidence: {powerLost: true}
@@ -87,9 +87,75 @@
   workaround: leave out --faults power
   reproducer: ratis-forgotten-vote.schedule
 
+- id: ratis-double-vote
+  reason: A server votes for itself and for another candidate in one term
+  versions: [3.2.2, 3.3.0]
+  match:
+    - anomaly: one-vote-per-term
+      settings: {build: release}
+      evidence: {ownVote: true, restarted: absent}
+  reproducer: ratis-double-vote.schedule
+
+- id: ratis-unelected-leader
+  reason: A candidate becomes the leader of a term that it has not won
+  versions: [3.2.2, 3.3.0]
+  corrupts: true # two leaders can write different entries in one term
+  match:
+    - anomaly: [elected-by-quorum, one-leader-per-term]
+      settings: {build: release}
+      evidence: {unusedVotes: true}
+  reproducer: ratis-unelected-leader.schedule
+
+- id: ratis-notification-in-new-term
+  reason: A deposed leader sends a snapshot notification in the new term
+  versions: [3.2.2, 3.3.0]
+  settings: {raft.server.log.appender.install.snapshot.enabled: false}
+  match:
+    - anomaly: one-vote-per-term
+      settings: {build: release}
+      evidence: {formerLeader: true}
+  reproducer: ratis-notification-in-new-term.schedule
+
+- id: ratis-unsynced-first-entry
+  reason: With asynchronous flushes, a follower acknowledges the first entry of its log before syncing it
+  versions: [3.2.2, 3.3.0]
+  settings: {bootstrap: per-node, raft.server.log.async-flush.enabled: true}
+  match:
+    - anomaly: ack-synced
+      evidence: {firstIndex: true, recovered: absent}
+  reproducer: ratis-unsynced-first-entry.schedule
+
+- id: ratis-single-voter-stale-read
+  reason: A single voter serves a stale linearizable read after a restart
+  versions: [3.2.2, 3.3.0]
+  standalone: findings/ratis-single-voter-stale-read.sh
+  reproducer: ratis-single-voter-stale-read.schedule
+
+- id: ratis-replied-index
+  reason: With REPLIED_INDEX, a new leader announces uncommitted entries as committed
+  versions: [3.3.0]
+  settings: {raft.server.read.read-index.type: REPLIED_INDEX}
+  corrupts: true # followers apply entries that a later leader can replace
+  match:
+    - anomaly: commit-by-quorum
+      evidence: {firstEntry: true}
+  standalone: findings/ratis-replied-index-applies-uncommitted.sh
+  reproducer: ratis-replied-index.schedule
+
+- id: ratis-add-drops-listeners
+  reason: Adding a server in ADD mode removes the listeners
+  versions: [3.2.2, 3.3.0]
+  settings: {reconfigure: add}
+  match:
+    - anomaly: lost-member*
+      settings: {build: release}
+      evidence: {signature: learner}
+  standalone: findings/ratis-add-drops-listeners.sh
+  reproducer: ratis-add-drops-listeners.schedule
+
 - id: ratis-skipped-joint-consensus
   reason: A new leader leaves a joint configuration that is not committed
-  versions: [3.3.0]
+  versions: [3.2.2, 3.3.0]
   match:
     - anomaly: joint-consensus
       evidence: {firstEntry: true}
@@ -98,7 +164,7 @@
 - id: ratis-ignored-configuration
   reason: A server acts on an outdated configuration
   description: A real-time run cannot tell it from `ratis-reverted-configuration`, and gives both this name.
-  versions: [3.3.0]
+  versions: [3.2.2, 3.3.0]
   match:
     - anomaly: [configuration-matches, candidate-asks-voters]
       settings: {build: release}
@@ -107,12 +173,12 @@
 
 - id: ratis-reverted-configuration
   reason: A late message makes a server return to an earlier configuration
-  versions: [3.3.0]
+  versions: [3.2.2, 3.3.0]
   reproducer: ratis-reverted-configuration.schedule
 
 - id: ratis-append-after-vote
   reason: A former candidate acknowledges an entry after voting in a later term
-  versions: [3.3.0]
+  versions: [3.2.2, 3.3.0]
   match:
     - anomaly: election-restriction
       settings: {build: release}
@@ -130,7 +196,7 @@
 
 - id: ratis-retry-applied-twice
   reason: A leader that has restarted from a snapshot applies a retried write again
-  versions: [3.3.0]
+  versions: [3.2.2, 3.3.0]
   settings: {client: ratis}
   match:
     - anomaly: duplicate-write
@@ -198,6 +264,19 @@
       logged: {event: first-elected, within: 10m}
   max-violations: 1
   workaround: give the group an empty member in place of that server
+
+- id: ratis-leaderless-groups
+  reason: Connected servers elect no leader
+  description: Only the first of the two bugs in the report is recognized.
+  versions: [3.2.2, 3.3.0]
+  match:
+    - anomaly: no-progress (no leader)
+      settings: {build: release}
+      evidence: {errors: {text: "IllegalStateException: Found duplicated element*"}}
+
+- id: ratis-idle-leader
+  reason: A new leader stays in office without ever accepting a write
+  versions: [3.3.0]
 
 - id: ratis-stale-reads
   documented: true
