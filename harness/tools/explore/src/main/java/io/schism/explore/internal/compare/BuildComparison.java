@@ -40,6 +40,9 @@ public final class BuildComparison {
     /** How many episodes may follow the search even if its time is spent. A rare failure needs about four. */
     private static final int GUARANTEED_EPISODES = 8;
 
+    /** A mutation is much more likely to show a given symptom than a random episode is. */
+    private static final int MUTATIONS_PER_EPISODE = 8;
+
     /** A drifting schedule of a symptom that the reference has is compared at most once in this many episodes. */
     private static final int EPISODES_PER_SPOT_CHECK = 16;
 
@@ -130,8 +133,8 @@ public final class BuildComparison {
         for (int i = 0; i < GUARANTEED_EPISODES && !foundNew() && any(Suspect::needsEpisodes); i++) {
             compareFurtherEpisode(limits.running());
         }
-        while (isOpen() && any(suspect -> suspect.status(false) == Status.UNDECIDED)) {
-            if (!any(Suspect::awaitsReference)) {
+        for (int round = 1; isOpen() && any(suspect -> suspect.status(false) == Status.UNDECIDED); round++) {
+            if (any(Suspect::needsEpisodes) || round % MUTATIONS_PER_EPISODE == 0) {
                 compareFurtherEpisode(limits.evidence());
             }
             searchReference();
@@ -160,7 +163,7 @@ public final class BuildComparison {
         boolean compared = false;
         for (Map.Entry<Symptom, Hit> mismatch :
                 catalog.symptomsIn(episode, unmatched).entrySet()) {
-            onReference.playKnownSchedules(limits.running());
+            onReference.playKnownSchedules(mismatch.getKey(), limits.running());
             Hit hit = mismatch.getValue();
             Suspect suspect = suspects.computeIfAbsent(
                     mismatch.getKey(), symptom -> new Suspect(symptom, hit, ++ordinals, onReference));
@@ -227,7 +230,7 @@ public final class BuildComparison {
     private void compareMutation(Suspect suspect) throws IOException {
         Hit example = suspect.example();
         ClusterShape shape = example.episode().shape();
-        Mutation mutation = Mutation.of(example.steps(), random);
+        Mutation mutation = Mutation.of(example, suspect.mutations(), random);
         ReplayScript script = mutation.script(source);
         Optional<Episode> control =
                 reference.run(shape, script, limits.evidence()).filter(BuildComparison::isConclusive);

@@ -2,6 +2,7 @@ package io.schism.explore.internal.compare;
 
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.search.EpisodeSource;
+import io.schism.explore.internal.search.RandomSearch.Hit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -13,8 +14,20 @@ import java.util.random.RandomGenerator;
  * @param continuationSeed determines the steps after the prefix
  */
 record Mutation(List<ScheduleStep> prefix, int nodeSeed, long continuationSeed) {
-    /** Draws a prefix, more often a long one. Half of the mutations move a step, and half vary the nodes' timeouts. */
-    static Mutation of(List<ScheduleStep> steps, RandomGenerator random) {
+    /** How many attempts keep all steps, and vary only the nodes' timeouts. They are the most likely to fail. */
+    static final int UNCHANGED = 2;
+
+    /**
+     * Draws a prefix, more often a long one. Half of the mutations move a step, and half vary the nodes' timeouts.
+     *
+     * @param attempt the number of earlier mutations of this failure
+     */
+    static Mutation of(Hit hit, int attempt, RandomGenerator random) {
+        List<ScheduleStep> steps =
+                Variants.withExplicitElections(hit.steps(), hit.episode().causes());
+        if (attempt < UNCHANGED) {
+            return new Mutation(steps, attempt, random.nextLong());
+        }
         int dropped = random.nextInt(1 + random.nextInt(steps.size() + 1));
         List<ScheduleStep> prefix = new ArrayList<>(steps.subList(0, steps.size() - dropped));
         if (!prefix.isEmpty() && random.nextBoolean()) {

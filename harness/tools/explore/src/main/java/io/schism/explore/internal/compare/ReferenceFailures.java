@@ -5,6 +5,8 @@ import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -14,12 +16,14 @@ final class ReferenceFailures {
     private final Reference reference;
     private final Catalog catalog;
     private final Set<Symptom> shown = new HashSet<>();
-    private final Set<String> listed = new HashSet<>();
-    private boolean playedKnownSchedules;
+    private final Set<String> listed;
+    private final Map<String, ScheduleFile> unplayed;
 
     ReferenceFailures(Reference reference, Catalog catalog) {
         this.reference = reference;
         this.catalog = catalog;
+        listed = new HashSet<>(catalog.listedForReference());
+        unplayed = new LinkedHashMap<>(catalog.schedules());
     }
 
     /** Notes the symptoms in an episode of the reference. */
@@ -34,31 +38,32 @@ final class ReferenceFailures {
 
     /** Returns whether the reference has shown a symptom, or has the known bug that explains it. */
     boolean contains(Symptom symptom) {
+        return hasShown(symptom) || listed.contains(symptom.bug());
+    }
+
+    private boolean hasShown(Symptom symptom) {
         return shown.contains(symptom)
-                || listed.contains(symptom.bug())
                 || (symptom.explained()
                         && shown.stream().anyMatch(other -> other.bug().equals(symptom.bug())));
     }
 
     /**
-     * Plays the schedules of the known bugs, on the first call only. The reference keeps the bugs that are listed for its
-     * version, except those whose schedule it passes: it may be a development build with the fix.
+     * Plays the known schedules that could show a symptom, each at most once. The reference keeps the bugs that are listed
+     * for its version, except those whose schedule it passes: it may be a development build with the fix.
      */
-    void playKnownSchedules(BooleanSupplier proceed) throws IOException {
-        if (playedKnownSchedules) {
-            return;
-        }
-        playedKnownSchedules = true;
-        listed.addAll(catalog.listedForReference());
-        for (Map.Entry<String, ScheduleFile> known : catalog.schedules().entrySet()) {
-            ScheduleFile schedule = known.getValue();
-            if (reference.supports(schedule)
-                    && reference
-                            .run(schedule.shape(), ReplayScript.lenient(schedule.steps(), 0), proceed)
-                            .filter(episode -> episode.result().verdict() == Verdict.VALID)
-                            .isPresent()) {
-                listed.remove(known.getKey());
+    void playKnownSchedules(Symptom symptom, BooleanSupplier proceed) throws IOException {
+        for (String bug : symptom.explained() ? List.of(symptom.bug()) : List.copyOf(unplayed.keySet())) {
+            ScheduleFile schedule = hasShown(symptom) ? null : unplayed.remove(bug);
+            if (schedule != null && reference.supports(schedule) && passes(schedule, proceed)) {
+                listed.remove(bug);
             }
         }
+    }
+
+    private boolean passes(ScheduleFile schedule, BooleanSupplier proceed) throws IOException {
+        return reference
+                .run(schedule.shape(), ReplayScript.lenient(schedule.steps(), 0), proceed)
+                .filter(episode -> episode.result().verdict() == Verdict.VALID)
+                .isPresent();
     }
 }

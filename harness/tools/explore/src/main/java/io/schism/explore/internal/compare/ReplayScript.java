@@ -34,9 +34,9 @@ final class ReplayScript implements Stepper.Script {
         return new ReplayScript(steps, nodeSeed, false, cluster -> {});
     }
 
-    /** Plays these steps, and then another script. */
+    /** Plays these steps {@linkplain #lenient leniently}, and then another script. */
     static ReplayScript continued(List<ScheduleStep> steps, int nodeSeed, Stepper.Script continuation) {
-        return new ReplayScript(steps, nodeSeed, false, continuation);
+        return new ReplayScript(steps, nodeSeed, true, continuation);
     }
 
     /**

@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
  * also plays the {@link Variants}, and a single failure on it voids the trials.
  */
 final class ScheduleTrials {
-    /** With how many seeds of the nodes' random numbers the reference plays a schedule in any case. */
+    /** With how many seeds of the nodes' random numbers the reference must pass a schedule. */
     private static final int MIN_SEEDS = 8;
 
     private static final int MAX_SEEDS = 24;
@@ -82,7 +82,19 @@ final class ScheduleTrials {
                 .filter(outcome::followed);
     }
 
-    private Result play(Hit hit) throws IOException {
+    /** Returns the violation in a schedule that depends less on the nodes' random numbers, if it occurs there too. */
+    private Hit withExplicitElections(Hit hit) throws IOException {
+        Episode episode = hit.episode();
+        List<ScheduleStep> steps = Variants.withExplicitElections(episode.steps(), episode.causes());
+        return steps.equals(episode.steps())
+                ? hit
+                : tested.run(episode.shape(), Stepper.Script.of(steps), () -> true)
+                        .flatMap(hit::in)
+                        .orElse(hit);
+    }
+
+    private Result play(Hit shrunk) throws IOException {
+        Hit hit = withExplicitElections(shrunk);
         Anomaly anomaly = hit.failure().anomaly();
         ClusterShape shape = hit.episode().shape();
         List<ScheduleStep> steps = hit.episode().steps();
@@ -91,7 +103,7 @@ final class ScheduleTrials {
             return reproduced(hit);
         }
         Sample sample = Sample.empty(ordinal);
-        for (int seed = 1; seed <= MIN_SEEDS || (seed <= MAX_SEEDS && isPromising(sample)); seed++) {
+        for (int seed = 1; isWorthPlaying(seed, sample, original.followed(hit)); seed++) {
             Reference.Outcome outcome = reference.play(shape, ReplayScript.lenient(steps, seed));
             if (outcome.has(anomaly)) {
                 return reproduced(hit);
@@ -99,6 +111,9 @@ final class ScheduleTrials {
                 Optional<Episode> trial = tested.run(shape, ReplayScript.exact(steps, seed), () -> true);
                 sample = sample.plus(trial.flatMap(hit::in).isPresent(), false);
             }
+        }
+        if (!sample.showsRise() && !shrinkTime.getAsBoolean()) {
+            return new Result(hit, false, sample);
         }
         Episode passing = reference.replay(hit.episode()).episode();
         for (List<ScheduleStep> variant : Variants.of(hit.episode().lines(), passing.lines(), shape.voters())) {
@@ -109,8 +124,12 @@ final class ScheduleTrials {
         return new Result(hit, false, sample);
     }
 
-    private static boolean isPromising(Sample sample) {
-        return sample.build().failed() > 0 && !sample.showsRise() && !sample.rulesOutRise();
+    /** A comparison that may prove a new bug is completed even if the time is spent. */
+    private boolean isWorthPlaying(int seed, Sample sample, boolean followed) {
+        if (seed <= MIN_SEEDS) {
+            return followed || sample.build().failed() > 0 || shrinkTime.getAsBoolean();
+        }
+        return seed <= MAX_SEEDS && sample.build().failed() > 0 && !sample.showsRise() && !sample.rulesOutRise();
     }
 
     private Result reproduced(Hit hit) {

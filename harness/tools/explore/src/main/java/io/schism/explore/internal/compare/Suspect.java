@@ -126,7 +126,7 @@ final class Suspect {
 
     /** Returns whether the search of the reference should go on with shrinking rather than with a mutation. */
     boolean needsShrinking() {
-        return !awaitsReference() && mutations >= examinations * MUTATIONS_PER_SHRINK;
+        return !awaitsReference() && mutations >= Mutation.UNCHANGED + examinations * MUTATIONS_PER_SHRINK;
     }
 
     /** Returns the violation whose schedule is compared next. */

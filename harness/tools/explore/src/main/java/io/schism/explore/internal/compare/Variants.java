@@ -1,5 +1,6 @@
 package io.schism.explore.internal.compare;
 
+import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -19,6 +21,8 @@ final class Variants {
 
     /** Bounds the effort for a schedule that there was no time to shrink. */
     private static final int MAX_TOTAL_STEPS = 1_000;
+
+    private static final Set<String> VOTE_REQUESTS = Set.of(MessageType.PRE_VOTE.id(), MessageType.VOTE.id());
 
     private Variants() {}
 
@@ -32,6 +36,28 @@ final class Variants {
         return variants.stream()
                 .limit(MAX_TOTAL_STEPS / Math.max(1, steps.size()))
                 .toList();
+    }
+
+    /**
+     * Replaces each {@code tick} or {@code wait} that happened to start an election with {@code timeout}, which starts it
+     * whatever election timeout the node has drawn.
+     *
+     * @param causes for the number of each delivery, the number of the step that sent its message
+     */
+    static List<ScheduleStep> withExplicitElections(List<ScheduleStep> steps, Map<Integer, Integer> causes) {
+        List<ScheduleStep> explicit = new ArrayList<>(steps);
+        for (int number = 1; number <= steps.size(); number++) {
+            int cause = causes.getOrDefault(number, 0);
+            if (cause > 0 && VOTE_REQUESTS.contains(steps.get(number - 1).subject())) {
+                ScheduleStep sender = steps.get(cause - 1);
+                if (sender.kind() == StepKind.TICK || sender.kind() == StepKind.WAIT) {
+                    explicit.set(
+                            cause - 1,
+                            ScheduleStep.of(StepKind.TIMEOUT, sender.nodes().get(0)));
+                }
+            }
+        }
+        return explicit;
     }
 
     /** The initial followers are interchangeable, so this rotates and mirrors them. */

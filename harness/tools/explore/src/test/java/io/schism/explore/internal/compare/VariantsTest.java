@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,14 @@ class VariantsTest {
                 .contains(
                         steps("park n1 Log.append:lock skip=0", "write n1"),
                         steps("park n1 Log.append:lock skip=2", "write n1"));
+    }
+
+    @Test
+    void replacesOnlyTheWaitThatStartedAnElection() {
+        List<ScheduleStep> original = steps("wait n1", "wait n2", "deliver heartbeat n1>n3", "deliver vote n2>n3");
+
+        assertThat(Variants.withExplicitElections(original, Map.of(3, 1, 4, 2)))
+                .isEqualTo(steps("wait n1", "timeout n2", "deliver heartbeat n1>n3", "deliver vote n2>n3"));
     }
 
     @Test
