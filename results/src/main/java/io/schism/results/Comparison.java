@@ -58,7 +58,7 @@ public sealed interface Comparison {
      *
      * @param build the trials of the tested build, without the run that revealed the failure: that run was selected
      *     because it failed, and would bias the rate
-     * @param seenOnReference whether the reference had the failure outside these trials
+     * @param seenOnReference whether evidence outside these trials shows that the reference has the failure
      * @param ordinal the position of this comparison among those of its campaign or search, counted from 1. Later ones
      *     need more evidence to be new, which bounds the probability of any false alarm among them.
      */
@@ -90,7 +90,7 @@ public sealed interface Comparison {
                 return "neither build has had a conclusive trial";
             }
             return "this build had it in " + build.describe() + " trials, and the reference in " + reference.describe()
-                    + (seenOnReference && reference.failed() == 0 ? ", but also in another test" : "");
+                    + (seenOnReference && reference.failed() == 0 ? ", although it is known to have it" : "");
         }
     }
 

@@ -196,6 +196,11 @@ public record Failure(
                 checker, anomaly, cause, bug, count, first.message(), first.nodes(), time, unexamined, comparison);
     }
 
+    /** Returns a copy with another description. */
+    public Failure withMessage(String text) {
+        return new Failure(checker, anomaly, cause, bug, count, text, nodes, timeNanos, unexamined, comparison);
+    }
+
     /** Returns a copy with a cause. */
     public Failure withCause(Cause.Rule rule) {
         return new Failure(checker, anomaly, rule, bug, count, message, nodes, timeNanos, unexamined, comparison);

@@ -1,4 +1,6 @@
 package io.schism.results;
+import java.util.stream.Stream;
+import io.schism.checkers.raft.RaftRule;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -22,11 +24,14 @@ public enum Harm {
 
     /** Returns the harm of a failure. */
     public static Harm of(Failure failure) {
-        return failure.checker().equals(ProtocolReport.NAME) ? BROKEN_RULE : ofObserved(failure.anomaly());
+        return of(failure.anomaly());
     }
 
-    /** Returns the harm of an anomaly that clients or operators can observe, unlike a broken rule of the protocol. */
-    public static Harm ofObserved(Anomaly anomaly) {
+    /** Returns the harm of an anomaly. */
+public static Harm of(Anomaly anomaly) {
+if (Stream.of(RaftRule.values()).anyMatch(rule -> rule.id().equals(anomaly.id()))) {
+return BROKEN_RULE;
+}
         if (anomaly.isDivergence() || anomaly.guarantee().equals(Anomaly.LOST_WRITE.guarantee())) {
             return DATA_LOSS;
         }

@@ -82,9 +82,14 @@ public record ReferenceComparison(
             return bug.isEmpty() ? "unexplained" : bug;
         }
 
-        /** Returns the ids of all anomalies, separated by commas. */
+        /** Returns all of its anomalies, the most harmful first. */
+public List<Anomaly> anomalies() {
+return Stream.concat(Stream.of(anomaly), otherAnomalies.stream()).toList();
+}
+
+/** Returns the ids of all anomalies, separated by commas. */
         public String describeAnomalies() {
-            return Stream.concat(Stream.of(anomaly), otherAnomalies.stream())
+            return anomalies().stream()
                     .map(Anomaly::id)
                     .collect(Collectors.joining(", "));
         }

@@ -137,7 +137,7 @@ public record RunVerdict(
             return results.completeness().reason();
         }
         if (decisions.stream().anyMatch(decision -> decision.status() == Status.OLD)) {
-            return result.reason();
+            return result.reason() + doubt().map(reason -> "; but " + reason).orElse("");
         }
         return "the baseline accepts every failure: "
                 + decisions.stream()

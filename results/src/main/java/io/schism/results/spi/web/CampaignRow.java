@@ -40,7 +40,8 @@ record CampaignRow(
     record Count(String verdict, long runs) {}
 
     /** What the list shows of a line of {@code campaign.jsonl}. The canary has the number 0. */
-    private record Run(int number, String target, Instant started, String verdict, List<Failure> failures) {}
+    private record Run(
+            Map<String, Object> purpose, String target, Instant started, String verdict, List<Failure> failures) {}
 
     /** Returns the newest campaigns in a runs directory. */
     static List<CampaignRow> newest(Path root, int limit) {
@@ -69,7 +70,7 @@ record CampaignRow(
     private static CampaignRow of(Path path) {
         String name = String.valueOf(path.getFileName());
         List<Run> runs = JsonLines.read(path.resolve(RUNS), Run.class).stream()
-                .filter(run -> run.number() != 0)
+                .filter(run -> !"canary".equals(run.purpose().get("kind")))
                 .toList();
         Map<String, Long> counts = runs.stream()
                 .collect(Collectors.groupingBy(

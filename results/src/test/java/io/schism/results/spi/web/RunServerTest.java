@@ -66,18 +66,18 @@ class RunServerTest {
     void listsCampaignsAndTuningResultsWithVersionAndSettings() throws IOException {
         Path campaign = Files.createDirectories(directory.resolve("runs/campaigns/2026-12-17"));
         String line = """
-                {"number":%d,"target":"%s","started":"2026-12-17T20:00:00Z","verdict":"%s",\
+                {"purpose":{"kind":"%s"},"target":"%s","started":"2026-12-17T20:00:00Z","verdict":"%s",\
                 "failures":[%s],"explanation":{}}
                 """;
         Files.writeString(
                 campaign.resolve("campaign.jsonl"),
-                line.formatted(0, "the canary", "invalid", "")
+                line.formatted("canary", "the canary", "invalid", "")
                         + line.formatted(
-                                1,
+                                "planned",
                                 "store 1.2, local, read=stale",
                                 "invalid",
                                 "{\"checker\":\"replay\",\"anomaly\":\"stale-read\",\"count\":1}")
-                        + line.formatted(2, "store 1.3, local", "valid", ""));
+                        + line.formatted("planned", "store 1.3, local", "valid", ""));
         for (int day = 1; day <= 6; day++) {
             Files.createDirectories(directory.resolve("runs/tune/2026120" + day));
         }

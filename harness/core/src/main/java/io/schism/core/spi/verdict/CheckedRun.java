@@ -135,6 +135,11 @@ public record CheckedRun(
         RunVerdict verdict = verdict(baseline, notes::add);
 
         verdict.label().map(BugLabel::describe).ifPresent(notes::add);
+        return store(directory, verdict, notes);
+    }
+
+    /** Writes a verdict and its report, and adds a note if the latter fails. */
+    RunOutcome store(RunDirectory directory, RunVerdict verdict, List<String> notes) {
         directory.writeVerdict(verdict, notes);
         RunRecord explained = record.withCause(verdict.cause());
         writeReport(explained.with(verdict.result(), notes), verdict, directory).ifPresent(problem -> {

@@ -1,5 +1,6 @@
 package io.schism.core.spi.verdict;
 
+import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -14,16 +15,20 @@ import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.checkers.spi.replica.ReplicaConsistency;
+import io.schism.core.internal.cause.Causes;
 import io.schism.core.internal.coverage.CoverageChecker;
 import io.schism.core.internal.logs.NodeLogScan;
 import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.supervisor.IncidentLog;
 import io.schism.results.Activity;
+import io.schism.results.Cause;
 import io.schism.results.Comparison;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.store.RunDirectory;
@@ -152,6 +157,24 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
                 budget,
                 directory.failedFast(),
                 failure -> comparisonOf(failure, stored));
+    }
+
+    /**
+     * Writes the verdict and the report again, after the failures have been compared with a reference. Checks nothing
+     * again, and does nothing if the run has no verdict.
+     *
+     * @throws IOException if the history cannot be read
+     */
+    public void revise(List<Failure> failures, List<Decision> decisions) throws IOException {
+        Optional<CheckResult> result = directory.readVerdict();
+        if (result.isPresent()) {
+            CheckedRun run = with(result.get(), List.of(), Budget.ofDefaults());
+            Optional<Cause> cause = system.flatMap(provider -> Causes.ofFirst(run.record(), KnownBugs.of(provider)));
+            RunVerdict verdict = new RunVerdict(
+                    result.get(), failures, decisions, directory.readBugLabel(), cause, run.failedFast());
+            var unused =
+                    run.store(directory, verdict, new ArrayList<>(run.record().notes()));
+        }
     }
 
     /** Returns the stored comparison of a failure. It does not cover violations that only the new check has found. */

@@ -8,6 +8,7 @@ import io.schism.cli.Main;
 import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.Purpose;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -93,7 +94,10 @@ class KubernetesCampaignIT {
             CampaignDirectory campaign = CampaignDirectory.named(directory.resolve("runs"), "evicted");
             List<CampaignRun> runs =
                     campaign.runs().stream().filter(run -> !run.canary()).toList();
-            assertThat(runs).as(output()).extracting(CampaignRun::number).containsOnly(1, 2, 3);
+            assertThat(runs)
+                    .as(output())
+                    .extracting(CampaignRun::purpose)
+                    .containsOnly(new Purpose.Planned(1), new Purpose.Planned(2), new Purpose.Planned(3));
             assertThat(runs)
                     .filteredOn(run -> run.verdict() == Verdict.INVALID)
                     .as(output())

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.Settings;
+import io.schism.checkers.Anomaly;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.RunInfo;
 import io.schism.results.spec.KnownBug;
@@ -52,19 +53,19 @@ public final class BugCatalog {
         return all.stream().filter(bug -> !bug.matches().isEmpty()).toList();
     }
 
-    /** Returns whether a bug can explain a violation with these details in the release of a run, but in no custom build. */
-    boolean explainsOnlyInRelease(String id, String anomaly, Map<String, ?> details, RunInfo run) {
+    /** Returns whether a bug can explain a violation with these details in a release, but not in the build of its run. */
+    static boolean explainsOnlyInRelease(KnownBug bug, Anomaly anomaly, Map<String, ?> details, RunInfo run) {
         Predicate<String> explainsIn = build -> {
             Map<String, String> settings = new HashMap<>(run.versions());
             settings.put(KnownBugs.BUILD, build);
             settings.put("workload", run.workload());
-            return find(id).stream()
-                    .flatMap(bug -> bug.matches().stream())
-                    .anyMatch(match -> match.anomaly().matches(anomaly)
+            return bug.matches().stream()
+                    .anyMatch(match -> match.anomaly().matches(anomaly.id())
                             && match.evidence().matches(details)
                             && match.settings().matches(settings));
         };
-        return explainsIn.test(KnownBugs.RELEASE) && !explainsIn.test(KnownBugs.CUSTOM);
+        return explainsIn.test(KnownBugs.RELEASE)
+                && !explainsIn.test(run.versions().getOrDefault(KnownBugs.BUILD, KnownBugs.CUSTOM));
     }
 
     /** Returns the bug with this id. */

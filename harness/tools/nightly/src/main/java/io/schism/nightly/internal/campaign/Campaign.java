@@ -10,6 +10,7 @@ import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
 import io.schism.nightly.internal.report.Gate;
+import io.schism.nightly.internal.report.Purpose;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -42,7 +44,7 @@ public final class Campaign {
     private final TimeBudget time;
     private final DiskBudget disk;
     private final Consumer<String> progress;
-    private final RunProcess process;
+    private final Runner process;
     private final RunExecutor executor;
     private final Triage triage;
 
@@ -52,7 +54,7 @@ public final class Campaign {
     /** Whether this process continues a campaign that was interrupted. */
     private final boolean resumed;
 
-    private Map<Integer, PlannedRun> regressions = Map.of();
+    private Map<Purpose, PlannedRun> regressions = Map.of();
 
     /** The number of runs that this process has completed, excluding canaries. */
     private int completedRuns;
@@ -100,10 +102,16 @@ public final class Campaign {
                 clock,
                 (read, lines) -> TargetResolver.resolve(read, lines).stream()
                         .map(target -> target.pinned(plugins))
-                        .toList());
+                        .toList(),
+                directory -> new RunProcess(schism, directory));
     }
 
-    private Campaign(
+    /**
+     * Like the public constructor, with the parts that execute programs.
+     *
+     * @param runners returns a runner that stores its runs below a directory
+     */
+    Campaign(
             Plugins plugins,
             List<String> schism,
             CampaignDirectory campaignDirectory,
@@ -114,7 +122,8 @@ public final class Campaign {
             long keep,
             Consumer<String> progress,
             LongSupplier clock,
-            BiFunction<Matrix, Consumer<String>, List<CampaignTarget>> findTargets) {
+            BiFunction<Matrix, Consumer<String>, List<CampaignTarget>> findTargets,
+            Function<Path, Runner> runners) {
         long startNanos = clock.getAsLong();
         this.matrix = matrix.read(plugins);
         this.planOptions = planOptions;
@@ -135,8 +144,8 @@ public final class Campaign {
                 startNanos);
         this.disk = new DiskBudget(this.campaignDirectory, keep, progress);
         this.progress = progress;
-        this.process = new RunProcess(schism, this.campaignDirectory.path());
-        this.triage = new Triage(plugins, schism, targets, this.campaignDirectory, time, progress);
+        this.process = runners.apply(this.campaignDirectory.path());
+        this.triage = new Triage(plugins, schism, runners, targets, this.campaignDirectory, time, progress);
         this.executor =
                 new RunExecutor(this.matrix, targets, triage, this.campaignDirectory, process, time, disk, progress);
     }
@@ -234,7 +243,8 @@ public final class Campaign {
                         Long.MAX_VALUE,
                         progress,
                         System::nanoTime,
-                        TargetResolver::preview)
+                        TargetResolver::preview,
+                        directory -> new RunProcess(List.of(), directory))
                 .plan();
     }
 
@@ -260,15 +270,15 @@ public final class Campaign {
 
         CampaignPlan plan = new CampaignPlan(matrix.plugins(), storedPlan);
         Steering steering = new Steering(matrix, storedPlan.targets(), executor::unexplorableReason);
-        Set<Integer> completedNumbers = executor.completedNumbers(gate);
+        Set<Purpose> completed = executor.completed(gate);
         if (!campaignDirectory.runs().isEmpty()) {
             progress.accept(
                     "resuming after " + Formats.count(campaignDirectory.runs().size(), "run") + " of this campaign");
         }
         executor.canary(gate);
-        regressions.forEach((number, replay) -> {
-            if (!completedNumbers.contains(number) && time.hasTimeForRun(Duration.ZERO)) {
-                executor.executeWithRetry(number, replay, gate);
+        regressions.forEach((purpose, replay) -> {
+            if (!completed.contains(purpose) && time.hasTimeForRun(Duration.ZERO)) {
+                executor.executeWithRetry(purpose, replay, gate);
             }
         });
         CampaignReport report = report(earlier, inProgressStatus(), true);
@@ -277,7 +287,8 @@ public final class Campaign {
         // another shard or are already complete.
         while (plan.number() < planOptions.maxRuns() && time.hasTimeForRun(Duration.ZERO)) {
             PlannedRun planned = plan.next();
-            if (!planOptions.includes(plan.number()) || completedNumbers.contains(plan.number())) {
+            Purpose purpose = new Purpose.Planned(plan.number());
+            if (!planOptions.includes(plan.number()) || completed.contains(purpose)) {
                 continue;
             }
             if (!plan.isRerun() || planned.exploration()) {
@@ -287,11 +298,17 @@ public final class Campaign {
                 skippedRuns++;
                 TimeBudget.pause(SECOND);
             } else {
-                completedRuns += execute(plan.number(), planned, steering) ? 1 : 0;
+                completedRuns += execute(purpose, planned, steering) ? 1 : 0;
                 report = report(earlier, inProgressStatus(), true);
                 disk.enforce();
             }
+            if (triage.onlyReserveIsLeft() && triage.continueUndecided(gate)) {
+                report = report(earlier, inProgressStatus(), true);
+            }
             triage.shrinkNewFailures(report);
+        }
+        if (triage.continueUndecided(gate)) {
+            report = report(earlier, inProgressStatus(), true);
         }
         triage.shrinkRemainingFailures(report);
         executor.removeLeakedContainers();
@@ -300,8 +317,8 @@ public final class Campaign {
     }
 
     /** Executes a run, or its replacement if it cannot be explored. Returns whether it counts. */
-    private boolean execute(int number, PlannedRun planned, Steering steering) {
-        boolean counts = executor.executeWithRetry(number, planned, gate);
+    private boolean execute(Purpose purpose, PlannedRun planned, Steering steering) {
+        boolean counts = executor.executeWithRetry(purpose, planned, gate);
         Optional<String> reason = executor.unexplorableReason(planned.target());
         if (reason.isEmpty()) {
             return counts;
@@ -311,7 +328,7 @@ public final class Campaign {
                 .toList();
         disk.retryIfFull(time, () -> CampaignTarget.write(targets, campaignDirectory));
         return time.hasTimeForRun(Duration.ZERO)
-                && executor.executeWithRetry(number, steering.adjust(planned, campaignDirectory.runs()), gate);
+                && executor.executeWithRetry(purpose, steering.adjust(planned, campaignDirectory.runs()), gate);
     }
 
     /** Returns the status of an unfinished campaign, which remains in the report if the process is killed. */

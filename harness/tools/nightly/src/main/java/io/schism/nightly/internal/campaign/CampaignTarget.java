@@ -102,7 +102,7 @@ record CampaignTarget(
         }
         if (unchanged()) {
             return name + ": survey of " + builds.tested().description()
-                    + "; nothing is changed, so its failures are listed as upstream bugs";
+                    + "; nothing is changed, so its failures are listed as old";
         }
         return name + ": " + builds.tested().description() + " against "
                 + builds.reference().description() + (builds.released() ? ", the release that it derives from" : "")

@@ -5,8 +5,7 @@ import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.TrialSeries;
-import io.schism.nightly.internal.report.Attribution;
-import io.schism.nightly.internal.report.Attribution.Origin;
+import io.schism.results.Comparison;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -33,7 +32,7 @@ final class EntryCanaries {
 
     private final BooleanSupplier hasTime;
     private final Consumer<String> progress;
-    private final Map<List<String>, Optional<Attribution>> results = new HashMap<>();
+    private final Map<List<String>, Optional<Comparison>> results = new HashMap<>();
     private Duration allowance;
     private volatile Runnable stopTrial = () -> {};
 
@@ -50,12 +49,12 @@ final class EntryCanaries {
     }
 
     /**
-     * Returns the attribution that ends an entry on a target; empty if the entry stays.
+     * Returns the evidence that ends an entry on a target; empty if the entry stays.
      *
      * @param bug an entry, whose reproducer is not trusted to name programs or hosts unless it is {@code shipped}
      * @param options their overrides select the build of the target
      */
-    Optional<Attribution> lapse(String target, KnownBug bug, boolean shipped, Replayer.Options options) {
+    Optional<Comparison> lapse(String target, KnownBug bug, boolean shipped, Replayer.Options options) {
         return results.computeIfAbsent(List.of(target, bug.id()), first -> {
             try {
                 if (bug.reproducer().isPresent()) {
@@ -71,13 +70,13 @@ final class EntryCanaries {
     }
 
     /** Lock-step is deterministic, so one pass decides. */
-    private Optional<Attribution> playSchedule(KnownBug bug, Replayer.Options options) {
+    private Optional<Comparison> playSchedule(KnownBug bug, Replayer.Options options) {
         Replayer.Recording schedule =
                 Replayer.open(Path.of(TestSpec.BUILTIN + bug.id()), options.withOverrides(TestSpec.EMPTY));
         return play(bug, schedule, 1, TRIAL_OVERHEAD, options);
     }
 
-    private Optional<Attribution> playTest(KnownBug bug, boolean shipped, Replayer.Options options) {
+    private Optional<Comparison> playTest(KnownBug bug, boolean shipped, Replayer.Options options) {
         RunReproducer test =
                 RunReproducer.untrusted(bug.reproducer().orElseThrow().without(TestKey.BINARY));
         if (test.test().isScripted()) {
@@ -96,7 +95,7 @@ final class EntryCanaries {
                 options);
     }
 
-    private Optional<Attribution> play(
+    private Optional<Comparison> play(
             KnownBug bug, Replayer.Recording recording, int passes, Duration cost, Replayer.Options options) {
         String runs = Formats.count(passes, "run");
         if (cost.multipliedBy(passes).compareTo(allowance) > 0) {
@@ -120,7 +119,7 @@ final class EntryCanaries {
         }
         String evidence = "the entry has lapsed: its reproducer passed in " + runs + ", so this is another bug";
         progress.accept(bug.id() + ": " + evidence);
-        return Optional.of(new Attribution(bug.id(), Origin.LAPSED, evidence));
+        return Optional.of(new Comparison.Regression(evidence));
     }
 
     /** Takes the time of a trial from the allowance, and returns whether the trial may start. */
@@ -129,7 +128,7 @@ final class EntryCanaries {
         return !allowance.isNegative() && hasTime.getAsBoolean();
     }
 
-    private Optional<Attribution> stays(KnownBug bug, String why) {
+    private Optional<Comparison> stays(KnownBug bug, String why) {
         progress.accept("the entry " + bug.id() + " stays, " + why);
         return Optional.empty();
     }

@@ -55,7 +55,7 @@ public final class MergedCampaign {
             Path part = shardDirectories.get(i);
             CampaignTarget.read(part)
                     .forEach(target -> targets.merge(target.name(), target, MergedCampaign::mergeTargets));
-            for (CampaignRun run : CampaignDirectory.at(part).recordedRuns()) {
+            for (CampaignRun run : CampaignDirectory.at(part).runs()) {
                 if (!seen.add(identity(run))) {
                     throw new UsageException(
                             part + " contains runs that are also in another shard; specify each shard only once");
@@ -165,7 +165,7 @@ public final class MergedCampaign {
     }
 
     private static String identity(CampaignRun run) {
-        return run.started() + " " + run.number() + " " + run.arguments();
+        return run.started() + " " + run.purpose() + " " + run.arguments();
     }
 
     /** Removes the destination directory. Throws if it contains a shard, or a run that is in no shard. */

@@ -36,10 +36,11 @@ record PinnedBuilds(
      * One build.
      *
      * @param description its software, version, commit and abbreviated digest
+     * @param version the version that it reports, which selects its known bugs; may be empty
      * @param sha256 its digest; empty if the system has none
      */
-    record Build(String description, String sha256) {
-        static final Build UNKNOWN = new Build("", "");
+    record Build(String description, String version, String sha256) {
+        static final Build UNKNOWN = new Build("", "", "");
 
         private static Build of(DatabaseProvider system, Optional<String> program, Map<String, String> settings) {
             Binaries binaries = Binaries.of(system);
@@ -58,7 +59,9 @@ record PinnedBuilds(
             String commit =
                     binaries.commitOf(program).map(id -> "commit " + id + ", ").orElse("");
             return new Build(
-                    digest.isEmpty() ? software : "%s (%ssha256 %.12s)".formatted(software, commit, digest), digest);
+                    digest.isEmpty() ? software : "%s (%ssha256 %.12s)".formatted(software, commit, digest),
+                    facts.getOrDefault("version", ""),
+                    digest);
         }
 
         /** Returns whether both builds have a digest, and it is the same. */

@@ -204,11 +204,6 @@ final class RecordedIncident {
         return id;
     }
 
-    /** Returns the details of the violation, such as the facts of a broken rule. */
-    Map<String, ?> details() {
-        return evidence.isPresent() ? evidence.get().details() : Map.of();
-    }
-
     /** Returns the value of {@code --system}. */
     String system() {
         return info.test().find(TestKey.SYSTEM).orElse(info.system());

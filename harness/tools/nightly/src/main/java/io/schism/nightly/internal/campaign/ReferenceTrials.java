@@ -1,128 +1,209 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.UsageException;
-import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.run.Replayer;
-import io.schism.core.spi.run.Tally;
-import io.schism.core.spi.run.TrialSeries;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.campaign.RecordedIncident.Selection;
-import io.schism.nightly.internal.report.Attribution;
-import io.schism.nightly.internal.report.Attribution.Origin;
-import io.schism.results.Assessment;
+import io.schism.nightly.internal.campaign.ReferenceBuild.Sought;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.Comparison;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.Status;
+import io.schism.results.Trials;
 import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
- * Decides whether a real-time failure is old or new, by playing the same faults alternately on the tested build and on the
- * reference. It is old as soon as the reference has it, and new if only the tested build repeats it. Until that build
- * does, a short excerpt of the run takes turns with all of it. Only {@link #stop} is thread-safe.
+ * Gathers the evidence on the undecided failures of one real-time run, by playing its faults alternately on the tested build
+ * and on the reference. Each replay counts for all of these failures. Not thread-safe.
  */
 final class ReferenceTrials {
-    private static final int MAX_ROUNDS = 5;
-
-    /** The repeats and passes that end the trials early. Between equal builds, three of each are rare. */
-    private static final int CLEAR_ROUNDS = 3;
+    /** How often an excerpt is tried before the trials fall back to the whole run. */
+    private static final int EXCERPT_PROBES = 2;
 
     private static final int RECENT_FAULTS = 4;
 
     /** An excerpt below this length repeats its faults, which costs less than another cluster. */
     private static final Duration SHORT_EXCERPT = Duration.ofSeconds(15);
 
-    private final RecordedIncident incident;
-    private final Failure failure;
-    private final BugCatalog catalog;
-    private final CampaignTarget target;
-    private final Replayer.Options options;
-    private final Consumer<String> progress;
-    private volatile Optional<RunReplay> playing = Optional.empty();
-    private volatile boolean stopped;
+    /** After this many replays, a rare failure waits for the end of the campaign, which goes on with its plan. */
+    private static final int INITIAL_REPLAYS = 10;
 
-    /** The trials of one plan on both builds. */
-    private record Pair(TrialSeries<Replayer.Finding> tested, TrialSeries<Replayer.Finding> reference) {
-        int repeats() {
-            return tested.tally().failed();
+    private static final int MAX_REPLAYS = 60;
+
+    /** The replays in a row that may count for no failure before the trials give up. */
+    private static final int MAX_INCONCLUSIVE = 4;
+
+    /** What the trials need of their campaign. */
+    interface Context {
+        /** Plays a test on one of the builds. */
+        TrialRun play(TestSpec test, PinnedBuilds.Build build);
+
+        /** Returns the {@linkplain Comparison.Sampled#ordinal ordinal} of a further comparison. */
+        int nextOrdinal();
+
+        /** Returns the failures of a replay that neither the baseline nor a known bug of the reference covers. */
+        List<Decision> uncovered(TrialRun replay);
+
+        /** Returns the runs of the campaign so far. */
+        List<CampaignRun> runs();
+
+        /** Reports a line of progress. */
+        void progress(String line);
+    }
+
+    /** One failure and its trials so far. */
+    private static final class Suspect {
+        final Sought sought;
+        final List<Failure> failures;
+        Comparison.Sampled evidence;
+
+        Suspect(Sought sought, List<Failure> failures, int ordinal) {
+            this.sought = sought;
+            this.failures = failures;
+            this.evidence = new Comparison.Sampled(Trials.NONE, Trials.NONE, false, ordinal);
         }
 
-        int passes() {
-            return reference.tally().passed();
+        /** Returns whether the reference has the failure, or the tested build repeats it in a third of its trials. */
+        boolean isConverging() {
+            Trials build = evidence.build();
+            return evidence.seenOnReference() || (build.failed() > 0 && 3 * build.failed() >= build.played());
+        }
+
+        boolean repeated() {
+            return evidence.build().failed() + evidence.reference().failed() > 0;
         }
     }
 
+    private final CampaignRun run;
+    private final RecordedIncident incident;
+    private final ReferenceBuild reference;
+    private final Replayer.Options options;
+    private final Context context;
+    private final List<Suspect> suspects = new ArrayList<>();
+
+    private Optional<RunReproducer> plan = Optional.empty();
+    private int replays;
+    private int inconclusiveInARow;
+
     /**
-     * Prepares the trials of a failure.
+     * Prepares the trials of a run.
      *
+     * @param incident the last of its undecided failures, whose faults include those of the others
      * @param options the options of a replay on the tested build
      * @throws UsageException if the recording is damaged or could name a program
      */
     ReferenceTrials(
+            CampaignRun run,
             RecordedIncident incident,
-            Failure failure,
-            CampaignTarget target,
+            ReferenceBuild reference,
             Replayer.Options options,
-            Consumer<String> progress) {
+            Context context) {
         incident.whole().validate(options);
+        this.run = run;
         this.incident = incident;
-        this.failure = failure;
-        this.catalog = BugCatalog.of(options.plugins());
-        this.target = target;
+        this.reference = reference;
         this.options = options;
-        this.progress = progress;
+        this.context = context;
+    }
+
+    /** Adds a failure of a stored run, for which all further replays count. */
+    void add(Decision decision, RunDirectory source) {
+        suspects.add(new Suspect(reference.seek(decision, source), decision.failures(), context.nextOrdinal()));
+    }
+
+    /** Returns the number of replays so far. */
+    int replays() {
+        return replays;
+    }
+
+    /** Returns whether these are the trials of a run. */
+    boolean areOf(CampaignRun other) {
+        return run.isSameAttempt(other);
+    }
+
+    /** Returns the record of the run with the evidence so far, including what other replays of the reference have shown. */
+    CampaignRun applyTo(CampaignRun recorded) {
+        List<CampaignRun> runs = context.runs();
+        for (Suspect open : undecided()) {
+            open.evidence = new Comparison.Sampled(
+                    open.evidence.build(),
+                    open.evidence.reference(),
+                    reference.isKnownToHave(open.sought, runs),
+                    open.evidence.ordinal());
+        }
+        CampaignRun compared = recorded;
+        for (Suspect suspect : suspects) {
+            compared = compared.withComparison(suspect.failures, suspect.evidence);
+        }
+        return compared;
+    }
+
+    /** Returns whether another replay could change the verdict of the run. */
+    boolean canContinue() {
+        return !undecided().isEmpty()
+                && suspects.stream().noneMatch(each -> StatusRule.of(each.evidence) == Status.NEW)
+                && replays < MAX_REPLAYS
+                && inconclusiveInARow < MAX_INCONCLUSIVE;
+    }
+
+    /** Returns whether a decision is likely soon: the trials have just begun, or a failure is converging. */
+    boolean isPromising() {
+        return canContinue()
+                && (replays < INITIAL_REPLAYS || undecided().stream().anyMatch(Suspect::isConverging));
     }
 
     /**
-     * Plays the trials.
+     * Plays the next replay. Call this only if the trials {@linkplain #canContinue can continue}.
      *
-     * @param inBudget whether there is time for another trial
-     * @param inOvertime whether there is time for one without which the failure would stay undecided
      * @throws UsageException if a build rejects the test
      */
-    Attribution decide(BooleanSupplier inBudget, BooleanSupplier inOvertime) {
-        Selection whole = Selection.of(incident.faultsBeforeViolation());
-        List<Pair> plans = List.of(pair(excerpt(whole)), pair(whole));
-        Pair pair = plans.get(0);
-        for (int round = 0; round < MAX_ROUNDS && Math.min(pair.repeats(), pair.passes()) < CLEAR_ROUNDS; round++) {
-            if (pair.repeats() == 0) {
-                pair = plans.get(round % plans.size());
-            }
-            if (!stopped && (pair.repeats() == 0 ? inOvertime : inBudget).getAsBoolean()) {
-                pair.tested.playOnce();
-            }
-            // A repeat is worth nothing without a trial of the reference, so the first one follows whatever the time.
-            boolean needed = pair.repeats() > 0
-                    && pair.passes() == 0
-                    && (pair.reference.trials().isEmpty() || inOvertime.getAsBoolean());
-            if (!stopped && (needed || inBudget.getAsBoolean())) {
-                pair.reference.playOnce();
-            }
-            if (pair.reference.tally().failed() > 0) {
-                return attribution(Origin.OLD, plans);
-            }
+    void playNext() {
+        replays++;
+        if (plan.isEmpty()) {
+            probeExcerpt();
+            return;
         }
-        if (pair.repeats() > 0 && pair.passes() > 0) {
-            return attribution(Origin.NEW, plans);
+        List<Suspect> open = undecided();
+        boolean onReference = open.stream().anyMatch(ReferenceTrials::needsReference);
+        TrialRun replay = onReference ? playOnReference(plan.get()) : playOnBuild(plan.get());
+        inconclusiveInARow++;
+        for (Suspect suspect : open) {
+            count(suspect, replay, onReference);
         }
-        return attribution(stopped ? Origin.PENDING : Origin.UNDECIDED, plans);
+        report(onReference ? "reference" : "this build", replay, open);
+        if (!onReference) {
+            addFurtherFailures(replay);
+        }
     }
 
-    /** Ends the current trial, and starts no other. */
-    void stop() {
-        stopped = true;
-        playing.ifPresent(RunReplay::stop);
+    /** A reference that is known to have the failure needs no trial until the tested build repeats it. */
+    private static boolean needsReference(Suspect suspect) {
+        Comparison.Sampled evidence = suspect.evidence;
+        return evidence.reference().played() < evidence.build().played()
+                && (suspect.repeated() || !evidence.seenOnReference());
+    }
+
+    /** Selects a short excerpt if it shows every failure. A probe is no trial, because selecting by it biases the rate. */
+    private void probeExcerpt() {
+        Selection whole = Selection.of(incident.faultsBeforeViolation());
+        RunReproducer excerpt = incident.part(excerpt(whole));
+        TrialRun replay = playOnBuild(excerpt);
+        if (suspects.stream().allMatch(suspect -> shows(replay, suspect))) {
+            plan = Optional.of(excerpt);
+        } else if (replays == EXCERPT_PROBES) {
+            plan = Optional.of(incident.part(whole));
+        }
+        report("this build, last faults only", replay, suspects);
+        addFurtherFailures(replay);
     }
 
     /** Returns the last faults before the violation. */
@@ -133,94 +214,74 @@ final class ReferenceTrials {
         return incident.part(recent).timeLimit().compareTo(SHORT_EXCERPT) < 0 ? recent.withRounds(2) : recent;
     }
 
-    private Pair pair(Selection selection) {
-        RunReproducer recorded = incident.part(selection);
-        Map<String, String> defaults = new HashMap<>(recorded.test().get(TestKey.SET));
-        defaults.keySet().removeAll(options.settings().keySet());
-        RunReplay withoutSettings = new RunReplay(
-                new RunReproducer(recorded.test().with(TestKey.SET, defaults)),
-                options.withOverrides(options.overrides().without(TestKey.SET)));
-        PinnedBuilds builds = target.builds();
-        return new Pair(
-                series(() -> play(
-                        "this build",
-                        new RunReplay(recorded, options),
-                        target.options().find(TestKey.BINARY),
-                        builds.tested())),
-                series(() -> play("reference", withoutSettings, Optional.of(builds.against()), builds.reference())));
+    private TrialRun playOnBuild(RunReproducer recorded) {
+        CampaignTarget target = reference.target();
+        return context.play(
+                new RunReplay(recorded, options).test(target.options().find(TestKey.BINARY)),
+                target.builds().tested());
     }
 
-    private static TrialSeries<Replayer.Finding> series(Supplier<Replayer.Finding> trial) {
-        return new TrialSeries<>(number -> Optional.of(trial.get()), finding -> finding, MAX_ROUNDS);
+    private TrialRun playOnReference(RunReproducer recorded) {
+        CampaignTarget target = reference.target();
+        TestSpec test = new RunReplay(recorded, options)
+                .test(Optional.of(target.builds().against()));
+        TrialRun replay = context.play(
+                ReferenceBuild.without(options.settings().keySet(), test),
+                target.builds().reference());
+        reference.add(replay);
+        return replay;
     }
 
-    private Attribution attribution(Origin origin, List<Pair> plans) {
-        return new Attribution(
-                incident.id(),
-                origin,
-                "this build had it in " + rate(plans, Pair::tested) + " replays, and the reference in "
-                        + rate(plans, Pair::reference));
+    /** A replay that differs from the recording still counts, because both builds have the same chance of that. */
+    private void count(Suspect suspect, TrialRun replay, boolean onReference) {
+        boolean failed = shows(replay, suspect);
+        String guarantee = Fingerprint.guarantee(suspect.sought.failure());
+        boolean similar = replay.has(
+                found -> found.bug().isEmpty() && Fingerprint.guarantee(found).equals(guarantee));
+        if (failed || (replay.incomplete().isEmpty() && !similar)) {
+            Comparison.Sampled before = suspect.evidence;
+            suspect.evidence = new Comparison.Sampled(
+                    onReference ? before.build() : before.build().plus(failed),
+                    onReference ? before.reference().plus(failed) : before.reference(),
+                    before.seenOnReference(),
+                    before.ordinal());
+            inconclusiveInARow = 0;
+        }
     }
 
-    private static String rate(List<Pair> plans, Function<Pair, TrialSeries<Replayer.Finding>> build) {
-        Tally all = Tally.NONE;
-        for (Pair plan : plans) {
-            for (Replayer.Finding finding : build.apply(plan).trials()) {
-                all = all.plus(finding);
+    /** A failure that only a replay on the tested build has shown counts like one of the run itself. */
+    private void addFurtherFailures(TrialRun replay) {
+        for (Decision further : context.uncovered(replay)) {
+            if (!run.fingerprints().contains(further.id())
+                    && suspects.stream().noneMatch(known -> known.sought.id().equals(further.id()))) {
+                RunDirectory source = RunStore.open(replay.directory().orElseThrow());
+                Failure first = further.failures().get(0);
+                Failure labeled = first.withMessage(
+                        first.message() + " (in the replay " + source.path().getFileName() + ")");
+                suspects.add(new Suspect(reference.seek(further, source), List.of(labeled), context.nextOrdinal()));
+                context.progress("also " + further.id() + ": " + first.message());
             }
         }
-        return all.failed() + " of " + all.conclusive();
     }
 
-    private Replayer.Finding play(
-            String label, RunReplay recording, Optional<String> binary, PinnedBuilds.Build build) {
-        playing = Optional.of(recording);
-        Replayer.Trial trial = recording.play(binary);
-        Optional<RunDirectory> stored = trial.directory().map(RunStore::open);
-        stored.ifPresent(build::requireUsedBy);
-        Replayer.Finding finding = stored.map(this::findingOf).orElse(Replayer.Finding.INCONCLUSIVE);
-        progress.accept(label + ": " + finding.name().toLowerCase(Locale.ROOT)
-                + (finding == Replayer.Finding.INCONCLUSIVE ? " (" + trial.reason() + ")" : ""));
-        return finding;
+    private void report(String build, TrialRun replay, List<Suspect> sought) {
+        List<String> shown = sought.stream()
+                .filter(each -> shows(replay, each))
+                .map(each -> each.sought.id())
+                .toList();
+        String otherwise = replay.incomplete()
+                .map(reason -> "inconclusive (" + reason + ")")
+                .orElse("not repeated");
+        context.progress(build + ": " + (shown.isEmpty() ? otherwise : "failed with " + String.join(", ", shown)));
     }
 
-    /**
-     * Compares ids, so that a known bug with the same symptom does not stand in for the failure. A run that differs from
-     * the recording still counts, because both builds have the same chance of that.
-     */
-    private Replayer.Finding findingOf(RunDirectory run) {
-        List<Failure> failures = run.readFailures();
-        if (failures.stream()
-                        .anyMatch(found -> Fingerprint.of(target.name(), found).equals(incident.id()))
-                || hasItAsBugOfRelease(run, failures)) {
-            return Replayer.Finding.FAILED;
-        }
-        boolean similar = failures.stream()
-                .anyMatch(found ->
-                        found.bug().isEmpty() && Fingerprint.guarantee(found).equals(Fingerprint.guarantee(failure)));
-        boolean complete = run.readVerdict()
-                .filter(result -> Assessment.of(result).completeness().verdict() == Verdict.VALID)
-                .isPresent();
-        return complete && !similar && !run.failedFast() ? Replayer.Finding.PASSED : Replayer.Finding.INCONCLUSIVE;
+    private boolean shows(TrialRun replay, Suspect suspect) {
+        return replay.has(found -> reference.isSame(suspect.sought, found));
     }
 
-    /** Returns whether a run has the same anomaly under the id of a known bug that matches only in a release. */
-    private boolean hasItAsBugOfRelease(RunDirectory run, List<Failure> failures) {
-        String anomaly = failure.anomaly().id();
-        Stream<String> excused = run
-                .readVerdict()
-                .flatMap(result -> result.find(ProtocolReport.NAME))
-                .flatMap(result -> result.details(ProtocolReport.class))
-                .stream()
-                .flatMap(report -> report.findings().stream())
-                .filter(finding -> finding.rule().equals(anomaly))
-                .flatMap(finding -> finding.knownBug().stream());
-        Stream<String> attributed = failures.stream()
-                .filter(found -> found.anomaly().equals(failure.anomaly()))
-                .map(Failure::bug);
-        return Stream.concat(excused, attributed)
-                .anyMatch(bug -> run.readInfo()
-                        .filter(info -> catalog.explainsOnlyInRelease(bug, anomaly, incident.details(), info))
-                        .isPresent());
+    private List<Suspect> undecided() {
+        return suspects.stream()
+                .filter(each -> StatusRule.of(each.evidence) == Status.UNDECIDED)
+                .toList();
     }
 }

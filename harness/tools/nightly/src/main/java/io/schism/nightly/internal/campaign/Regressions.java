@@ -7,9 +7,10 @@ import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.nightly.internal.report.Attribution;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
+import io.schism.nightly.internal.report.Purpose;
+import io.schism.results.Comparison;
 import io.schism.results.Failure;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -21,7 +22,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -34,19 +34,19 @@ public final class Regressions {
     private Regressions() {}
 
     /**
-     * Returns a replay of each file in a directory on each target of its system, by the number of its run.
+     * Returns a replay of each file in a directory on each target of its system, by the purpose of its run.
      *
      * @param progress receives a line for each file that no target can play
      * @throws UsageException if the directory is unreadable, or a file is not an intact reproducer
      */
-    static Map<Integer, PlannedRun> plan(
+    static Map<Purpose, PlannedRun> plan(
             Path directory, Plugins plugins, List<CampaignTarget> targets, Consumer<String> progress) {
         // A file is only read here. Each replay checks its settings against those of one target.
         Map<String, String> settings = new HashMap<>();
         targets.forEach(target -> settings.putAll(target.options().get(TestKey.SET)));
         Replayer.Options options =
                 new Replayer.Options(plugins, List.of(), TestSpec.EMPTY.withSettings(settings), directory);
-        Map<Integer, PlannedRun> runs = new LinkedHashMap<>();
+        Map<Purpose, PlannedRun> runs = new LinkedHashMap<>();
         for (Path file : files(directory)) {
             Replayer.Recording recording = Replayer.open(file, options);
             List<CampaignTarget> ofSystem = targets.stream()
@@ -68,48 +68,47 @@ public final class Regressions {
                 throw new UsageException(file + " needs local nodes of " + recording.system()
                         + "; add such a target, or name another directory with --regressions");
             }
-            able.forEach(target -> runs.put(number(file, target), PlannedRun.replaying(target, file, recording)));
+            able.forEach(target -> runs.put(purpose(file, target), PlannedRun.replaying(target, file, recording)));
         }
         return runs;
     }
 
-    /** Returns a negative number that changes with the file, so that a resumed campaign plays an edited one again. */
-    private static int number(Path file, CampaignTarget target) {
+    private static Purpose purpose(Path file, CampaignTarget target) {
         try {
-            return Objects.hash(
-                            target.name(),
-                            String.valueOf(file.getFileName()),
-                            Files.isRegularFile(file) ? Sha256.of(file) : "")
-                    | Integer.MIN_VALUE;
+            return new Purpose.Regression(
+                    target.name(),
+                    String.valueOf(file.getFileName()),
+                    Files.isRegularFile(file) ? Sha256.of(file) : "");
         } catch (IOException e) {
             throw new UsageException(file + " cannot be read; check its permissions", e);
         }
     }
 
     /**
-     * Returns the attributions of a replay. The bug of its file counts even if the reference has it or a baseline accepts
-     * it, because the file says that it was fixed.
+     * Returns a replay with the comparisons that its file implies. The bug of the file counts even if the reference has it
+     * or a baseline accepts it, because the file says that it was fixed.
      *
+     * @param run the replay, with the comparisons that any other run with these failures would get
      * @param played the test that the replay has stored
      * @param failed whether the replay has reported the failure that its file expects
-     * @param presumed the attributions that any other run with these failures would get
      */
-    static List<Attribution> attribute(CampaignRun run, TestSpec played, boolean failed, List<Attribution> presumed) {
+    static CampaignRun compare(CampaignRun run, TestSpec played, boolean failed) {
         boolean lockStep = played.has(TestKey.STEPS);
-        List<Attribution> attributions = new ArrayList<>(presumed);
-        // Trials on the reference run in real time.
-        attributions.removeIf(found -> lockStep && found.undecided());
-        Fingerprint.group(run.target(), run.failures()).forEach((id, failures) -> {
-            if (failed && failures.stream().anyMatch(failure -> isBugOf(played, failure, run))) {
-                attributions.removeIf(found -> found.id().equals(id));
-                // Any other test is about no particular bug, so a baseline applies to it as usual.
-                if (lockStep || played.has(TestKey.EXPECT)) {
-                    attributions.add(new Attribution(
-                            id, Attribution.Origin.LAPSED, "a regression file expects this bug to be fixed"));
-                }
+        // Any other test is about no particular bug, so a baseline applies to it as usual.
+        Comparison ofOwnBug = lockStep || played.has(TestKey.EXPECT)
+                ? new Comparison.Regression("a regression file expects this bug to be fixed")
+                : new Comparison.NoReference();
+        CampaignRun compared = run;
+        for (List<Failure> group :
+                Fingerprint.group(run.target(), run.failures()).values()) {
+            if (failed && group.stream().anyMatch(failure -> isBugOf(played, failure, run))) {
+                compared = compared.withComparison(group, ofOwnBug);
+            } else if (lockStep && group.get(0).comparison() instanceof Comparison.Sampled) {
+                // Trials on the reference run in real time, so they cannot decide this failure.
+                compared = compared.withComparison(group, new Comparison.NoReference());
             }
-        });
-        return attributions;
+        }
+        return compared;
     }
 
     /** A file that expects nothing is about the unexplained failures of its run or, without any, about all of them. */
@@ -126,11 +125,11 @@ public final class Regressions {
     }
 
     /** Names the planned replays that have no conclusive run, none of which a campaign tolerates; empty if all have. */
-    static Optional<String> unproven(Map<Integer, PlannedRun> planned, List<CampaignRun> runs, Gate gate) {
+    static Optional<String> unproven(Map<Purpose, PlannedRun> planned, List<CampaignRun> runs, Gate gate) {
         List<String> problems = new ArrayList<>();
-        planned.forEach((number, replay) -> {
+        planned.forEach((purpose, replay) -> {
             String problem = runs.stream()
-                    .filter(run -> run.number() == number)
+                    .filter(run -> run.purpose().equals(purpose))
                     .map(run -> gate.assess(run).incomplete())
                     .reduce((first, last) -> last)
                     .orElse("not played; increase --budget");

@@ -4,32 +4,20 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.environment.provider.Placement;
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;
-import io.schism.nightly.internal.report.Attribution;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.nightly.internal.report.CampaignRun.Explanation;
 import io.schism.nightly.internal.report.Gate;
-import io.schism.results.Assessment;
+import io.schism.nightly.internal.report.Purpose;
 import io.schism.results.Decision;
-import io.schism.results.Failure;
 import io.schism.results.Incident;
-import io.schism.results.ReferenceComparison;
-import io.schism.results.Status;
-import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
-import io.schism.results.spi.report.CommandLine;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
-import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,7 +46,7 @@ final class RunExecutor {
     private final List<CampaignTarget> targets;
     private final Triage triage;
     private final CampaignDirectory campaignDirectory;
-    private final RunProcess process;
+    private final Runner process;
     private final TimeBudget time;
     private final DiskBudget disk;
     private final Consumer<String> progress;
@@ -71,7 +59,7 @@ final class RunExecutor {
             List<CampaignTarget> targets,
             Triage triage,
             CampaignDirectory campaignDirectory,
-            RunProcess process,
+            Runner process,
             TimeBudget time,
             DiskBudget disk,
             Consumer<String> progress) {
@@ -101,7 +89,7 @@ final class RunExecutor {
             if (i > 0 ? !time.hasTimeForRun(Duration.ZERO) : time.left().isZero()) {
                 return;
             }
-            detected = executeAndRecord(0, planned, gate)
+            detected = executeAndRecord(new Purpose.Canary(), planned, gate)
                     .filter(CampaignRun::detectedCanary)
                     .isPresent();
         }
@@ -113,14 +101,16 @@ final class RunExecutor {
      * @return false if the run does not count, because the end of the campaign interrupted it or its target turned out
      *     to be {@linkplain #unexplorableReason unexplorable}
      */
-    boolean executeWithRetry(int number, PlannedRun planned, Gate gate) {
-        if (executeAndRecord(number, planned, gate).isEmpty()) {
+    boolean executeWithRetry(Purpose purpose, PlannedRun planned, Gate gate) {
+        if (executeAndRecord(purpose, planned, gate).isEmpty()) {
             return false;
         }
         triage.comparePending(gate);
-        if (time.hasTimeForRun(Duration.ZERO) && !completedNumbers(gate).contains(number)) {
+        if (time.hasTimeForRun(Duration.ZERO) && !completed(gate).contains(purpose)) {
             progress.accept("        retrying once");
-            executeAndRecord(number, planned, gate);
+            executeAndRecord(purpose, planned, gate)
+                    .filter(gate::retries)
+                    .ifPresent(retry -> triage.compareInconclusive(retry, gate));
             triage.comparePending(gate);
         }
         return true;
@@ -131,20 +121,20 @@ final class RunExecutor {
         return Optional.ofNullable(unexplorable.get(exploredAs));
     }
 
-    /** Returns the numbers of the planned runs that need no further attempt. */
-    Set<Integer> completedNumbers(Gate gate) {
-        Set<Integer> attempted = new HashSet<>();
+    /** Returns the purposes of the runs that need no further attempt. */
+    Set<Purpose> completed(Gate gate) {
+        Set<Purpose> attempted = new HashSet<>();
         return campaignDirectory.runs().stream()
-                .filter(run -> !attempted.add(run.number()) || !gate.retries(run))
-                .map(CampaignRun::number)
+                .filter(run -> !attempted.add(run.purpose()) || !gate.retries(run))
+                .map(CampaignRun::purpose)
                 .collect(Collectors.toSet());
     }
 
-    private Optional<CampaignRun> executeAndRecord(int number, PlannedRun planned, Gate gate) {
-        process.stopAfter(number == 0 ? time.left() : time.untilDeadline());
+    private Optional<CampaignRun> executeAndRecord(Purpose purpose, PlannedRun planned, Gate gate) {
+        process.stopAfter(purpose instanceof Purpose.Canary ? time.left() : time.untilDeadline());
         Instant started = Instant.now();
         CampaignRun run = execute(
-                number,
+                purpose,
                 planned.lengthenedFor(time.perTarget()).withAdaptedRate(matrix.plugins(), campaignDirectory.runs()),
                 started,
                 gate);
@@ -166,7 +156,6 @@ final class RunExecutor {
                 && !run.canary()
                 && run.inconclusive()
                 && !gate.rejects(run)
-                && run.attributions().stream().noneMatch(Attribution::undecided)
                 && run.trustedDirectory()
                         .map(campaignDirectory.path()::resolve)
                         .filter(RunExecutor::hasUndecidedIncident)
@@ -178,6 +167,7 @@ final class RunExecutor {
         }
         disk.retryIfFull(time, () -> campaignDirectory.add(run));
         process.recorded();
+        triage.reviseReport(run, gate);
         disk.releaseData(gate);
         long left = time.left().toMinutes();
         progress.accept(String.format(
@@ -193,7 +183,7 @@ final class RunExecutor {
             return Optional.of(run);
         }
         for (Decision decision : gate.decide(run)) {
-            progress.accept("        " + (decision.passes() ? "accepted " : "") + decision.id() + ": "
+            progress.accept("        " + decision.status().id() + " " + decision.id() + ": "
                     + decision.failure().message());
         }
         if (run.inconclusive()) {
@@ -229,7 +219,7 @@ final class RunExecutor {
                 .anyMatch(Incident.Inconclusive.class::isInstance);
     }
 
-    private CampaignRun execute(int number, PlannedRun planned, Instant started, Gate gate) {
+    private CampaignRun execute(Purpose purpose, PlannedRun planned, Instant started, Gate gate) {
 
         Optional<CampaignTarget> target = CampaignTarget.named(planned.target(), targets);
         Optional<CampaignTarget> inRealTime =
@@ -239,7 +229,7 @@ final class RunExecutor {
             List<String> command = new ArrayList<>(planned.command());
             TestSpec inCampaign = planned.test()
                     .withOptional(TestKey.CRASH_POINTS, planned.crashPointsFile(campaignDirectory.path()));
-            if (number != 0) {
+            if (!(purpose instanceof Purpose.Canary)) {
                 // A run ends at its first new failure, so it must reach the same ids and decisions as the campaign.
                 inCampaign = inCampaign.with(TestKey.TARGET_NAME, planned.target());
                 Baseline tolerated = inRealTime
@@ -247,7 +237,7 @@ final class RunExecutor {
                         .orElse(gate.baseline());
                 command.addAll(BaselineFile.export(tolerated, campaignDirectory));
             }
-            if (number > 0 && inRealTime.isPresent()) {
+            if (purpose instanceof Purpose.Planned && inRealTime.isPresent()) {
                 inCampaign = withFailureHandling(inCampaign, inRealTime.get());
             }
             outcome = process.run(command, inCampaign);
@@ -255,7 +245,7 @@ final class RunExecutor {
             // A full disk or a lack of memory ends this run, but not the campaign.
             outcome = new Outcome(null, String.valueOf(e.getMessage()), null, Duration.between(started, Instant.now()));
         }
-        return recordOf(number, planned, started, outcome, gate);
+        return recordOf(purpose, planned, started, outcome, gate);
     }
 
     /** A survey continues past every failure. Other local runs keep their data, in case their failure is new. */
@@ -269,95 +259,32 @@ final class RunExecutor {
         return hasLocalData ? test.withDefault(TestKey.KEEP_DATA, true) : test;
     }
 
-    /** The part of the output of {@code replay --json} that says whether the recorded bug showed. */
-    private record ReplayCounts(long conclusive, long failed) {}
-
-    /** Reads what a run has stored, and verifies that it used the campaign's builds. */
-    private CampaignRun recordOf(int number, PlannedRun planned, Instant started, Outcome outcome, Gate gate) {
+    /** Returns the record of a run, with what is known about its failures without trials. */
+    private CampaignRun recordOf(Purpose purpose, PlannedRun planned, Instant started, Outcome outcome, Gate gate) {
         Optional<CampaignTarget> target = CampaignTarget.named(planned.target(), targets);
-        PinnedBuilds builds = target.map(CampaignTarget::builds).orElse(PinnedBuilds.UNKNOWN);
-        Path directory = outcome.directory();
-        Optional<RunDirectory> stored = Optional.ofNullable(directory).map(RunStore::open);
-        Optional<ReferenceComparison> search = stored.flatMap(
-                run -> Json.readFile(run.path().resolve(ReferenceComparison.FILE), ReferenceComparison.class));
-        stored.ifPresent(builds.tested()::requireUsedBy);
-        search.ifPresent(
-                found -> builds.reference().requireDigest(found.reference().sha256()));
-
-        Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
-        List<Failure> failures = stored.stream()
-                .flatMap(run -> run.readFailures().stream())
-                .filter(failure -> StatusRule.of(failure.comparison()) == Status.NEW)
-                .toList();
-        Map<String, Double> metrics = new HashMap<>(CampaignRun.metrics(result.orElse(null)));
-        search.ifPresent(found -> metrics.put(CampaignRun.EPISODES, (double) found.episodes()));
-        // A fixed build reacts differently from the recording, which leaves the stored run unknown.
-        Optional<ReplayCounts> replay =
-                number < 0 && stored.isPresent() ? process.printed(ReplayCounts.class) : Optional.empty();
-        boolean passed = replay.filter(counts -> counts.conclusive > 0 && counts.failed == 0)
-                .isPresent();
-        Verdict verdict = passed && outcome.verdict() == Verdict.UNKNOWN ? Verdict.VALID : outcome.verdict();
-        CampaignRun run = new CampaignRun(
-                number,
-                planned.target(),
-                planned.workload(),
-                planned.faults(),
-                CommandLine.withPlugin(matrix.plugins().path(), planned.arguments()),
-                matrix.plugins().path().orElse(""),
-                planned.test(),
-                started,
-                outcome.took().toMillis(),
-                // What is recorded does not depend on the baseline, which a merge may replace.
-                failures.isEmpty() ? verdict : Verdict.INVALID,
-                outcome.reason(),
-                failures,
-                passed
-                        ? ""
-                        : stored.flatMap(found -> incomplete(found, result, outcome, number < 0))
-                                .orElse(""),
-                outcome.failedFast(),
-                directory == null
-                        ? ""
-                        : campaignDirectory.path().relativize(directory).toString(),
-                metrics,
-                Baseline.verifiedLabels(stored.map(RunDirectory::readFaults).orElse(List.of())),
-                stored.filter(found -> number != 0)
-                        .map(found -> builds.tested().sha256().isEmpty()
-                                ? Explanation.of(found)
-                                : Explanation.of(found, builds.tested().description()))
-                        .orElse(Explanation.NONE));
+        Optional<FinishedRun.ReplayCounts> replay = purpose instanceof Purpose.Regression && outcome.directory() != null
+                ? process.printed(FinishedRun.ReplayCounts.class)
+                : Optional.empty();
+        FinishedRun finished = new FinishedRun(purpose, planned, started, outcome, replay);
+        CampaignRun run = finished.read(
+                campaignDirectory,
+                matrix.plugins(),
+                target.map(CampaignTarget::builds).orElse(PinnedBuilds.UNKNOWN));
         if (planned.exploration()) {
-            return run.withAttributions(search.map(Attribution::of).orElse(List.of()));
+            return run; // a search has compared its own failures
         }
-
         // The canary runs on the first target or on a release, so its crash is old if no target is changed.
-        List<Attribution> presumed = target.or(() -> targets.stream()
+        CampaignRun presumed = target.or(() -> targets.stream()
                         .findFirst()
                         .filter(first -> targets.stream().allMatch(CampaignTarget::unchanged)))
                 .map(found -> triage.presume(run, found, gate))
-                .orElse(List.of());
-        if (run.regression()) {
-            TestSpec played = stored.map(found -> found.path().resolve(TestFile.NAME))
-                    .filter(Files::isRegularFile)
-                    .map(TestFile::read)
-                    .orElse(TestSpec.EMPTY);
-            boolean failed = replay.map(counts -> counts.failed > 0).orElse(true);
-            presumed = Regressions.attribute(run, played, failed, presumed);
-        }
-        return run.withAttributions(presumed);
-    }
-
-    private static Optional<String> incomplete(
-            RunDirectory run, Optional<CheckResult> result, Outcome outcome, boolean replay) {
-        if (!Files.exists(run.verdictFile())) {
-            return Optional.of("the run stored no verdict");
-        }
-        return result.map(checked -> Assessment.of(checked).completeness())
-                .filter(completeness -> completeness.verdict() != Verdict.VALID)
-                .map(Assessment.Result::reason)
-                // The stored run does not say that a replay has missed the bug's condition.
-                .or(() ->
-                        Optional.of(outcome.reason()).filter(reason -> replay && outcome.verdict() == Verdict.UNKNOWN));
+                .orElse(run);
+        return run.regression()
+                ? Regressions.compare(
+                        presumed,
+                        finished.playedTest(),
+                        replay.map(counts -> counts.failed() > 0).orElse(true))
+                : presumed;
     }
 
     boolean isBackingOff(String target) {

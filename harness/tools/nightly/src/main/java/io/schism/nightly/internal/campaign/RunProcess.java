@@ -33,7 +33,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Runs Schism in a child process, which isolates the caller from crashes and hangs. Runs one process at a time. */
-public final class RunProcess {
+public final class RunProcess implements Runner {
     /**
      * How long a child process may take beyond its {@code --time-limit}. It is generous, because on a busy machine a
      * 20 s run takes up to two minutes with setup, recovery and checking.
@@ -111,23 +111,23 @@ public final class RunProcess {
         this.baseDirectory = baseDirectory.toAbsolutePath();
     }
 
-    /** Sets whether runs stop at their first violation, which is the default. */
-    void failFast(boolean enabled) {
+    @Override
+    public void failFast(boolean enabled) {
         failFast = enabled;
     }
 
-    /** Sets after how long each of the following runs is asked to stop. It then checks its partial history. */
-    void stopAfter(Duration limit) {
+    @Override
+    public void stopAfter(Duration limit) {
         stopAfter = Optional.of(limit);
     }
 
-    /** Returns whether the last run reached the limit of {@link #stopAfter} and then ended without being killed. */
-    boolean cutShort() {
+    @Override
+    public boolean cutShort() {
         return cutShort;
     }
 
-    /** Returns whether the last run ended with a usage error, which is then the reason of its outcome. */
-    boolean rejectedArguments() {
+    @Override
+    public boolean rejectedArguments() {
         // The handle reports the exit before the process does.
         return child != null
                 && !child.toHandle().isAlive()
@@ -157,6 +157,7 @@ public final class RunProcess {
      * @param arguments the subcommand, and its arguments that are not part of the test
      * @param requested the test, which the child receives as a file; a replay has its own file, and receives options
      */
+    @Override
     public Outcome run(List<String> arguments, TestSpec requested) {
         cutShort = false;
         child = null;
@@ -178,6 +179,7 @@ public final class RunProcess {
      * Records that the caller has stored the last run's outcome, so that a later Schism process does not return that
      * outcome again.
      */
+    @Override
     public void recorded() {
         try {
             Files.deleteIfExists(markerFile());
@@ -342,6 +344,7 @@ public final class RunProcess {
      * Stops the current run, which still checks its partial history. Signals the child process only after a grace
      * period, because the child may already have received Ctrl-C from the terminal.
      */
+    @Override
     public void stop() {
         ProcessHandle process = running;
         if (process != null) {
@@ -379,8 +382,8 @@ public final class RunProcess {
         }
     }
 
-    /** Returns the JSON that the last run has printed; empty if it printed none. */
-    <T> Optional<T> printed(Class<T> type) {
+    @Override
+    public <T> Optional<T> printed(Class<T> type) {
         return Json.readFile(out(), type);
     }
 

@@ -125,7 +125,8 @@ final class RunReplay implements Replayer.Recording {
         playing.ifPresent(RunProcess::stop);
     }
 
-    private TestSpec test(Optional<String> binary) {
+    /** Returns the test that a replay on a build runs. */
+    TestSpec test(Optional<String> binary) {
         TestSpec given = options.overrides().withOptional(TestKey.BINARY, binary);
         reproducer.test().requireNeedsIn(given);
         TestSpec test = reproducer.test().withDefault(TestKey.SYSTEM, system());

@@ -18,6 +18,12 @@ final class TimeBudget {
     /** The time left to a run that is stopped at the end of the budget, for healing and checking. */
     private static final Duration WIND_DOWN = Duration.ofSeconds(10);
 
+    /** The bounds of the overtime, which is a sixth of the budget. */
+    private static final Duration MIN_OVERTIME = Duration.ofMinutes(4);
+
+    private static final Duration MAX_OVERTIME = Duration.ofMinutes(10);
+    private static final int OVERTIME_DIVISOR = 6;
+
     private static final int RECENT_RUNS = 8;
 
     private final CampaignDirectory campaignDirectory;
@@ -86,6 +92,13 @@ final class TimeBudget {
      */
     boolean hasTimeForRun(Duration after) {
         return !stopped && left().compareTo(neededForRun().plus(after)) >= 0;
+    }
+
+    /** Returns whether a trial may start. A failure of the last run gets some overtime, or it would stay undecided. */
+    boolean allowsTrial() {
+        long overtime = Math.max(
+                MIN_OVERTIME.toSeconds(), Math.min(MAX_OVERTIME.toSeconds(), budget.toSeconds() / OVERTIME_DIVISOR));
+        return !stopped && spent().compareTo(budget.plusSeconds(overtime)) < 0;
     }
 
     /** Returns the time to allow for the next run, based on the longest of the recent runs that did not hang or die. */

@@ -3,36 +3,48 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.nightly.internal.report.Attribution;
-import io.schism.nightly.internal.report.Attribution.Origin;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.core.spi.verdict.StatusRule;
+import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
+import io.schism.nightly.internal.report.Purpose;
+import io.schism.results.Comparison;
 import io.schism.results.Decision;
 import io.schism.results.RunInfo;
+import io.schism.results.Status;
+import io.schism.results.Trials;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * Compares the real-time failures of a campaign with their reference builds, and shrinks the new ones within a share of
@@ -47,11 +59,8 @@ final class Triage {
     /** The time that a trial may take besides its load. */
     private static final Duration TRIAL_OVERHEAD = Duration.ofSeconds(15);
 
-    /** How long after the end of the budget a trial may start, if a failure would otherwise stay undecided. */
-    private static final Duration OVERTIME = Duration.ofMinutes(2);
-
-    /** The runs with one failure that are compared before it is left undecided. */
-    private static final int MAX_COMPARISONS = 3;
+    /** The runs of the reference that it takes to show that a test is inconclusive there too. */
+    private static final int INCONCLUSIVE_TRIALS = 2;
 
     /** The reproducers of entries may take {@code budget / CANARY_BUDGET_DIVISOR}. */
     private static final int CANARY_BUDGET_DIVISOR = 5;
@@ -60,6 +69,7 @@ final class Triage {
     private final BugCatalog catalog;
     private final EntryCanaries canaries;
     private final List<String> schism;
+    private final Function<Path, Runner> runners;
     private final List<CampaignTarget> targets;
     private final CampaignDirectory campaignDirectory;
     private final TimeBudget time;
@@ -67,12 +77,20 @@ final class Triage {
     /** The fingerprints of the failures that this process has tried to shrink. */
     private final Set<String> shrunk = new HashSet<>();
 
+    private final Map<String, ReferenceBuild> references = new HashMap<>();
+    private final List<CampaignRun> examined = new ArrayList<>();
+    private final List<ReferenceTrials> trials = new ArrayList<>();
+
+    /** The number of comparisons that the campaign has begun, including those before an interruption. */
+    private int comparisons;
+
     private Runnable beforeComparison = () -> {};
     private volatile Runnable stopTrials = () -> {};
 
     Triage(
             Plugins plugins,
             List<String> schism,
+            Function<Path, Runner> runners,
             List<CampaignTarget> targets,
             CampaignDirectory campaignDirectory,
             TimeBudget time,
@@ -82,6 +100,14 @@ final class Triage {
         this.campaignDirectory = campaignDirectory;
         this.targets = List.copyOf(targets);
         this.time = time;
+        this.runners = runners;
+        this.comparisons = campaignDirectory.runs().stream()
+                .flatMap(run -> run.failures().stream())
+                .mapToInt(failure -> failure.comparison() instanceof Comparison.Sampled sampled && sampled.played() > 0
+                        ? sampled.ordinal()
+                        : 0)
+                .max()
+                .orElse(0);
         this.progress = progress;
         this.catalog = BugCatalog.of(plugins);
         this.canaries = new EntryCanaries(
@@ -103,31 +129,27 @@ final class Triage {
 
     /**
      * Returns the failures at which a run on a target need not stop: those that the user accepts, and those that its
-     * reference is known to have.
+     * reference has had. The latter are still compared after the run.
      */
     Baseline tolerated(CampaignTarget target, Baseline accepted) {
-        return accepted.plus(bugsOfReference(target).entries())
-                .plus(attributions(target.name())
-                        .filter(Attribution::old)
-                        .map(found -> KnownBug.of(found.id(), "the reference has it too"))
+        return accepted.plus(referenceOf(target).knownBugs().entries())
+                .plus(campaignDirectory.runs().stream()
+                        .filter(run -> run.target().equals(target.name()))
+                        .flatMap(run -> run.failures().stream())
+                        .filter(failure -> StatusRule.of(failure.comparison()) == Status.OLD)
+                        .map(failure -> KnownBug.of(Fingerprint.of(target.name(), failure), "the reference has it too"))
                         .toList());
     }
 
-    private Baseline bugsOfReference(CampaignTarget target) {
-        return target.builds().released() ? new Baseline(catalog.baseline()) : Baseline.EMPTY;
+    private ReferenceBuild referenceOf(CampaignTarget target) {
+        return references.computeIfAbsent(target.name(), name -> new ReferenceBuild(target, catalog));
     }
 
-    private Stream<Attribution> attributions(String target) {
-        return campaignDirectory.runs().stream()
-                .filter(run -> run.target().equals(target))
-                .flatMap(run -> run.attributions().stream());
-    }
-
-    /** Returns what is known without trials about the violations of a real-time run that the gate rejects. */
-    List<Attribution> presume(CampaignRun run, CampaignTarget target, Gate gate) {
-        List<String> known = new Gate(bugsOfReference(target), gate.today(), 0)
+    /** Returns a real-time run with what is known without trials about the violations that the gate rejects. */
+    CampaignRun presume(CampaignRun run, CampaignTarget target, Gate gate) {
+        List<String> known = new Gate(referenceOf(target).knownBugs(), gate.today(), 0)
                 .decide(run).stream().filter(Decision::passes).map(Decision::id).toList();
-        List<Attribution> presumed = new ArrayList<>();
+        CampaignRun presumed = run;
         for (Decision decision : gate.decide(run)) {
             if (decision.passes()
                     || decision.failure().exceedsLimit()
@@ -135,41 +157,150 @@ final class Triage {
                 continue;
             }
             if (known.contains(decision.id())) {
-                presumed.add(new Attribution(decision.id(), Origin.OLD, "a known bug of the release"));
+                presumed = presumed.withComparison(decision.failures(), new Comparison.KnownInReference());
             } else if (target.unchanged()) {
-                presumed.add(new Attribution(decision.id(), Origin.OLD, "nothing is changed"));
+                presumed = presumed.withComparison(decision.failures(), new Comparison.SameBuild());
             } else if (!run.canary()) {
-                presumed.add(new Attribution(decision.id(), Origin.PENDING, "not tried on the reference"));
+                presumed = presumed.withComparison(
+                        decision.failures(),
+                        earlierComparison(run, decision.id(), gate).orElse(Comparison.Sampled.PENDING));
             }
         }
         return presumed;
     }
 
     /**
-     * Tries the failures on their references that have not been, including those from before an interruption, and verifies
-     * the entries that accept the others.
+     * Returns the trials that make further ones unnecessary. An old failure covers only the retry of its own run, because
+     * an id names little more than a guarantee, which another bug can violate under other faults.
+     */
+    private Optional<Comparison> earlierComparison(CampaignRun run, String id, Gate gate) {
+        return campaignDirectory.runs().stream()
+                .filter(earlier -> earlier.target().equals(run.target()))
+                .flatMap(earlier -> gate.decide(earlier).stream()
+                        .filter(decision -> decision.id().equals(id))
+                        .filter(decision -> decision.status() == Status.NEW
+                                || (decision.status() == Status.OLD
+                                        && earlier.purpose().equals(run.purpose()))))
+                .map(decision -> decision.failure().comparison())
+                .filter(Comparison.Sampled.class::isInstance)
+                .findFirst();
+    }
+
+    /**
+     * Starts the trials of the undecided failures that have none, including those from before an interruption, and
+     * verifies the entries that accept the others.
      */
     void comparePending(Gate gate) {
-        for (CampaignRun run : campaignDirectory.runs()) {
-            for (Decision decision : gate.decide(run)) {
-                if (decision.passes()) {
-                    lapse(run, decision.id(), gate.baseline())
-                            .ifPresent(lapsed -> campaignDirectory.attribute(run, lapsed));
-                } else if (!time.stopped() && needsTrials(run, decision.id())) {
-                    beforeComparison.run();
-                    Attribution found = compare(run, decision, gate);
-                    campaignDirectory.attribute(run, found);
-                    progress.accept("        " + found.id() + " is "
-                            + found.origin().name().toLowerCase(Locale.ROOT) + ": " + found.evidence());
-                }
+        for (CampaignRun recorded : campaignDirectory.runs()) {
+            if (!time.stopped() && examined.stream().noneMatch(recorded::isSameAttempt)) {
+                examined.add(recorded);
+                CampaignRun run = verifyEntries(recorded, gate);
+                startTrials(run, gate)
+                        .ifPresent(started -> play(started, () -> started.isPromising() && time.allowsTrial(), gate));
             }
         }
     }
 
-    /** Returns the attribution of an accepted failure whose entry has a reproducer that passes. */
-    private Optional<Attribution> lapse(CampaignRun run, String id, Baseline baseline) {
+    /**
+     * Spends the rest of the budget on the failures that are still undecided, taking turns among their runs.
+     *
+     * @return whether any run has trials, whose results may have changed
+     */
+    boolean continueUndecided(Gate gate) {
+        // A new failure has decided the verdict, and needs the time for shrinking.
+        BooleanSupplier worthwhile = () -> time.hasTimeForRun(Duration.ZERO)
+                && campaignDirectory.runs().stream()
+                        .flatMap(run -> gate.decide(run).stream())
+                        .noneMatch(decision -> decision.status() == Status.NEW);
+        do {
+            for (ReferenceTrials open : List.copyOf(trials)) {
+                int turnEnd = open.replays() + 2;
+                play(open, () -> open.canContinue() && open.replays() < turnEnd && worthwhile.getAsBoolean(), gate);
+            }
+        } while (trials.stream().anyMatch(ReferenceTrials::canContinue) && worthwhile.getAsBoolean());
+        return !trials.isEmpty();
+    }
+
+    /** Runs a test on the reference, after it was inconclusive on the tested build even on its retry. */
+    void compareInconclusive(CampaignRun retry, Gate gate) {
+        CampaignTarget target = CampaignTarget.named(retry.target(), targets).orElse(null);
+        Path directory =
+                retry.trustedDirectory().map(campaignDirectory.path()::resolve).orElse(null);
+        if (target == null
+                || directory == null
+                || !target.builds().hasReference()
+                || target.unchanged()
+                || retry.exploration()
+                || retry.regression()) {
+            return;
+        }
+        TestSpec test = ReferenceBuild.without(target.options().get(TestKey.SET).keySet(), retry.test())
+                .with(TestKey.BINARY, target.builds().against());
+        Trials onReference = Trials.NONE;
+        try {
+            Set<String> checkers = TrialRun.of(RunStore.open(directory)).undecidedCheckers();
+            while (!checkers.isEmpty()
+                    && onReference.passed() == 0
+                    && onReference.played() < INCONCLUSIVE_TRIALS
+                    && time.allowsTrial()) {
+                TrialRun replay = new Replays(target, directory, gate)
+                        .play(test, target.builds().reference());
+                referenceOf(target).add(replay);
+                onReference = onReference.plus(
+                        !time.stopped() && replay.undecidedCheckers().containsAll(checkers));
+                progress.accept("        on the reference, it is "
+                        + replay.incomplete()
+                                .map(reason -> "inconclusive: " + reason)
+                                .orElse("conclusive"));
+            }
+            campaignDirectory.update(
+                    retry.withInconclusiveness(new Comparison.Sampled(Trials.NONE.plus(true), onReference, false, 1)));
+        } catch (EnvironmentException | RunStoreException | UsageException e) {
+            progress.accept("        it could not be tried on the reference: " + e.getMessage());
+        }
+    }
+
+    /** Rewrites the verdict and the report of a real-time run, so that they agree with the campaign. */
+    void reviseReport(CampaignRun run, Gate gate) {
+        Optional<Path> directory = run.trustedDirectory().map(campaignDirectory.path()::resolve);
+        if (directory.isEmpty()
+                || run.canary()
+                || run.exploration()
+                || run.failures().stream()
+                        .allMatch(failure -> failure.comparison() instanceof Comparison.NoReference)) {
+            return;
+        }
+        try {
+            RunDirectory stored = RunStore.open(directory.get());
+            Optional<RunInfo> info = stored.readInfo().filter(found -> !found.inLockStep());
+            if (info.isPresent()) {
+                new StoredRun(stored, info.get(), plugins.findSystem(info.get().system()))
+                        .revise(run.failures(), gate.decide(run));
+            }
+        } catch (IOException | RunStoreException | MalformedHistoryException | OutOfMemoryError e) {
+            progress.accept("        the report of " + run.directory() + " could not be updated: " + e.getMessage());
+        }
+    }
+
+    /** Returns the run, in which no entry whose reproducer passes accepts a failure. */
+    private CampaignRun verifyEntries(CampaignRun recorded, Gate gate) {
+        CampaignRun run = recorded;
+        for (Decision decision : gate.decide(recorded)) {
+            Optional<Comparison> lapsed =
+                    decision.passes() ? lapse(run, decision.id(), gate.baseline()) : Optional.empty();
+            if (lapsed.isPresent()) {
+                run = run.withComparison(decision.failures(), lapsed.get());
+                campaignDirectory.update(run);
+                reviseReport(run, gate);
+            }
+        }
+        return run;
+    }
+
+    /** Returns the evidence against an accepted failure whose entry has a reproducer that passes. */
+    private Optional<Comparison> lapse(CampaignRun run, String id, Baseline baseline) {
         CampaignTarget target = CampaignTarget.named(run.target(), targets).orElse(null);
-        if (target == null || run.number() <= 0 || run.exploration() || time.stopped()) {
+        if (target == null || !(run.purpose() instanceof Purpose.Planned) || run.exploration() || time.stopped()) {
             return Optional.empty();
         }
         Optional<KnownBug> own = baseline.find(id)
@@ -197,52 +328,107 @@ final class Triage {
                 .isPresent();
     }
 
-    private boolean needsTrials(CampaignRun run, String id) {
-        if (run.attribution(id).filter(Attribution::undecided).isEmpty()) {
-            return false;
+    private Optional<ReferenceTrials> startTrials(CampaignRun run, Gate gate) {
+        List<Decision> undecided = gate.decide(run).stream()
+                .filter(decision -> decision.status() == Status.UNDECIDED)
+                .toList();
+        if (undecided.isEmpty() || !time.allowsTrial()) {
+            return Optional.empty();
         }
-        // Read again, because a comparison of an earlier run may have decided this one.
-        boolean pending = campaignDirectory.runs().stream()
-                .filter(current ->
-                        current.number() == run.number() && current.started().equals(run.started()))
-                .flatMap(current -> current.attribution(id).stream())
-                .anyMatch(own -> own.origin() == Origin.PENDING);
-        return pending
-                && attributions(run.target())
-                                .filter(found -> found.id().equals(id) && found.origin() == Origin.UNDECIDED)
-                                .count()
-                        < MAX_COMPARISONS;
+        beforeComparison.run();
+        progress.accept("        replaying it on both builds, to decide "
+                + undecided.stream().map(Decision::id).collect(Collectors.joining(", ")));
+        try {
+            Subject subject = open(run, undecided.get(undecided.size() - 1).id());
+            ReferenceTrials started = new ReferenceTrials(
+                    run,
+                    subject.incident,
+                    referenceOf(subject.target),
+                    new Replayer.Options(plugins, schism, subject.overrides(), subject.directory),
+                    new Replays(subject.target, subject.directory, gate));
+            undecided.forEach(decision -> started.add(decision, RunStore.open(subject.directory)));
+            trials.add(started);
+            return Optional.of(started);
+        } catch (RunStoreException | UsageException e) {
+            progress.accept("        it cannot be replayed: " + e.getMessage());
+            return Optional.empty();
+        }
     }
 
-    private Attribution compare(CampaignRun run, Decision decision, Gate gate) {
-        progress.accept("        replaying it on both builds, to see whether " + decision.id() + " is new");
+    /** Plays replays while a condition holds, and stores the evidence after each. */
+    private void play(ReferenceTrials series, BooleanSupplier condition, Gate gate) {
+        CampaignRun before = campaignDirectory.runs().stream()
+                .filter(series::areOf)
+                .findFirst()
+                .orElseThrow();
+        CampaignRun run = series.applyTo(before);
         try {
-            Subject subject = open(run, decision.id());
-            Baseline tolerated = tolerated(subject.target, gate.baseline());
-            List<String> sources = BaselineFile.export(tolerated, campaignDirectory).stream()
-                    .skip(1)
-                    .toList();
-            Replayer.Options options = new Replayer.Options(
-                    plugins,
-                    schism,
-                    subject.overrides(),
-                    tolerated,
-                    sources,
-                    subject.directory.resolve("trials"),
-                    List.of());
-            ReferenceTrials trials = new ReferenceTrials(
-                    subject.incident,
-                    decision.failure(),
-                    subject.target,
-                    options,
-                    line -> progress.accept("          " + line));
-            stopTrials = trials::stop;
-            return trials.decide(
-                    () -> time.hasTimeForRun(Duration.ZERO),
-                    () -> !time.stopped() && time.spent().compareTo(time.total().plus(OVERTIME)) < 0);
+            campaignDirectory.update(run);
+            while (condition.getAsBoolean()) {
+                series.playNext();
+                run = series.applyTo(run);
+                campaignDirectory.update(run);
+            }
         } catch (EnvironmentException | RunStoreException | UsageException e) {
-            return new Attribution(
-                    decision.id(), Origin.UNDECIDED, "it could not be tried on the reference: " + e.getMessage());
+            trials.remove(series);
+            progress.accept("        it could not be tried on the reference: " + e.getMessage());
+        }
+        if (!run.failures().equals(before.failures())) {
+            reviseReport(run, gate);
+            gate.decide(run).stream()
+                    .filter(decision -> decision.failure().comparison() instanceof Comparison.Sampled)
+                    .forEach(decision -> progress.accept("        " + decision.id() + " is "
+                            + decision.status().id() + ": " + decision.reason()));
+        }
+    }
+
+    /** Plays the replays of one run, and stores them in its directory. */
+    private final class Replays implements ReferenceTrials.Context {
+        private final CampaignTarget target;
+        private final Runner runner;
+        private final Baseline covered;
+        private final LocalDate today;
+
+        Replays(CampaignTarget target, Path run, Gate gate) {
+            this.target = target;
+            this.runner = runners.apply(run.resolve("trials"));
+            this.covered = gate.baseline().plus(referenceOf(target).knownBugs().entries());
+            this.today = gate.today();
+        }
+
+        @Override
+        public TrialRun play(TestSpec test, PinnedBuilds.Build build) {
+            List<String> command = new ArrayList<>(List.of(CampaignRun.TEST));
+            command.addAll(BaselineFile.export(covered, campaignDirectory));
+            stopTrials = runner::stop;
+            return TrialRun.play(runner, command, test, build);
+        }
+
+        @Override
+        public int nextOrdinal() {
+            return ++comparisons;
+        }
+
+        @Override
+        public List<Decision> uncovered(TrialRun replay) {
+            List<FaultPeriod> faults = replay.directory()
+                    .map(RunStore::open)
+                    .map(RunDirectory::readFaults)
+                    .orElse(List.of());
+            return covered.decide(target.name(), Baseline.verifiedLabels(faults), replay.failures(), today).stream()
+                    .filter(decision ->
+                            !decision.passes() && !decision.failure().exceedsLimit())
+                    .toList();
+        }
+
+        @Override
+        public List<CampaignRun> runs() {
+            return campaignDirectory.runs();
+        }
+
+        @Override
+        public void progress(String line) {
+            progress.accept("          " + line);
         }
     }
 
@@ -280,7 +466,7 @@ final class Triage {
      * does not use goes to more runs.
      */
     void shrinkNewFailures(CampaignReport report) {
-        if (!time.hasTimeForRun(reserve())) {
+        if (onlyReserveIsLeft()) {
             shrinkWithin(time::left, report);
         }
     }
@@ -289,6 +475,11 @@ final class Triage {
     void shrinkRemainingFailures(CampaignReport report) {
         Duration unused = time.left().compareTo(reserve()) > 0 ? time.left().minus(reserve()) : Duration.ZERO;
         shrinkWithin(() -> time.left().minus(unused), report);
+    }
+
+    /** Returns whether the last part of the budget has begun, in which undecided and new failures come first. */
+    boolean onlyReserveIsLeft() {
+        return !time.hasTimeForRun(reserve());
     }
 
     private Duration reserve() {

@@ -201,24 +201,15 @@ public final class CampaignDirectory {
 
     /** Returns the runs so far, oldest first. Skips lines that a crash has truncated. */
     public List<CampaignRun> runs() {
-        return Attribution.share(recordedRuns());
-    }
-
-    /** Returns the {@link #runs} with only their own attributions. */
-    public List<CampaignRun> recordedRuns() {
         return JsonLines.read(runsFile(), CampaignRun.class);
     }
 
-    /** Records what the reference build has shown about a failure of one of the {@link #runs}. */
-    public void attribute(CampaignRun run, Attribution attribution) {
+    /** Replaces the record of one of the {@link #runs}, once more is known about its failures. */
+    public void update(CampaignRun run) {
         write(
                 RUNS_FILE,
-                recordedRuns().stream()
-                        .map(each ->
-                                each.number() == run.number() && each.started().equals(run.started())
-                                        ? each.attributing(attribution)
-                                        : each)
-                        .map(each -> Json.line(each) + "\n")
+                runs().stream()
+                        .map(each -> Json.line(each.isSameAttempt(run) ? run : each) + "\n")
                         .collect(Collectors.joining()));
     }
 

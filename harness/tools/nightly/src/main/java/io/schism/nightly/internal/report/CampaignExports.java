@@ -32,7 +32,7 @@ final class CampaignExports {
                         "| %s | %s | %s |\n".formatted(row.name(), row.verdict(), escapeMarkdown(row.reason()))));
         campaign.rejected().forEach(kind -> text.append(markdownCard(kind)));
         text.append(markdownTable("Undecided in lock-step", campaign.unclassified()));
-        text.append(markdownTable("Upstream bugs", campaign.upstream()));
+        text.append(markdownTable("Old failures", campaign.old()));
         campaign.fixed().forEach(fixed -> text.append("\nFixed: " + escapeMarkdown(fixed.describe()) + ".\n"));
         campaign.accepted()
                 .forEach(kind -> text.append("\nAccepted: "
@@ -58,14 +58,10 @@ final class CampaignExports {
         StringBuilder text = new StringBuilder("\n### " + heading
                 + "\n\n| status | failure | rate | harm | reproducer or report |\n| --- | --- | --- | --- | --- |\n");
         for (ComparedFailure failure : failures) {
-            text.append(Stream.of(
-                            failure.status(),
-                            failure.id() + " on " + failure.target(),
-                            failure.rate(),
-                            failure.describeHarm(),
-                            failure.link())
-                    .map(CampaignExports::escapeMarkdown)
-                    .collect(Collectors.joining(" | ", "| ", " |\n")));
+            text.append(
+                    Stream.of(failure.status(), failure.title(), failure.rate(), failure.describeHarm(), failure.link())
+                            .map(CampaignExports::escapeMarkdown)
+                            .collect(Collectors.joining(" | ", "| ", " |\n")));
         }
         return failures.isEmpty() ? "" : text.toString();
     }
@@ -73,7 +69,9 @@ final class CampaignExports {
     private static void list(String label, List<ComparedFailure> failures, List<String> lines) {
         for (ComparedFailure failure : failures) {
             lines.add(label + "  " + failure.describe());
-            lines.add("        " + (failure.command().isEmpty() ? failure.evidence() : failure.command()));
+            if (!failure.explained()) {
+                lines.add("        " + (failure.command().isEmpty() ? failure.evidence() : failure.command()));
+            }
         }
     }
 
@@ -117,7 +115,7 @@ final class CampaignExports {
         }
         int notesFrom = lines.size();
         list("UNDECIDED", campaign.unclassified(), lines);
-        list("upstream", campaign.upstream(), lines);
+        list("old", campaign.old(), lines);
         campaign.fixed().forEach(fixed -> lines.add("FIXED  " + fixed.describe()));
         campaign.accepted()
                 .forEach(kind -> lines.add("accepted  " + kind.id() + "  " + kind.heading() + ", "
@@ -163,7 +161,7 @@ final class CampaignExports {
                         campaign.assessment(),
                         campaign.scope().references(),
                         failures,
-                        campaign.upstream(),
+                        campaign.old(),
                         campaign.unclassified(),
                         campaign.fixed(),
                         campaign.completeness().groups(),
@@ -179,7 +177,7 @@ final class CampaignExports {
             Assessment results,
             List<String> references,
             List<FailureSummary> failures,
-            List<ComparedFailure> upstream,
+            List<ComparedFailure> old,
             List<ComparedFailure> undecided,
             List<EarlierCampaigns.Fixed> fixed,
             List<Completeness.Group> inconclusive,
@@ -228,8 +226,14 @@ final class CampaignExports {
                     .count();
             text.append("schism_campaign_failure_kinds{status=\"%s\"} %d\n".formatted(status, kinds));
         }
-        metric(text, "upstream_bugs", "Kinds of failure that the reference build has too.");
-        text.append("schism_campaign_upstream_bugs %d\n".formatted(campaign.oldFailures()));
+        metric(text, "upstream_bugs", "Known bugs that the reference build has too.");
+        text.append("schism_campaign_upstream_bugs %d\n".formatted(campaign.upstreamBugs()));
+        metric(
+                text,
+                "unexplained_old_failures",
+                "Kinds of failure that the reference has too, and that no known bug explains.");
+        text.append("schism_campaign_unexplained_old_failures %d\n"
+                .formatted(campaign.oldFailures() - campaign.upstreamBugs()));
         metric(text, "retries", "Attempts that repeated an inconclusive one.");
         text.append(
                 "schism_campaign_retries %d\n".formatted(campaign.completeness().retries()));

@@ -4,6 +4,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.Status;
 import io.schism.results.spi.report.JunitXml;
 import io.schism.results.spi.report.JunitXml.Case;
 import io.schism.results.spi.report.JunitXml.Outcome;
@@ -86,13 +87,15 @@ final class CampaignJunit {
             StringBuilder lines = new StringBuilder();
             for (Decision decision : failures) {
                 String line = decision.id() + ": " + decision.failure().message();
-                if (!decision.passes()
-                        && run.attribution(decision.id())
-                                .filter(Attribution::undecided)
-                                .isEmpty()) {
+                if (decision.status() == Status.NEW) {
                     rejected.add(line);
                 }
-                lines.append(decision.passes() ? "accepted " : "").append(line).append('\n');
+                lines.append(
+                                decision.status() == Status.NEW
+                                        ? ""
+                                        : decision.status().id() + " ")
+                        .append(line)
+                        .append('\n');
             }
             if (!failures.isEmpty() && failing.size() < MAX_LISTED_RUNS) {
                 failing.add(run);
@@ -104,7 +107,9 @@ final class CampaignJunit {
         if (!rejected.isEmpty()) {
             outcome = Outcome.FAILURE;
             reason = rejected.get(0);
-        } else if (runs.stream().flatMap(run -> run.attributions().stream()).anyMatch(Attribution::undecided)) {
+        } else if (runs.stream()
+                .anyMatch(run -> !run.undecidedFindings().isEmpty()
+                        || gate.decide(run).stream().anyMatch(decision -> decision.status() == Status.UNDECIDED))) {
             outcome = Outcome.SKIPPED;
             reason = "a failure may be either old or new";
         } else if (runs.stream().allMatch(CampaignRun::inconclusive)) {

@@ -40,7 +40,7 @@ public final class CampaignReport {
     private final Map<String, List<String>> sightings;
     private final List<FailureKind> kinds;
     private final List<EarlierCampaigns.Fixed> fixed;
-    private final List<ComparedFailure> upstream;
+    private final List<ComparedFailure> old;
     private final List<ComparedFailure> unclassified;
     private final Scope scope;
     private final Completeness completeness;
@@ -57,19 +57,19 @@ public final class CampaignReport {
 
         this.kinds = FailureKind.of(campaign.path(), all, earlier, gate);
         this.fixed = earlier.fixedBy(runs, gate);
-        this.upstream = ComparedFailure.upstream(directory, all, earlier);
+        this.old = ComparedFailure.old(directory, all, earlier, gate);
         this.unclassified = ComparedFailure.undecided(directory, runs);
         Optional<String> undecided = Stream.concat(
                         kinds.stream().filter(FailureKind::undecided).map(FailureKind::heading),
-                        unclassified.stream().map(failure -> failure.id() + " on " + failure.target()))
+                        unclassified.stream().map(failure -> failure.id() + " in " + failure.rate()))
                 .findFirst()
                 .map(first -> "undecided whether this failure is old or new: " + first);
         this.completeness = new Completeness(all, undecided.or(scope::missing), gate.maxUnknown());
     }
 
     /** Returns the failures that the reference build has too, or had in the previous campaign. */
-    List<ComparedFailure> upstream() {
-        return upstream;
+    List<ComparedFailure> old() {
+        return old;
     }
 
     /** Returns the failures that searches in lock-step could not classify. */
@@ -77,12 +77,31 @@ public final class CampaignReport {
         return unclassified;
     }
 
-    /** Returns the number of upstream bugs that occurred in this campaign. */
+    /** Returns the number of old failures that occurred in this campaign. */
     long oldFailures() {
-        return upstream.stream().filter(bug -> bug.occurrences() > 0).count();
+        return old.stream().filter(ComparedFailure::occurred).count();
     }
 
-    /** Returns the id of the verdict, but {@code accepted} if the campaign passes although it found upstream bugs. */
+    /** Returns how many of the {@link #oldFailures} a known bug explains. */
+    long upstreamBugs() {
+        return old.stream()
+                .filter(failure -> failure.occurred() && failure.explained())
+                .count();
+    }
+
+    private String describeOldFailures() {
+        long unexplained = oldFailures() - upstreamBugs();
+        List<String> counts = new ArrayList<>();
+        if (upstreamBugs() > 0) {
+            counts.add(Formats.count(upstreamBugs(), "upstream bug"));
+        }
+        if (unexplained > 0) {
+            counts.add(Formats.count(unexplained, "unexplained old failure"));
+        }
+        return String.join(", ", counts);
+    }
+
+    /** Returns the id of the verdict, but {@code accepted} if the campaign passes although it found old failures. */
     public String status() {
         return verdict() == Verdict.VALID && oldFailures() > 0
                 ? "accepted"
@@ -288,7 +307,7 @@ public final class CampaignReport {
     public String reason() {
         List<FailureKind> regressions = regressions();
         String all =
-                Formats.count(runs.stream().map(CampaignRun::number).distinct().count(), "run");
+                Formats.count(runs.stream().map(CampaignRun::purpose).distinct().count(), "run");
         if (!regressions.isEmpty()) {
             return Formats.count(regressions.size(), "kind") + " of failure in " + all
                     + (regressions.size() == 1 ? ": " : ", above all: ")
@@ -302,7 +321,7 @@ public final class CampaignReport {
         if (rejected().isEmpty() && unclassified.isEmpty() && !runs.isEmpty()) {
             clauses.add(
                     oldFailures() > 0
-                            ? Formats.count(oldFailures(), "upstream bug") + " and no new failure in " + all
+                            ? describeOldFailures() + " and no new failure in " + all
                             : (kinds.isEmpty() ? "no failures in " : "only accepted failures in ") + all);
         }
         if (complete.verdict() == Verdict.VALID && !completeness.groups().isEmpty()) {
@@ -323,7 +342,9 @@ public final class CampaignReport {
                         run -> run.target() + "\n" + run.workload(), LinkedHashMap::new, Collectors.toList()));
         return groups.values().stream()
                 .filter(group -> group.stream()
-                        .allMatch(run -> !run.hasFailure() && run.attributions().isEmpty()))
+                        .allMatch(run -> !run.hasFailure()
+                                && run.oldFindings().isEmpty()
+                                && run.undecidedFindings().isEmpty()))
                 .map(group -> new PassingGroup(
                         group.get(0).target(),
                         group.get(0).workload(),

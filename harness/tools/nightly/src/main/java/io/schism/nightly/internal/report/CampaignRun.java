@@ -15,9 +15,13 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.availability.AvailabilityMetrics;
 import io.schism.checkers.stats.StatisticsMetrics;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nemesis.Coverage;
+import io.schism.results.Comparison;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceComparison;
 import io.schism.results.RunInfo;
+import io.schism.results.Status;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.CoverageSummary;
@@ -42,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One run of a campaign: a line of {@code campaign.jsonl}. Immutable.
  *
- * @param number its 1-based number in the campaign's plan; 0 for a canary, and negative for a regression file
+ * @param purpose why the campaign made it
  * @param target the system and environment under test: {@code etcd 3.4.23, local}
  * @param workload the workload name, or {@value #EXPLORE}
  * @param faults the requested faults, in {@code --faults} syntax
@@ -62,7 +66,7 @@ import org.jspecify.annotations.Nullable;
  * @param explanation the cause of the violation, as far as it is known
  */
 public record CampaignRun(
-        int number,
+        Purpose purpose,
         @JsonProperty("target") String target,
         String workload,
         List<String> faults,
@@ -93,7 +97,8 @@ public record CampaignRun(
      * @param workaround the workaround for the bug
      * @param build the build that was tested; empty if unknown
      * @param cards the card of each failure
-     * @param attributions what the reference build says about the failures that were compared with it
+     * @param search the old and the undecided failures of a search in lock-step; null for other runs
+     * @param inconclusiveness the evidence on whether the run is inconclusive on the reference too; null if there is none
      */
     public record Explanation(
             String cause,
@@ -102,17 +107,21 @@ public record CampaignRun(
             @JsonProperty("workaround") String workaround,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) String build,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure.Card> cards,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Attribution> attributions) {
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReferenceComparison search,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Comparison inconclusiveness) {
         public static final Explanation NONE = new Explanation("", "", "", "", "", List.of());
 
         /** Creates the explanation of a run that was not compared with a reference. */
         public Explanation(
                 String cause, String bug, String reason, String workaround, String build, List<Failure.Card> cards) {
-            this(cause, bug, reason, workaround, build, cards, List.of());
+            this(cause, bug, reason, workaround, build, cards, null, null);
         }
 
-        private Explanation with(List<Attribution> others) {
-            return new Explanation(cause, bug, reason, workaround, build, cards, others);
+        private Explanation with(
+                @Nullable ReferenceComparison otherSearch, @Nullable Comparison otherInconclusiveness) {
+            return new Explanation(cause, bug, reason, workaround, build, cards, otherSearch, otherInconclusiveness);
         }
 
         /** Returns what a run has stored about its failure. Only a confirmed label names a bug. */
@@ -183,6 +192,7 @@ public record CampaignRun(
         faults = List.copyOf(faults);
         arguments = List.copyOf(arguments);
         test = Objects.requireNonNullElse(test, TestSpec.EMPTY);
+        Objects.requireNonNull(purpose, "purpose");
         Objects.requireNonNull(started, "started");
         failures = verdict == Verdict.INVALID && failures.isEmpty()
                 ? List.of(new Failure("run", Anomaly.UNSPECIFIED, "", 1, reason))
@@ -197,42 +207,66 @@ public record CampaignRun(
 
     /** Returns a copy with another target and directory, for merging campaigns. */
     public CampaignRun at(String otherTarget, String otherDirectory) {
-        return copy(otherTarget, otherDirectory, incomplete, explanation);
+        return copy(otherTarget, otherDirectory, failures, incomplete, explanation);
     }
 
     /** Returns a copy that is inconclusive for the given reason. */
     CampaignRun inconclusiveBecause(String why) {
-        return copy(target, directory, why, explanation);
+        return copy(target, directory, failures, why, explanation);
     }
 
-    /** Returns what the reference build says about the failures that were compared with it. */
-    public List<Attribution> attributions() {
-        return explanation.attributions();
+    /** Returns the failures that a search has continued past because the reference has them too. */
+    public List<ReferenceComparison.Finding> oldFindings() {
+        return explanation.search == null ? List.of() : explanation.search.old();
     }
 
-    /** Returns the attribution of one of the {@link #failures}; empty if it counts whatever the reference does. */
-    public Optional<Attribution> attribution(String id) {
-        return attributions().stream()
-                .filter(found -> found.id().equals(id) && found.finding() == null)
-                .findFirst();
+    /** Returns the failures that a search has left undecided. */
+    public List<ReferenceComparison.Finding> undecidedFindings() {
+        return explanation.search == null ? List.of() : explanation.search.undecided();
     }
 
-    /** Returns a copy with other attributions. */
-    public CampaignRun withAttributions(List<Attribution> others) {
-        return others.equals(attributions()) ? this : copy(target, directory, incomplete, explanation.with(others));
+    /** Returns a copy with the comparison that a search has stored. */
+    public CampaignRun withSearch(ReferenceComparison search) {
+        return copy(target, directory, failures, incomplete, explanation.with(search, explanation.inconclusiveness));
     }
 
-    /** Returns a copy in which an attribution replaces the one with its id. */
-    CampaignRun attributing(Attribution later) {
-        return withAttributions(Stream.concat(
-                        attributions().stream().filter(own -> !own.id().equals(later.id())), Stream.of(later))
+    /** Returns a copy with the evidence on whether the run is inconclusive on the reference too. */
+    public CampaignRun withInconclusiveness(Comparison evidence) {
+        return copy(target, directory, failures, incomplete, explanation.with(explanation.search, evidence));
+    }
+
+    /** Returns whether the same test has been shown to be inconclusive on the reference too. */
+    boolean inconclusiveOnReference() {
+        return explanation.inconclusiveness != null && StatusRule.of(explanation.inconclusiveness) == Status.OLD;
+    }
+
+    /** Returns a copy in which some failures have another comparison. Those that the run lacks are added. */
+    public CampaignRun withComparison(List<Failure> compared, Comparison evidence) {
+        List<Failure> updated = new ArrayList<>(compared.stream()
+                .map(failure -> failure.withComparison(evidence))
                 .toList());
+        List<Failure> all = new ArrayList<>();
+        for (Failure own : failures) {
+            Failure changed = own.withComparison(evidence);
+            all.add(updated.remove(changed) ? changed : own);
+        }
+        all.addAll(updated);
+        return copy(target, directory, all, incomplete, explanation);
+    }
+
+    /** Returns whether another record describes the same attempt, possibly with other comparisons. */
+    public boolean isSameAttempt(CampaignRun other) {
+        return purpose.equals(other.purpose) && started.equals(other.started);
     }
 
     private CampaignRun copy(
-            String otherTarget, String otherDirectory, String otherIncomplete, Explanation otherExplanation) {
+            String otherTarget,
+            String otherDirectory,
+            List<Failure> otherFailures,
+            String otherIncomplete,
+            Explanation otherExplanation) {
         return new CampaignRun(
-                number,
+                purpose,
                 otherTarget,
                 workload,
                 faults,
@@ -243,7 +277,7 @@ public record CampaignRun(
                 milliseconds,
                 verdict,
                 reason,
-                failures,
+                otherFailures,
                 otherIncomplete,
                 failedFast,
                 otherDirectory,
@@ -272,7 +306,7 @@ public record CampaignRun(
 
     /** Returns whether this is a canary: a run with a seeded bug, which verifies that the campaign can detect bugs. */
     public boolean canary() {
-        return number == 0;
+        return purpose instanceof Purpose.Canary;
     }
 
     /** Returns whether this is a run of {@code schism explore}. */
@@ -282,7 +316,7 @@ public record CampaignRun(
 
     /** Returns whether this is the replay of a regression file. */
     public boolean regression() {
-        return number < 0;
+        return purpose instanceof Purpose.Regression;
     }
 
     /** Returns the file in which {@code schism shrink} stores the reproducer of a failure, relative to a run directory. */

@@ -2,10 +2,13 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.results.Comparison;
+import io.schism.results.Decision;
 import io.schism.results.Failure;
-import io.schism.results.ReferenceComparison;
+import io.schism.results.Harm;
+import io.schism.results.ReferenceComparison.Finding;
+import io.schism.results.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,88 +19,148 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A failure that does not count against the tested build: an upstream bug, or one that a search could not classify.
+ * One cause of failures that do not count against the tested build: an old one, or one that a search left undecided.
  *
  * @param status {@code first seen}, {@code ongoing}, {@code gone} or {@code undecided}
- * @param occurrences the episodes or runs that had it, out of {@code total}
- * @param unit {@code episode} or {@code run}
+ * @param id the known bug that explains it, or else its fingerprint or, in lock-step, its anomaly
+ * @param report where the known bug is described; empty if the failure is unexplained
+ * @param rates how often each target had it
  * @param harm the anomalies that clients or operators saw
  * @param evidence why it does not count against the tested build
- * @param link its shortest schedule, or else a report, relative to the campaign's directory; may be empty
+ * @param link its shortest schedule, or else a run's report, relative to the campaign's directory; may be empty
  * @param command the command that replays it; may be empty
  */
 record ComparedFailure(
         String status,
         String id,
-        String target,
-        long occurrences,
-        long total,
-        String unit,
+        String report,
+        List<Rate> rates,
         String message,
-        List<String> harm,
+        List<Anomaly> harm,
         String evidence,
         String link,
         String command) {
-    private record Sighting(CampaignRun run, Attribution attribution) {
-        List<String> key() {
-            return List.of(Fingerprint.series(run.target()), attribution.id());
+    private static final Comparator<ComparedFailure> URGENCY = Comparator.comparing(ComparedFailure::explained)
+            .thenComparing(failure -> failure.harm.stream()
+                    .map(Harm::of)
+                    .min(Comparator.naturalOrder())
+                    .orElse(Harm.BROKEN_RULE))
+            .thenComparing(ComparedFailure::id);
+
+    /**
+     * How often one target had a failure.
+     *
+     * @param unit {@code episode} or {@code run}
+     */
+    record Rate(String target, long occurrences, long total, String unit) {
+        private Rate in(List<CampaignRun> runs, long times) {
+            return new Rate(target, times, opportunities(target, runs), unit);
         }
 
-        Optional<ReferenceComparison.Finding> finding() {
-            return Optional.ofNullable(attribution.finding());
-        }
-
-        List<Failure> failures() {
-            return Fingerprint.group(run.target(), run.failures()).getOrDefault(attribution.id(), List.of());
-        }
-
-        Stream<Anomaly> harm() {
-            return finding()
-                    .map(found -> Stream.concat(
-                            found.otherAnomalies().stream(),
-                            Stream.of(found.anomaly())
-                                    .filter(own -> own.systemFailure().isPresent()
-                                            || own.guarantee().isPresent())))
-                    .orElseGet(() -> failures().stream()
-                            .filter(failure -> !failure.checker().equals(ProtocolReport.NAME))
-                            .map(Failure::anomaly));
+        private String describe() {
+            return Formats.count(occurrences) + " of " + Formats.count(total, unit) + " on " + target;
         }
     }
 
-    /** Returns the old failures of a campaign, and then those that only the previous campaign on their target had. */
-    static List<ComparedFailure> upstream(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier) {
-        Set<List<String>> before = sightings(earlier.runs(), Attribution::old).keySet();
-        Map<List<String>, List<Sighting>> now = sightings(runs, Attribution::old);
-        List<ComparedFailure> bugs = new ArrayList<>();
-        now.forEach(
-                (key, group) -> bugs.add(of(before.contains(key) ? "ongoing" : "first seen", group, runs, directory)));
-        bugs.sort(Comparator.comparing(ComparedFailure::status)
-                .thenComparing(bug -> bug.harm.isEmpty())
-                .thenComparingLong(bug -> -bug.occurrences));
+    /** A failure in one run, or in some episodes of one search. */
+    private record Sighting(
+            CampaignRun run,
+            String id,
+            boolean explained,
+            String message,
+            List<Anomaly> anomalies, Comparison comparison,
+            Optional<Finding> finding) {
+        static Sighting of(CampaignRun run, Finding found) {
+            
+            boolean explained = !found.bug().isEmpty();
+            return new Sighting(
+                    run,
+                    explained ? found.bug() : found.anomaly().id(),
+                    explained,
+                    found.message(),
+                    found.anomalies(),
+                    found.comparison(),
+                    Optional.of(found));
+        }
 
+        static Sighting of(CampaignRun run, Decision decision) {
+            Failure first = decision.failure();
+            
+            return new Sighting(
+                    run,
+                    decision.id(),
+                    !first.bug().isEmpty(),
+                    first.message(), decision.failures().stream().map(Failure::anomaly).toList(),
+                    first.comparison(),
+                    Optional.empty());
+        }
+
+        /** A known bug is one cause on every target. Nothing shows that of an unexplained failure. */
+        List<String> cause() {
+            return explained ? List.of(id) : List.of(id, Fingerprint.series(run.target()));
+        }
+    }
+
+    /**
+     * Returns the old failures of a campaign: the unexplained ones first, each group ordered by harm. They are followed
+     * by those that only the previous campaign on their target had.
+     */
+    static List<ComparedFailure> old(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
+        Set<List<String>> before = oldCauses(earlier.runs(), gate).keySet();
+        Map<List<String>, List<Sighting>> now = oldCauses(runs, gate);
+        List<ComparedFailure> failures = new ArrayList<>();
+        now.forEach((cause, group) ->
+                failures.add(of(before.contains(cause) ? "ongoing" : "first seen", group, runs, directory)));
+        failures.sort(URGENCY);
+
+        Set<List<String>> listed = new HashSet<>(now.keySet());
+        listed.addAll(undecidedCauses(runs).keySet());
         Set<String> targets = testedTargets(runs);
         for (int i = earlier.campaigns().size() - 1; i >= 0; i--) {
             EarlierCampaigns.Campaign previous = earlier.campaigns().get(i);
-            sightings(previous.runs(), Attribution::old).forEach((key, group) -> {
-                if (targets.contains(key.get(0)) && !occurs(key, runs)) {
-                    bugs.add(of("gone", group, previous.runs(), directory).absentFrom(runs, previous.name()));
+            List<CampaignRun> retested = previous.runs().stream()
+                    .filter(run -> targets.contains(Fingerprint.series(run.target())))
+                    .toList();
+            oldCauses(retested, gate).forEach((cause, group) -> {
+                if (listed.add(cause)
+                        && runs.stream().noneMatch(run -> run.fingerprints().contains(group.get(0).id))) {
+                    failures.add(of("gone", group, retested, directory).absentFrom(runs, previous.name()));
                 }
             });
-            targets.removeAll(testedTargets(previous.runs()));
+            targets.removeAll(testedTargets(retested));
         }
-        return bugs;
+        return failures;
     }
 
-    /** Returns the failures that searches in lock-step could not classify. */
+    /** Returns the failures that searches in lock-step have left undecided. */
     static List<ComparedFailure> undecided(Path directory, List<CampaignRun> runs) {
-        return sightings(runs, found -> found.undecided() && found.finding() != null).values().stream()
+        return undecidedCauses(runs).values().stream()
                 .map(group -> of("undecided", group, runs, directory))
+                .sorted(URGENCY)
                 .toList();
+    }
+
+    private static Map<List<String>, List<Sighting>> oldCauses(List<CampaignRun> runs, Gate gate) {
+        return byCause(runs.stream()
+                .flatMap(run -> Stream.concat(
+                        run.oldFindings().stream().map(found -> Sighting.of(run, found)),
+                        gate.decide(run).stream()
+                                .filter(decision -> decision.status() == Status.OLD)
+                                .map(decision -> Sighting.of(run, decision)))));
+    }
+
+    private static Map<List<String>, List<Sighting>> undecidedCauses(List<CampaignRun> runs) {
+        return byCause(runs.stream()
+                .flatMap(run -> run.undecidedFindings().stream().map(found -> Sighting.of(run, found))));
+    }
+
+    private static Map<List<String>, List<Sighting>> byCause(Stream<Sighting> sightings) {
+        return sightings.collect(Collectors.groupingBy(Sighting::cause, LinkedHashMap::new, Collectors.toList()));
     }
 
     private static Set<String> testedTargets(List<CampaignRun> runs) {
@@ -109,54 +172,48 @@ record ComparedFailure(
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
-    private static boolean occurs(List<String> key, List<CampaignRun> runs) {
-        return sightings(runs, any -> true).containsKey(key)
-                || runs.stream().anyMatch(run -> run.fingerprints().contains(key.get(1)));
-    }
-
-    private static Map<List<String>, List<Sighting>> sightings(
-            List<CampaignRun> runs, Predicate<Attribution> selected) {
-        return runs.stream()
-                .flatMap(run -> run.attributions().stream().filter(selected).map(found -> new Sighting(run, found)))
-                .collect(Collectors.groupingBy(Sighting::key, LinkedHashMap::new, Collectors.toList()));
-    }
-
     private static ComparedFailure of(String status, List<Sighting> group, List<CampaignRun> runs, Path directory) {
         Sighting shortest = Collections.min(
                 group,
-                Comparator.comparing(each ->
-                        each.finding().map(ReferenceComparison.Finding::steps).orElse(0)));
+                Comparator.comparing(each -> each.finding.map(Finding::steps).orElse(Integer.MAX_VALUE)));
         CampaignRun run = shortest.run;
-        Optional<Path> schedule = shortest.finding()
-                .map(ReferenceComparison.Finding::reproducer)
+        Optional<Path> schedule = shortest.finding
+                .map(Finding::reproducer)
                 .filter(name -> name.matches("\\w[\\w./-]*"))
                 .map(name -> Path.of(run.directory(), name));
         return new ComparedFailure(
                 status,
-                shortest.attribution.id(),
-                run.target(),
+                shortest.id,
+                shortest.explained ? "docs/reference/bugs.md#" + shortest.id : "",
+                rates(group, runs),
+                shortest.message,
                 group.stream()
-                        .mapToLong(each -> each.finding()
-                                .map(ReferenceComparison.Finding::episodes)
-                                .orElse(1L))
-                        .sum(),
-                opportunities(run.target(), runs),
-                run.exploration() ? "episode" : "run",
-                shortest.finding()
-                        .map(ReferenceComparison.Finding::message)
-                        .or(() -> shortest.failures().stream()
-                                .map(Failure::message)
-                                .findFirst())
-                        .orElse(""),
-                group.stream()
-                        .flatMap(Sighting::harm)
-                        .map(Anomaly::id)
+                        .flatMap(each -> each.anomalies.stream()).filter(anomaly -> Harm.of(anomaly) != Harm.BROKEN_RULE)
                         .distinct()
-                        .sorted()
+                        .sorted(Comparator.<Anomaly, Harm>comparing(Harm::of).thenComparing(Anomaly::id))
                         .toList(),
-                shortest.attribution.evidence(),
+                shortest.comparison.describe(),
                 schedule.map(Path::toString).orElse(CampaignReport.report(run)),
                 CampaignReport.command(directory, run, schedule));
+    }
+
+    private static List<Rate> rates(List<Sighting> group, List<CampaignRun> runs) {
+        Map<String, List<Sighting>> byTarget = group.stream()
+                .collect(Collectors.groupingBy(
+                        each -> Fingerprint.series(each.run.target()), TreeMap::new, Collectors.toList()));
+        List<Rate> rates = new ArrayList<>();
+        for (List<Sighting> onTarget : byTarget.values()) {
+            CampaignRun run = onTarget.get(0).run;
+            long occurrences = onTarget.stream()
+                    .mapToLong(each -> each.finding.map(Finding::episodes).orElse(1L))
+                    .sum();
+            rates.add(new Rate(
+                    run.target(),
+                    occurrences,
+                    opportunities(run.target(), runs),
+                    run.exploration() ? "episode" : "run"));
+        }
+        return rates;
     }
 
     private static long opportunities(String target, List<CampaignRun> runs) {
@@ -173,10 +230,8 @@ record ComparedFailure(
         return new ComparedFailure(
                 status,
                 id,
-                target,
-                0,
-                opportunities(target, runs),
-                unit,
+                report,
+                rates.stream().map(rate -> rate.in(runs, 0)).toList(),
                 message,
                 harm,
                 "campaign " + lastSeen + " had it in " + rate(),
@@ -184,16 +239,30 @@ record ComparedFailure(
                 "");
     }
 
+    /** Returns whether a known bug explains it. Otherwise, it could also be an artifact of Schism. */
+    boolean explained() {
+        return !report.isEmpty();
+    }
+
+    boolean occurred() {
+        return rates.stream().anyMatch(rate -> rate.occurrences > 0);
+    }
+
+    String title() {
+        return explained() ? id : "unexplained " + id;
+    }
+
     String rate() {
-        return Formats.count(occurrences) + " of " + Formats.count(total, unit);
+        return rates.stream().map(Rate::describe).collect(Collectors.joining("; "));
     }
 
     String describeHarm() {
-        return harm.isEmpty() ? "none seen" : String.join(", ", harm);
+        return harm.isEmpty() ? "none seen" : harm.stream().map(Anomaly::id).collect(Collectors.joining(", "));
     }
 
     /** Describes it in one line. */
     String describe() {
-        return id + " on " + target + " (" + status + "): " + rate() + "; harm: " + describeHarm();
+        return title() + " (" + status + "): " + rate() + "; harm: " + describeHarm()
+                + (explained() ? "; see " + report : "");
     }
 }

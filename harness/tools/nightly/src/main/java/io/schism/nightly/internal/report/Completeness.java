@@ -16,6 +16,9 @@ import java.util.stream.Collectors;
 
 /** Decides whether a campaign tested enough for the absence of failures to count. Immutable. */
 final class Completeness {
+    /** The percentage of inconclusive runs above which a campaign is unknown even if the reference shares them. */
+    private static final double MAX_UNKNOWN_ON_BOTH = 25;
+
     private final List<CampaignRun> runs;
     private final List<CampaignRun> canaries;
     /** The last attempt of each planned run. */
@@ -27,13 +30,13 @@ final class Completeness {
     /**
      * Assesses the runs of a campaign.
      *
-     * @param all the runs including canaries, oldest first; a retry has the number of the run that it repeats
+     * @param all the runs including canaries, oldest first; a retry has the purpose of the run that it repeats
      */
     Completeness(List<CampaignRun> all, Optional<String> missing, double maxUnknown) {
         this.runs = all.stream().filter(run -> !run.canary()).toList();
         this.canaries = all.stream().filter(CampaignRun::canary).toList();
-        Map<Integer, CampaignRun> last = new LinkedHashMap<>();
-        runs.forEach(run -> last.put(run.number(), run));
+        Map<Purpose, CampaignRun> last = new LinkedHashMap<>();
+        runs.forEach(run -> last.put(run.purpose(), run));
         this.lastAttempts = List.copyOf(last.values());
         this.missing = missing;
         this.maxUnknown = maxUnknown;
@@ -89,8 +92,15 @@ final class Completeness {
 
     /** Returns whether few enough runs are unknown, and every target had a conclusive run. */
     boolean tolerated() {
-        return unknown().size() * 100.0 <= maxUnknown * lastAttempts.size()
+        // A user who tolerates no inconclusive run gets no allowance either.
+        double maxInTotal = maxUnknown == 0 ? 0 : Math.max(maxUnknown, MAX_UNKNOWN_ON_BOTH);
+        return (unknown().size() - unknownOnBoth()) * 100.0 <= maxUnknown * lastAttempts.size()
+                && unknown().size() * 100.0 <= maxInTotal * lastAttempts.size()
                 && undecidedTargets().isEmpty();
+    }
+
+    private long unknownOnBoth() {
+        return unknown().stream().filter(CampaignRun::inconclusiveOnReference).count();
     }
 
     private List<String> undecidedTargets() {
@@ -107,6 +117,7 @@ final class Completeness {
         return unknown + " of " + Formats.count(lastAttempts.size(), "run") + " inconclusive"
                 + (retries == 0 ? "" : " after " + retries + (retries == 1 ? " retry" : " retries"))
                 + " (" + Limits.plain(maxUnknown) + " % tolerated)"
+                + (unknownOnBoth() == 0 ? "" : ", " + unknownOnBoth() + " of them on the reference too")
                 + (undecidedTargets().isEmpty()
                         ? ""
                         : "; no conclusive run on " + String.join("; ", undecidedTargets()));
@@ -124,7 +135,7 @@ final class Completeness {
     }
 
     List<Group> groups() {
-        Set<Integer> unknown = unknown().stream().map(CampaignRun::number).collect(Collectors.toSet());
+        Set<Purpose> unknown = unknown().stream().map(CampaignRun::purpose).collect(Collectors.toSet());
         // Ignore the numbers in a reason, so that reasons that differ only in those fall into one group.
         Function<CampaignRun, String> groupKey = run -> run.incomplete().replaceAll("\\d[\\d.,]*", "#");
         Map<String, List<CampaignRun>> groups = runs.stream()
@@ -135,7 +146,7 @@ final class Completeness {
                         group.get(0).incomplete(),
                         group.size(),
                         group.stream()
-                                .filter(run -> !unknown.contains(run.number()))
+                                .filter(run -> !unknown.contains(run.purpose()))
                                 .count(),
                         group.get(0).workload() + " on " + group.get(0).target(),
                         CampaignReport.report(group.get(0))))

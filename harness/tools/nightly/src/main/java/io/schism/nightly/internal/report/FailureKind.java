@@ -2,8 +2,10 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.results.Comparison;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.Status;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.CommandLine;
@@ -20,7 +22,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failures of a campaign that have the same fingerprint and target, and that the baseline treats alike.
+ * The failures of a campaign that have the same fingerprint, the same target and the same status.
  *
  * @param id the {@link Fingerprint}
  * @param failure the failure in the representative run
@@ -71,20 +73,18 @@ record FailureKind(
      */
     static List<FailureKind> of(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
         Map<String, List<String>> sightings = earlier.sightings();
-        record Key(String id, String target, boolean accepted) {}
+        record Key(String id, String target, Status status) {}
         Map<Key, List<CampaignRun>> groups = new LinkedHashMap<>();
         runs.forEach(run -> gate.decide(run)
                 .forEach(decision -> groups.computeIfAbsent(
-                                new Key(decision.id(), run.target(), decision.passes()), key -> new ArrayList<>())
+                                new Key(decision.id(), run.target(), decision.status()), key -> new ArrayList<>())
                         .add(run)));
         List<FailureKind> kinds = new ArrayList<>();
         groups.forEach((key, group) -> {
             String id = key.id();
             CampaignRun representative = group.stream()
-                    .min(Comparator.comparing((CampaignRun run) -> run.attribution(id)
-                                    .filter(Attribution::undecided)
-                                    .isPresent())
-                            .thenComparing(run -> reproducer(directory, run, id).isEmpty())
+                    .min(Comparator.comparing((CampaignRun run) ->
+                                    reproducer(directory, run, id).isEmpty())
                             .thenComparing(run -> !leads(run, id))
                             .thenComparing(run -> !Files.isDirectory(
                                     directory.resolve(run.directory()).resolve(CampaignRun.DATA)))
@@ -101,7 +101,7 @@ record FailureKind(
                     .filter(run -> run.canary() == representative.canary())
                     .filter(run -> run.target().equals(representative.target()) && workloads.contains(run.workload()))
                     .count();
-            Decision decision = decisionOn(representative, id, gate);
+            Decision decision = decisionOn(representative, id, key.status(), gate);
             KnownBug entry = gate.baseline().find(id).orElse(null);
             Optional<Path> reproducer = reproducer(directory, representative, id);
             kinds.add(new FailureKind(
@@ -111,8 +111,9 @@ record FailureKind(
                     workloads,
                     group.size(),
                     group.stream()
-                            .mapToLong(
-                                    run -> decisionOn(run, id, gate).failure().count())
+                            .mapToLong(run -> decisionOn(run, id, key.status(), gate)
+                                    .failure()
+                                    .count())
                             .sum(),
                     totalRuns,
                     sightings.getOrDefault(id, List.of("")).get(0),
@@ -148,8 +149,9 @@ record FailureKind(
                 stored.map(Failure.Card::violation).orElse(decision.failure().message()),
                 events,
                 stored.map(Failure.Card::consequences).orElse(""),
-                builds.isEmpty()
-                        ? ""
+                // Only a new failure has a first bad build.
+                builds.isEmpty() || decision.status() != Status.NEW
+                        ? run.build()
                         : run.build() + "; " + builds.replace("first bad " + run.build(), "the first bad one"),
                 CampaignReport.report(run),
                 command);
@@ -169,27 +171,28 @@ record FailureKind(
                 .count();
     }
 
-    private static Decision decisionOn(CampaignRun run, String id, Gate gate) {
+    private static Decision decisionOn(CampaignRun run, String id, Status status, Gate gate) {
         return gate.decide(run).stream()
-                .filter(decision -> decision.id().equals(id))
+                .filter(decision -> decision.id().equals(id) && decision.status() == status)
                 .findFirst()
                 .orElseThrow();
     }
 
     /** Returns whether the reference build has it too. */
     boolean old() {
-        return representative.attribution(id).filter(Attribution::old).isPresent();
+        return decision.status() == Status.OLD;
     }
 
     /** Returns whether it may be either old or new, so that it makes the campaign unknown. */
     boolean undecided() {
-        return !accepted()
-                && representative.attribution(id).filter(Attribution::undecided).isPresent();
+        return decision.status() == Status.UNDECIDED;
     }
 
     /** Describes the comparison with the reference build; empty if there was none. */
     String comparison() {
-        return representative.attribution(id).map(Attribution::evidence).orElse("");
+        return failure.comparison() instanceof Comparison.NoReference
+                ? ""
+                : failure.comparison().describe();
     }
 
     boolean accepted() {

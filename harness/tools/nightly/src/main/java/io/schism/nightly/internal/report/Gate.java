@@ -2,12 +2,14 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.results.Comparison;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.RunVerdict;
 import io.schism.results.Status;
 import java.time.LocalDate;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The rules by which a campaign passes or fails. Immutable.
@@ -24,25 +26,9 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
     }
 
     private RunVerdict verdict(CampaignRun run) {
-        List<Failure> failures = run.unexpectedFailures();
+        List<Failure> failures = Failure.chronological(run.unexpectedFailures());
         return RunVerdict.of(
-                run.result(),
-                baseline.decide(run.target(), run.verifiedFaults(), failures, today).stream()
-                        .map(decision -> applyAttribution(decision, run))
-                        .toList(),
-                run.failedFast());
-    }
-
-    private static Decision applyAttribution(Decision decision, CampaignRun run) {
-        return run.attribution(decision.id())
-                .filter(found -> found.origin() == Attribution.Origin.LAPSED || (found.old() && !decision.passes()))
-                .map(found -> new Decision(
-                        decision.id(),
-                        found.old() ? Status.OLD : Status.NEW,
-                        found.evidence(),
-                        decision.failures(),
-                        decision.hasConsequences()))
-                .orElse(decision);
+                run.result(), baseline.decide(run.target(), run.verifiedFaults(), failures, today), run.failedFast());
     }
 
     /** Returns the {@linkplain CampaignRun#status status} of a run, but not {@code invalid} if all is accepted. */
@@ -50,7 +36,7 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
         if (run.hasFailure()) {
             return verdict(run).status();
         }
-        return run.verdict() == Verdict.VALID && !run.attributions().isEmpty() ? "accepted" : run.status();
+        return run.verdict() == Verdict.VALID && !run.oldFindings().isEmpty() ? "accepted" : run.status();
     }
 
     /**
@@ -60,12 +46,28 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
     public CampaignRun assess(CampaignRun run) {
         return run.canary() || run.inconclusive()
                 ? run
-                : verdict(run).doubt().map(run::inconclusiveBecause).orElse(run);
+                : verdict(run)
+                        .doubt()
+                        .or(() -> uncomparedConsequences(run))
+                        .map(run::inconclusiveBecause)
+                        .orElse(run);
     }
 
-    /** Returns whether the run has a failure that the baseline does not accept. */
+    /** Trials compare only the failure that others are presumed to follow from. */
+    private Optional<String> uncomparedConsequences(CampaignRun run) {
+        return decide(run).stream()
+                .filter(decision -> decision.status() == Status.OLD
+                        && decision.hasConsequences()
+                        && decision.failure().comparison() instanceof Comparison.Sampled)
+                .findFirst()
+                .map(decision -> "the anomalies that followed the old "
+                        + decision.failure().anomaly() + " are unchecked, and may hide another bug");
+    }
+
+    /** Returns whether the run has a failure that is new or undecided. */
     public boolean rejects(CampaignRun run) {
-        return !decide(run).stream().allMatch(Decision::passes);
+        return !decide(run).stream().allMatch(Decision::passes)
+                || !run.undecidedFindings().isEmpty();
     }
 
     /**
@@ -74,7 +76,6 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
      */
     public boolean retries(CampaignRun run) {
         return assess(run).inconclusive()
-                && run.attributions().stream().noneMatch(Attribution::undecided)
                 && !rejects(run)
                 && (!run.inconclusive()
                         || run.failures().stream()

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.RunInfo;
 import java.time.Instant;
@@ -17,7 +18,6 @@ final class BugCatalogTest {
         "etcd-leases-after-pause, lease-expired-early, linearizable, false",
         "ratis-linearizable-reads, read-index-current, lease, true",
         "ratis-linearizable-reads, read-index-current, linearizable, false",
-        "'', lease-expired-early, linearizable, false"
     })
     void knowsWhatOnlyAReleaseIsExcusedFor(String bug, String anomaly, String read, boolean expected) {
         RunInfo run = new RunInfo(
@@ -32,18 +32,20 @@ final class BugCatalogTest {
                 null,
                 List.of(),
                 Map.of(),
-                Map.of("build", "release", "read", read));
+                Map.of("build", "custom", "read", read));
+        BugCatalog catalog = BugCatalog.of(Plugins.installed());
 
-        assertThat(BugCatalog.of(Plugins.installed())
-                        .explainsOnlyInRelease(
-                                bug,
-                                anomaly,
-                                Map.of("staleLeader", true, "votedFirst", true, "outdatedConfiguration", true),
-                                run))
+        assertThat(BugCatalog.explainsOnlyInRelease(
+                        catalog.find(bug).orElseThrow(),
+                        Anomaly.of(anomaly),
+                        Map.of("staleLeader", true, "votedFirst", true, "outdatedConfiguration", true),
+                        run))
                 .isEqualTo(expected);
-        assertThat(BugCatalog.of(Plugins.installed())
-                        .explainsOnlyInRelease(
-                                "ratis-append-after-vote", "election-restriction", Map.of("restarted", true), run))
+        assertThat(BugCatalog.explainsOnlyInRelease(
+                        catalog.find("ratis-append-after-vote").orElseThrow(),
+                        Anomaly.of("election-restriction"),
+                        Map.of("restarted", true),
+                        run))
                 .as("the same rule with other facts")
                 .isFalse();
     }

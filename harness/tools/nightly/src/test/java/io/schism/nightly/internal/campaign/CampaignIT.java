@@ -11,6 +11,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.Purposes;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
@@ -159,7 +160,7 @@ class CampaignIT {
         CampaignReport report = fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
 
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
-        assertThat(directory().runs()).extracting(CampaignRun::number).containsExactly(0, 1, 2);
+        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 2);
     }
 
     @Test
@@ -183,7 +184,7 @@ class CampaignIT {
 
         fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(9));
 
-        assertThat(directory().runs()).extracting(CampaignRun::number).containsExactly(0, 1, 3);
+        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 3);
         assertThat(directory().runs().get(1).target()).isEqualTo("elsewhere");
         assertThat(CampaignShard.read(directory().path()).orElseThrow().plan()).isEqualTo(plan.digest());
         planOptions = new PlanOptions(Optional.of(8L), Optional.empty(), 9, 1, 2);
@@ -521,7 +522,7 @@ class CampaignIT {
         CampaignReport report =
                 fullCampaign(brokenExceptForCanary + FAKE_SCHISM.formatted("valid", "invalid"), Duration.ofDays(1));
 
-        assertThat(directory().runs()).extracting(CampaignRun::number).containsExactly(0, 1, 1, 2, 2);
+        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 1, 2, 2);
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report.reason()).startsWith("repeated harness errors made the campaign skip 1 planned run");
     }
@@ -534,7 +535,7 @@ class CampaignIT {
         CampaignReport report = fullCampaign(FAKE_SCHISM.formatted(unknownOnce, "invalid"), BUDGET.multipliedBy(2));
 
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
-        assertThat(directory().runs()).extracting(CampaignRun::number).startsWith(0, 1, 1, 2);
+        assertThat(directory().runs()).extracting(Purposes::numberOf).startsWith(0, 1, 1, 2);
     }
 
     @Test
@@ -544,7 +545,7 @@ class CampaignIT {
         CampaignReport report = campaign(FAKE_SCHISM.formatted("unknown", "invalid"), 2, 1, 1);
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(directory().runs()).extracting(CampaignRun::number).containsExactly(0, 1, 1, 2);
+        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 1, 2);
     }
 
     @Test
@@ -577,7 +578,7 @@ class CampaignIT {
         CampaignReport report = fullCampaign(failsReplays, BUDGET.multipliedBy(2));
 
         assertThat(directory().runs())
-                .extracting(run -> Integer.signum(run.number()))
+                .extracting(run -> Integer.signum(Purposes.numberOf(run)))
                 .startsWith(0, -1, 1);
         assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(report.consoleLines()).anyMatch(line -> line.matches("NEW  \\w+  replay a.yaml on ratis.*"));
@@ -668,7 +669,7 @@ class CampaignIT {
         assertThat(directory().runs())
                 .startsWith(before.toArray(CampaignRun[]::new))
                 .hasSizeGreaterThan(before.size());
-        assertThat(directory().runs().stream().map(CampaignRun::number)).doesNotHaveDuplicates();
+        assertThat(directory().runs().stream().map(Purposes::numberOf)).doesNotHaveDuplicates();
     }
 
     @Test
@@ -712,7 +713,7 @@ class CampaignIT {
 
         assertThat(directory().runs().stream().filter(run -> !run.canary()))
                 .isNotEmpty()
-                .allMatch(run -> run.number() % 3 == 2);
+                .allMatch(run -> Purposes.numberOf(run) % 3 == 2);
     }
 
     @Test
@@ -742,7 +743,7 @@ class CampaignIT {
         for (int number = 1; number <= 10; number++) {
             directory()
                     .add(new CampaignRun(
-                            number,
+                            Purposes.of(number),
                             "somewhere",
                             "store",
                             List.of(),

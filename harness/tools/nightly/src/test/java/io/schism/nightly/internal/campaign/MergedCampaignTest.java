@@ -8,6 +8,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.Purposes;
 import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -192,7 +193,7 @@ class MergedCampaignTest {
 
     private CampaignRun run(int number, String directory, Verdict verdict) {
         return new CampaignRun(
-                number,
+                Purposes.of(number),
                 number == 0 ? "canary" : RATIS.name(),
                 "register",
                 List.of("kill@one"),

@@ -8,6 +8,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.Purposes;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import java.io.IOException;
@@ -209,7 +210,7 @@ class RequirementsTest {
 
     private static CampaignRun run(List<String> faults, Map<String, Double> metrics) {
         return new CampaignRun(
-                1,
+                Purposes.of(1),
                 TARGET,
                 "store",
                 faults,

@@ -98,7 +98,7 @@ class StoredPlanTest {
 
     private void addFailure(String target, String workload, String fault, String seed) {
         CampaignDirectory.named(runs, "earlier").write("campaign.jsonl", """
-                {"number":1,"target":"%s","workload":"%s","faults":["%s"],"verdict":"invalid",\
+                {"purpose":{"kind":"planned","number":1},"target":"%s","workload":"%s","faults":["%s"],"verdict":"invalid",\
                 "test":{"binary":"/bin/true","seed":"%s"},"failures":[{"bug":"some-bug"}],\
                 "started":"2026-12-20T21:04:05Z","explanation":{}}
                 """.formatted(target, workload, fault, seed));
@@ -106,7 +106,7 @@ class StoredPlanTest {
 
     private void addEarlierCampaign() {
         CampaignDirectory.named(runs, "earlier").write("campaign.jsonl", """
-                {"number":1,"target":"ratis, local","workload":"set","faults":["kill@one"],"verdict":"valid",\
+                {"purpose":{"kind":"planned","number":1},"target":"ratis, local","workload":"set","faults":["kill@one"],"verdict":"valid",\
                 "started":"2026-12-20T21:04:05Z","explanation":{}}
                 """);
     }

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NightlyAcceptCommandTest {
     /** A canary, and a run with a known lease bug and a lost write. */
     private static final String RUNS = """
-            {"number":0,"target":"canary","started":"2026-12-17T20:00:00Z","verdict":"invalid","explanation":{}}
-            {"number":1,"target":"etcd 3.7.5, local","workload":"store","started":"2026-12-17T20:01:00Z",\
+            {"purpose":{"kind":"canary"},"target":"canary","started":"2026-12-17T20:00:00Z","verdict":"invalid","explanation":{}}
+            {"purpose":{"kind":"planned","number":1},"target":"etcd 3.7.5, local","workload":"store","started":"2026-12-17T20:01:00Z",\
             "verdict":"invalid","explanation":{},"failures":[\
             {"checker":"replay","anomaly":"lease-expired-early","bug":"etcd-leases-after-pause","count":2},\
             {"checker":"replay","anomaly":"lost-write","count":1}]}

@@ -12,7 +12,8 @@ import io.schism.nightly.internal.campaign.PlanOptions;
 import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.Purposes;
+import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -44,7 +45,7 @@ class ShardClientTest {
             """;
 
     private static final String RUN = """
-            {"number":%d,"target":"in the image","workload":"set","verdict":"%s","directory":"runs/set/%s",\
+            {"purpose":%s,"target":"in the image","workload":"set","verdict":"%s","directory":"runs/set/%s",\
             "started":"2026-12-20T21:04:0%d.%dZ","explanation":{}}
             """;
 
@@ -81,7 +82,7 @@ class ShardClientTest {
         assertThat(replacement.resolve("start.json"))
                 .content(StandardCharsets.UTF_8)
                 .contains("--shard=1/2");
-        assertThat(shards.shard(1).runs()).extracting(CampaignRun::number).containsExactly(0, 1, 3);
+        assertThat(shards.shard(1).runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 3);
         CampaignReport report = shards.merge(Map.of());
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
         assertThat(shards.campaign().path().resolve("part-1/runs/set/1/history.jsonl"))
@@ -195,7 +196,7 @@ class ShardClientTest {
                 Files.writeString(history, "of " + pod.getFileName());
                 Files.writeString(
                         campaign.resolve("campaign.jsonl"),
-                        RUN.formatted(run, run == 0 ? "invalid" : "valid", run, run, shard),
+                        RUN.formatted(Json.line(Purposes.of(run)), run == 0 ? "invalid" : "valid", run, run, shard),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.APPEND);
             }

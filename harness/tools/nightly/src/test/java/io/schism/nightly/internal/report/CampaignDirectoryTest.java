@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the format of {@code campaign.jsonl}. */
 class CampaignDirectoryTest {
     private static final String BROKEN = """
-            {"number":3,"target":"etcd 3.5.9, local","workload":"store","faults":["kill@one"],"verdict":"invalid",\
+            {"purpose":{"kind":"planned","number":3},"target":"etcd 3.5.9, local","workload":"store","faults":["kill@one"],"verdict":"invalid",\
             "reason":"replay: Stale read",\
             "failures":[{"checker":"replay","anomaly":"stale-read","bug":"stale","count":1,"message":"replay: Stale read"}],\
             "started":"2026-12-20T21:03:04.005Z",\
@@ -31,7 +31,7 @@ class CampaignDirectoryTest {
             """;
 
     private static final String FAILED = """
-            {"number":4,"target":"ratis, local","workload":"register","faults":[],"verdict":"failed","reason":"no disk",\
+            {"purpose":{"kind":"planned","number":4},"target":"ratis, local","workload":"register","faults":[],"verdict":"failed","reason":"no disk",\
             "failures":[],"incomplete":"no disk","failedFast":false,\
             "started":"2026-12-20T21:04:05Z","durationMs":9,"directory":"","metrics":{},"verifiedFaults":[],\
             "explanation":{"cause":"","bug":"","reason":"","workaround":""},"arguments":[],"test":{}}
@@ -72,7 +72,7 @@ class CampaignDirectoryTest {
 
         // Then
         CampaignRun broken = new CampaignRun(
-                3,
+                Purposes.of(3),
                 "etcd 3.5.9, local",
                 "store",
                 List.of("kill@one"),

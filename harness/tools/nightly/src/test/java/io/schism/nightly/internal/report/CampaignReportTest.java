@@ -284,7 +284,7 @@ class CampaignReportTest {
 
     private static CampaignRun explained(CampaignRun run, CampaignRun.Explanation explanation, boolean failedFast) {
         return new CampaignRun(
-                run.number(),
+                run.purpose(),
                 run.target(),
                 run.workload(),
                 run.faults(),
@@ -411,7 +411,7 @@ class CampaignReportTest {
             List<String> faults,
             String reason) {
         return new CampaignRun(
-                number,
+                Purposes.of(number),
                 "etcd, local",
                 workload,
                 faults,

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Anomaly;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.results.Comparison;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.RunVerdict;
@@ -89,11 +90,10 @@ class GateDecisionTest {
 
     @Test
     void lapsedEntryAcceptsNothingEvenIfTheReferenceHasItsBug() {
-        CampaignRun lapsed =
-                run(1, "", LEASE).attributing(new Attribution("lease-bug", Attribution.Origin.LAPSED, "passed"));
-        CampaignRun old = run(2, "", LEASE).attributing(new Attribution("lease-bug", Attribution.Origin.OLD, "known"));
+        CampaignRun lapsed = run(1, "", LEASE).withComparison(List.of(LEASE), new Comparison.Regression("passed"));
+        CampaignRun old = run(2, "", LEASE).withComparison(List.of(LEASE), new Comparison.KnownInReference());
 
         assertThat(gate.rejects(old)).isFalse();
-        assertThat(Attribution.share(List.of(lapsed, old))).allMatch(gate::rejects);
+        assertThat(gate.rejects(lapsed)).isTrue();
     }
 }

@@ -7,11 +7,11 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.nightly.internal.report.Attribution.Origin;
 import io.schism.results.Assessment;
 import io.schism.results.Comparison;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
+import io.schism.results.Trials;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestSpec;
 import java.nio.file.Path;
@@ -142,7 +142,7 @@ class GateTest {
         accept("00000000", "");
         CheckResult search = CheckResult.of("search", Verdict.VALID, "", Map.of("accepted", Map.of(LOST_ID, 2L)));
         campaign.add(new CampaignRun(
-                1,
+                Purposes.of(1),
                 target,
                 CampaignRun.EXPLORE,
                 List.of(),
@@ -244,45 +244,61 @@ class GateTest {
 
     @Test
     void failureIsUnknownUntilTheReferenceHasDecided() {
-        CampaignRun run = compared(1, Origin.PENDING, LOST);
+        CampaignRun run = compared(1, Comparison.Sampled.PENDING, LOST);
         assertResults(2, "unknown", "valid", "unknown");
         assertThat(report().consoleLines().get(0)).startsWith("UNDECIDED  " + LOST_ID);
 
-        campaign.attribute(run, new Attribution(LOST_ID, Origin.NEW, "3 of 3"));
-        compared(2, Origin.PENDING, LOST);
+        campaign.update(run.withComparison(List.of(LOST), trials(5, 0)));
 
         assertResults(1, "invalid", "valid", "valid");
-        assertThat(report().consoleLines()).containsOnlyOnce("trials  3 of 3");
+        assertThat(report().consoleLines())
+                .containsOnlyOnce("trials  this build had it in 5 of 5 trials, and the reference in 0 of 5");
     }
 
     @Test
-    void failureThatAnyShardSawOnTheReferenceIsOldButHidesNoOther() {
-        compared(1, Origin.NEW, LOST);
-        compared(2, Origin.OLD, LOST);
+    void oldFailureHidesNoOther() {
+        compared(1, trials(4, 4), LOST);
         assertThat(report().verdict()).isEqualTo(Verdict.VALID);
-        assertThat(report().consoleLines()).last().isEqualTo("ACCEPTED  1 upstream bug and no new failure in 2 runs");
+        assertThat(report().consoleLines())
+                .last()
+                .isEqualTo("ACCEPTED  1 unexplained old failure and no new failure in 1 run");
         assertThat(CampaignExports.json(report())).startsWith("{\n  \"verdict\" : \"accepted\"");
 
-        compared(3, Origin.OLD, LOST, LEASE);
+        compared(2, trials(4, 4), LOST, LEASE);
         assertResults(1, "invalid", "valid", "valid");
     }
 
     @Test
-    void oldFailureExcusesOnlyRunsWithOneOfItsFaults() {
-        lostWrite(1, Origin.OLD, "power@all", "lag");
-        lostWrite(2, Origin.PENDING, "power@one", "partition@one");
-        assertThat(report().verdict()).isEqualTo(Verdict.VALID);
+    void listsOneLinePerCauseWithTheUnexplainedFirstAndByHarm() {
+        Comparison old = new Comparison.SameBuild();
+        Failure crash = SampleRuns.CRASH.causedBy("");
+        compared(1, old, LEASE.withComparison(old), crash.withComparison(old), LOST);
+        ReferenceComparison.Finding inLockStep = new ReferenceComparison.Finding(
+                Anomaly.LOCK_HELD_TWICE, 3, "", "old.schedule", 4, List.of(), LEASE.bug(), old);
+        search(2, List.of(inLockStep), List.of());
 
-        CampaignRun unrelated = lostWrite(3, Origin.PENDING, "partition@one", "lag");
+        assertThat(report().old())
+                .extracting(ComparedFailure::title)
+                .containsExactly(
+                        "unexplained " + LOST_ID, "unexplained " + Fingerprint.of(SampleRuns.ETCD, crash), LEASE.bug());
+        assertThat(report().old().get(2).describe())
+                .contains("1 of 2 runs", "3 of 50 episodes", "docs/reference/bugs.md#" + LEASE.bug());
+        assertThat(report().reason()).startsWith("1 upstream bug, 2 unexplained old failures and no new failure");
+    }
+
+    @Test
+    void oldFailureExcusesNoOtherRunWithItsId() {
+        compared(1, trials(4, 4), LOST);
+        CampaignRun other = compared(2, Comparison.Sampled.PENDING, LOST);
         assertResults(2, "unknown", "valid", "unknown");
 
-        campaign.attribute(unrelated, new Attribution(LOST_ID, Origin.NEW, "3 of 3"));
+        campaign.update(other.withComparison(List.of(LOST), trials(5, 0)));
         assertResults(1, "invalid", "valid", "valid");
     }
 
     @Test
     void regressionFileFailsEvenWithAnOldBug() {
-        compared(1, Origin.OLD, LOST);
+        compared(1, trials(4, 4), LOST);
         add(-1, "", LOST);
 
         assertResults(1, "invalid", "valid", "valid");
@@ -302,19 +318,19 @@ class GateTest {
 
         start(TODAY.plusDays(1));
         search(1, List.of(finding(1, 4)), List.of());
-        assertThat(report().upstream()).extracting(ComparedFailure::status).containsExactly("ongoing");
+        assertThat(report().old()).extracting(ComparedFailure::status).containsExactly("ongoing");
 
         start(TODAY.plusDays(2));
         add(1, "");
-        assertThat(report().upstream()).as("nothing has looked for it").isEmpty();
+        assertThat(report().old()).as("nothing has looked for it").isEmpty();
         search(2, List.of(), List.of());
-        assertThat(report().upstream())
+        assertThat(report().old())
                 .extracting(bug -> bug.status() + " " + bug.rate())
-                .containsExactly("gone 0 of 50 episodes");
+                .containsExactly("gone 0 of 50 episodes on etcd 3.7.5, lock-step");
 
         start(TODAY.plusDays(3));
         search(1, List.of(), List.of());
-        assertThat(report().upstream()).isEmpty();
+        assertThat(report().old()).isEmpty();
     }
 
     @Test
@@ -324,16 +340,12 @@ class GateTest {
         assertResults(2, "unknown", "valid", "unknown");
     }
 
-    private CampaignRun lostWrite(int number, Origin origin, String... faults) {
-        CampaignRun run = SampleRuns.run(number, "", false, List.of(faults), LOST)
-                .attributing(new Attribution(LOST_ID, origin, "scripted"));
-        campaign.add(run);
-        return run;
+    private static Comparison trials(int onBuild, int onReference) {
+        return new Comparison.Sampled(new Trials(onBuild, 5), new Trials(onReference, 5), false, 1);
     }
 
-    private CampaignRun compared(int number, Origin origin, Failure... failures) {
-        CampaignRun run = SampleRuns.run(number, "", failures)
-                .withAttributions(List.of(new Attribution(LOST_ID, origin, "scripted")));
+    private CampaignRun compared(int number, Comparison ofLostWrite, Failure... failures) {
+        CampaignRun run = SampleRuns.run(number, "", failures).withComparison(List.of(LOST), ofLostWrite);
         campaign.add(run);
         return run;
     }
@@ -355,7 +367,7 @@ class GateTest {
         ReferenceComparison comparison =
                 new ReferenceComparison(new ReferenceComparison.Build("etcd", "", true), 50, 0, 0, 0, old, undecided);
         campaign.add(new CampaignRun(
-                        number,
+                        Purposes.of(number),
                         "etcd 3.7.5, lock-step",
                         CampaignRun.EXPLORE,
                         List.of(),
@@ -373,7 +385,7 @@ class GateTest {
                         Map.of(CampaignRun.EPISODES, 50.0),
                         List.of(),
                         CampaignRun.Explanation.NONE)
-                .withAttributions(Attribution.of(comparison)));
+                .withSearch(comparison));
     }
 
     private static List<String> names(String xml) {
@@ -421,7 +433,7 @@ class GateTest {
     private void add(int number, String incomplete, Failure... failures) {
         Verdict verdict = incomplete.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
         campaign.add(new CampaignRun(
-                number,
+                Purposes.of(number),
                 target,
                 "store",
                 List.of("kill@one"),

@@ -29,7 +29,7 @@ final class SampleRuns {
             int number, String incomplete, boolean failedFast, List<String> verifiedFaults, Failure... failures) {
         Verdict verdict = incomplete.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
         return new CampaignRun(
-                number,
+                Purposes.of(number),
                 ETCD,
                 "store",
                 List.of("kill@one", "power@all"),

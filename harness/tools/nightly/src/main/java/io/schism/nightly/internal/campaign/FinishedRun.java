@@ -1,0 +1,147 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.StatusRule;
+import io.schism.nightly.internal.campaign.RunProcess.Outcome;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.CampaignRun.Explanation;
+import io.schism.nightly.internal.report.Purpose;
+import io.schism.results.Assessment;
+import io.schism.results.Failure;
+import io.schism.results.ReferenceComparison;
+import io.schism.results.Status;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.RunStoreException;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run of a campaign whose process has ended.
+ *
+ * @param replay what the replay of a regression file has printed; empty for other runs
+ */
+record FinishedRun(
+        Purpose purpose, PlannedRun planned, Instant started, Outcome outcome, Optional<ReplayCounts> replay) {
+    /** The part of the output of {@code replay --json} that says whether the recorded bug showed. */
+    record ReplayCounts(long conclusive, long failed) {}
+
+    /**
+     * Reads what the run has stored. The record does not depend on the baseline, which a merge may replace. A run with
+     * damaged files is inconclusive, and keeps a violation that it has reported.
+     *
+     * @throws PinnedBuilds.ReplacedException if it has not used these builds
+     */
+    CampaignRun read(CampaignDirectory campaign, Plugins plugins, PinnedBuilds builds) {
+        try {
+            Optional<RunDirectory> stored =
+                    Optional.ofNullable(outcome.directory()).map(RunStore::open);
+            return read(stored, stored.flatMap(this::incomplete), campaign, plugins, builds);
+        } catch (RunStoreException damaged) {
+            return read(Optional.empty(), Optional.of(String.valueOf(damaged.getMessage())), campaign, plugins, builds);
+        }
+    }
+
+    private CampaignRun read(
+            Optional<RunDirectory> stored,
+            Optional<String> incomplete,
+            CampaignDirectory campaign,
+            Plugins plugins,
+            PinnedBuilds builds) {
+        Optional<ReferenceComparison> search = stored.flatMap(
+                run -> Json.readFile(run.path().resolve(ReferenceComparison.FILE), ReferenceComparison.class));
+        stored.ifPresent(builds.tested()::requireUsedBy);
+        search.ifPresent(
+                found -> builds.reference().requireDigest(found.reference().sha256()));
+        Map<String, Double> metrics = new HashMap<>(
+                CampaignRun.metrics(stored.flatMap(RunDirectory::readVerdict).orElse(null)));
+        search.ifPresent(found -> metrics.put(CampaignRun.EPISODES, (double) found.episodes()));
+        List<Failure> failures = stored.map(FinishedRun::ownFailures).orElse(List.of());
+        CampaignRun run = new CampaignRun(
+                purpose,
+                planned.target(),
+                planned.workload(),
+                planned.faults(),
+                CommandLine.withPlugin(plugins.path(), planned.arguments()),
+                plugins.path().orElse(""),
+                planned.test(),
+                started,
+                outcome.took().toMillis(),
+                verdict(failures, stored.isPresent() && incomplete.isEmpty()),
+                outcome.reason(),
+                failures,
+                incomplete.orElse(""),
+                outcome.failedFast(),
+                Optional.ofNullable(outcome.directory())
+                        .map(directory -> campaign.path().relativize(directory).toString())
+                        .orElse(""),
+                metrics,
+                Baseline.verifiedLabels(stored.map(RunDirectory::readFaults).orElse(List.of())),
+                stored.filter(found -> !(purpose instanceof Purpose.Canary))
+                        .map(found -> builds.tested().sha256().isEmpty()
+                                ? Explanation.of(found)
+                                : Explanation.of(found, builds.tested().description()))
+                        .orElse(Explanation.NONE));
+        return search.map(run::withSearch).orElse(run);
+    }
+
+    /** Returns the test that the run has stored; empty if it stored none. */
+    TestSpec playedTest() {
+        return Optional.ofNullable(outcome.directory())
+                .map(directory -> directory.resolve(TestFile.NAME))
+                .filter(Files::isRegularFile)
+                .map(TestFile::read)
+                .orElse(TestSpec.EMPTY);
+    }
+
+    /** Omits the old and undecided failures of an episode, which the comparison of a search lists for all episodes. */
+    private static List<Failure> ownFailures(RunDirectory run) {
+        return run.readFailures().stream()
+                .filter(failure -> StatusRule.of(failure.comparison()) == Status.NEW)
+                .toList();
+    }
+
+    private @Nullable Verdict verdict(List<Failure> failures, boolean complete) {
+        if (outcome.verdict() == null) {
+            return null;
+        }
+        if (!failures.isEmpty() || outcome.verdict() == Verdict.INVALID) {
+            return Verdict.INVALID;
+        }
+        return complete ? Verdict.VALID : Verdict.UNKNOWN;
+    }
+
+    /** Returns why the run did not test all that it was to. */
+    private Optional<String> incomplete(RunDirectory run) {
+        Optional<CheckResult> result = run.readVerdict();
+        if (result.isEmpty()) {
+            return Optional.of("the run stored no verdict");
+        }
+        // A regression file asks only whether its bug shows, and a fixed build may react differently from the
+        // recording.
+        if (replay.filter(counts -> counts.conclusive > 0 && counts.failed == 0).isPresent()) {
+            return Optional.empty();
+        }
+        Assessment.Result completeness = Assessment.of(result.get()).completeness();
+        if (completeness.verdict() != Verdict.VALID) {
+            return Optional.of(completeness.reason());
+        }
+        // Doubts about accepted failures depend on the baseline, so the gate derives them anew.
+        boolean dependsOnBaseline = replay.isEmpty() && !ownFailures(run).isEmpty();
+        return Optional.of(outcome.reason())
+                .filter(reason -> outcome.verdict() == Verdict.UNKNOWN && !dependsOnBaseline);
+    }
+}

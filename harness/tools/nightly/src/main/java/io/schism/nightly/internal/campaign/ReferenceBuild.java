@@ -1,0 +1,129 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.checkers.Evidence;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.Decision;
+import io.schism.results.Failure;
+import io.schism.results.Harm;
+import io.schism.results.RunInfo;
+import io.schism.results.spec.KnownBug;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.store.RunDirectory;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What a campaign knows about the failures of the reference build of one target. Not thread-safe. */
+final class ReferenceBuild {
+    private final CampaignTarget target;
+    private final Baseline knownBugs;
+    private final BugCatalog catalog;
+    private final List<TrialRun> replays = new ArrayList<>();
+
+    /**
+     * A failure of the tested build that is looked for in replays.
+     *
+     * @param resembles the known bugs of the reference that would fit the failure, but are recognized only in a release
+     */
+    record Sought(String id, Failure failure, Set<String> resembles) {}
+
+    ReferenceBuild(CampaignTarget target, BugCatalog catalog) {
+        this.target = target;
+        this.catalog = catalog;
+        this.knownBugs = new Baseline(catalog.baseline().stream()
+                .filter(bug -> target.builds().hasReference()
+                        && target.options().find(TestKey.SYSTEM).equals(Optional.of(bug.system()))
+                        && bug.affects(target.builds().reference().version()))
+                .toList());
+    }
+
+    CampaignTarget target() {
+        return target;
+    }
+
+    /** Returns the bugs that are listed for its version and the default settings, whether or not it is a release. */
+    Baseline knownBugs() {
+        return knownBugs;
+    }
+
+    /** Returns a test without the user's settings, which are part of the change that the reference lacks. */
+    static TestSpec without(Set<String> settings, TestSpec test) {
+        Map<String, String> others = new HashMap<>(test.get(TestKey.SET));
+        others.keySet().removeAll(settings);
+        return test.with(TestKey.SET, others);
+    }
+
+    /** Remembers a replay on the reference, which counts for every later failure. */
+    void add(TrialRun replay) {
+        replays.add(replay);
+    }
+
+    /** Prepares to look for a failure of a stored run. */
+    Sought seek(Decision decision, RunDirectory run) {
+        Failure failure = decision.failure();
+        Optional<Evidence> evidence = run.readVerdict().flatMap(failure::evidenceIn);
+        Optional<RunInfo> info = run.readInfo();
+        Set<String> resembles = knownBugs.entries().stream()
+                .filter(bug -> evidence.isPresent()
+                        && info.isPresent()
+                        && BugCatalog.explainsOnlyInRelease(
+                                bug, failure.anomaly(), evidence.get().details(), info.get()))
+                .map(KnownBug::id)
+                .collect(Collectors.toSet());
+        return new Sought(decision.id(), failure, resembles);
+    }
+
+    /**
+     * Returns whether a failure of a replay is the sought one. A known bug with the same anomaly does not stand in for it,
+     * unless that bug is recognized in only one of the two builds.
+     */
+    boolean isSame(Sought sought, Failure found) {
+        if (Fingerprint.of(target.name(), found).equals(sought.id)) {
+            return true;
+        }
+        if (!found.anomaly().equals(sought.failure.anomaly())) {
+            return false;
+        }
+        if (sought.failure.bug().isEmpty()) {
+            return sought.resembles.contains(found.bug())
+                    || isUnlisted(found.bug(), target.builds().tested());
+        }
+        return found.bug().isEmpty()
+                && isUnlisted(sought.failure.bug(), target.builds().reference());
+    }
+
+    private boolean isUnlisted(String bug, PinnedBuilds.Build build) {
+        return catalog.find(bug)
+                .filter(entry -> !entry.affects(build.version()))
+                .isPresent();
+    }
+
+    /**
+     * Returns whether the reference is known to have a failure at all. That does not make the failure old: its own trials
+     * must still show that it has not become frequent.
+     *
+     * @param runs the runs of the campaign so far
+     */
+    boolean isKnownToHave(Sought sought, List<CampaignRun> runs) {
+        // A bug that fits only under the user's settings says nothing about a reference that runs without them.
+        return (!sought.resembles.isEmpty() && !target.options().has(TestKey.SET))
+                || replays.stream().anyMatch(replay -> replay.has(found -> isSame(sought, found)))
+                || hadInLockStep(sought.failure, runs);
+    }
+
+    /** Applies only to the rules of Raft. A lost write or a stall has too many causes to be equated with another. */
+    private boolean hadInLockStep(Failure failure, List<CampaignRun> runs) {
+        return Harm.of(failure) == Harm.BROKEN_RULE
+                && runs.stream()
+                        .filter(run -> run.target().equals(target.exploredAs()))
+                        .flatMap(run -> run.oldFindings().stream())
+                        .anyMatch(found -> found.anomalies().contains(failure.anomaly()));
+    }
+}

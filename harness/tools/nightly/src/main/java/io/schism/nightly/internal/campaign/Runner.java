@@ -1,0 +1,38 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.nightly.internal.campaign.RunProcess.Outcome;
+import io.schism.results.spec.TestSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Executes the commands of a campaign, one at a time. Only {@link #stop} is thread-safe. */
+interface Runner {
+    /**
+     * Runs a command to its end. Call {@link #recorded} once the outcome is stored.
+     *
+     * @param arguments the subcommand, and its arguments that are not part of the test
+     */
+    Outcome run(List<String> arguments, TestSpec test);
+
+    /** Confirms that the last outcome is stored, so that a resumed campaign does not receive it again. */
+    void recorded();
+
+    /** Sets whether runs stop at their first violation, which is the default. */
+    void failFast(boolean enabled);
+
+    /** Sets after how long each of the following runs is asked to stop. It then checks its partial history. */
+    void stopAfter(Duration limit);
+
+    /** Returns whether the last run reached the limit of {@link #stopAfter} and then ended without being killed. */
+    boolean cutShort();
+
+    /** Returns whether the last run ended with a usage error, which is then the reason of its outcome. */
+    boolean rejectedArguments();
+
+    /** Returns the JSON that the last run has printed; empty if it printed none. */
+    <T> Optional<T> printed(Class<T> type);
+
+    /** Stops the current run, which still checks its partial history. */
+    void stop();
+}

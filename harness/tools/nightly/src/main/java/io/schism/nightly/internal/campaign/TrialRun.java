@@ -1,0 +1,92 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.UsageException;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.results.Assessment;
+import io.schism.results.Failure;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * What one replay on one build has shown. Immutable.
+ *
+ * @param failures its failures
+ * @param excused the broken rules of Raft that were excused as known bugs of a release
+ * @param incomplete why the absence of a failure proves nothing; empty if the whole run was checked
+ * @param undecidedCheckers the checkers that could not decide
+ */
+record TrialRun(
+        Optional<Path> directory,
+        List<Failure> failures,
+        List<Failure> excused,
+        Optional<String> incomplete,
+        Set<String> undecidedCheckers) {
+    /**
+     * Runs a test to its end, so that it counts for every failure.
+     *
+     * @throws UsageException if the build rejects the test
+     * @throws PinnedBuilds.ReplacedException if the run has used another build
+     */
+    static TrialRun play(Runner runner, List<String> command, TestSpec test, PinnedBuilds.Build build) {
+        RunProcess.Outcome outcome =
+                runner.run(command, test.with(TestKey.FAIL_FAST, false).with(TestKey.KEEP_DATA, false));
+        runner.recorded();
+        if (runner.rejectedArguments()) {
+            throw new UsageException(outcome.reason());
+        }
+        Optional<RunDirectory> stored = Optional.ofNullable(outcome.directory()).map(RunStore::open);
+        stored.ifPresent(build::requireUsedBy);
+        return stored.map(TrialRun::of)
+                .orElseGet(() ->
+                        new TrialRun(Optional.empty(), List.of(), List.of(), Optional.of(outcome.reason()), Set.of()));
+    }
+
+    /** Reads a stored run. */
+    static TrialRun of(RunDirectory run) {
+        CheckResult result = run.readVerdict().orElseGet(() -> CheckResult.unknown("run", "no verdict was stored"));
+        List<Failure> excused =
+                result.find(ProtocolReport.NAME).flatMap(part -> part.details(ProtocolReport.class)).stream()
+                        .flatMap(report -> report.findings().stream())
+                        .flatMap(finding -> finding
+                                .knownBug()
+                                .map(bug -> new Failure(
+                                        ProtocolReport.NAME,
+                                        Anomaly.of(finding.rule()),
+                                        bug,
+                                        finding.count(),
+                                        finding.message()))
+                                .stream())
+                        .toList();
+        return new TrialRun(
+                Optional.of(run.path()),
+                Failure.chronological(run.readFailures()),
+                excused,
+                incomplete(result),
+                result.parts().stream()
+                        .filter(part -> incomplete(part).isPresent())
+                        .map(CheckResult::checker)
+                        .collect(Collectors.toSet()));
+    }
+
+    private static Optional<String> incomplete(CheckResult result) {
+        return Optional.of(Assessment.of(result).completeness())
+                .filter(completeness -> completeness.verdict() != Verdict.VALID)
+                .map(Assessment.Result::reason);
+    }
+
+    /** Returns whether it has a matching failure, excused or not. */
+    boolean has(Predicate<Failure> sought) {
+        return failures.stream().anyMatch(sought) || excused.stream().anyMatch(sought);
+    }
+}

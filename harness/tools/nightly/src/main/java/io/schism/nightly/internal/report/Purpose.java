@@ -1,0 +1,30 @@
+package io.schism.nightly.internal.report;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+
+/** Why a campaign made a run. A retry has the same purpose as the attempt that it repeats. Immutable. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+@JsonSubTypes({
+    @JsonSubTypes.Type(value = Purpose.Canary.class, name = "canary"),
+    @JsonSubTypes.Type(value = Purpose.Regression.class, name = "regression"),
+    @JsonSubTypes.Type(value = Purpose.Planned.class, name = "planned")
+})
+public sealed interface Purpose {
+    /** Runs a seeded bug, to verify that the campaign can detect bugs. */
+    record Canary() implements Purpose {}
+
+    /**
+     * Replays a regression file on one target.
+     *
+     * @param sha256 the digest of the file, so that a resumed campaign plays an edited file again; empty for a directory
+     */
+    record Regression(String target, String file, String sha256) implements Purpose {}
+
+    /**
+     * Executes an entry of the campaign's plan.
+     *
+     * @param number its position in the plan, counted from 1
+     */
+    record Planned(int number) implements Purpose {}
+}

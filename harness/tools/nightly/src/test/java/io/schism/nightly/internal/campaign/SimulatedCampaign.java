@@ -1,0 +1,202 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.campaign.RunProcess.Outcome;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignReport;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.Failure;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.store.Json;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/**
+ * Runs a whole {@link Campaign} on two builds whose runs are simulated in this process. A run stores real files, and takes
+ * a minute on a fake clock.
+ */
+final class SimulatedCampaign {
+    static final String TARGET = "etcd 3.7.5 custom, local";
+
+    /** Stands for a run that could not be checked completely. */
+    static final Failure INCONCLUSIVE = new Failure("nemesis", Anomaly.UNSPECIFIED, "", 1, "a fault was not healed");
+
+    private static final Plugins PLUGINS = Plugins.installed();
+    private static final String REFERENCE = "/old/etcd";
+
+    /** The kinds of run, apart from the canary. */
+    enum Kind {
+        PLANNED,
+        REGRESSION,
+        ON_BUILD,
+        ON_REFERENCE
+    }
+
+    /**
+     * A run that the campaign has asked for.
+     *
+     * @param number its position among those of its kind, counted from 1
+     */
+    record Call(Kind kind, long number, TestSpec test) {}
+
+    final List<Call> calls = new ArrayList<>();
+    final List<String> lines = new ArrayList<>();
+    Duration budget = Duration.ofHours(8);
+    int plannedRuns = 1;
+    String referenceVersion = "3.7.0";
+    Map<String, String> settings = Map.of();
+    Baseline baseline = Baseline.EMPTY;
+    Optional<Path> regressions = Optional.empty();
+
+    private final Path runs;
+    private final AtomicLong clock = new AtomicLong();
+
+    SimulatedCampaign(Path runs) {
+        this.runs = runs;
+    }
+
+    /** Runs or resumes the campaign. {@code behavior} returns the failures of each run. */
+    CampaignReport run(Function<Call, List<Failure>> behavior) {
+        CampaignTarget target = new CampaignTarget(
+                TARGET,
+                TestSpec.parse("--system etcd --env local --binary /new/etcd").withSettings(settings),
+                List.of("register"),
+                List.of("kill@one"),
+                1,
+                Map.of(),
+                "",
+                new PinnedBuilds(
+                        new PinnedBuilds.Build("new", "3.7.5", ""),
+                        new PinnedBuilds.Build("old", referenceVersion, ""),
+                        REFERENCE,
+                        false,
+                        false,
+                        ""));
+        Campaign campaign = new Campaign(
+                PLUGINS,
+                List.of(),
+                directory(),
+                budget,
+                MatrixOptions.of(Optional.empty()),
+                new PlanOptions(Optional.of(1L), Optional.empty(), plannedRuns, 1, 1),
+                baseline,
+                Long.MAX_VALUE,
+                lines::add,
+                clock::get,
+                (matrix, progress) -> List.of(target),
+                base -> new SimulatedRunner(base, behavior));
+        regressions.ifPresent(campaign::replayFirst);
+        return campaign.run();
+    }
+
+    CampaignDirectory directory() {
+        return CampaignDirectory.named(runs, "simulated");
+    }
+
+    long count(Kind kind) {
+        return calls.stream().filter(call -> call.kind == kind).count();
+    }
+
+    private final class SimulatedRunner implements Runner {
+        private final Path base;
+        private final Function<Call, List<Failure>> behavior;
+        private String printed = "";
+
+        SimulatedRunner(Path base, Function<Call, List<Failure>> behavior) {
+            this.base = base;
+            this.behavior = behavior;
+        }
+
+        @Override
+        public Outcome run(List<String> arguments, TestSpec test) {
+            clock.addAndGet(Duration.ofMinutes(1).toNanos());
+            if (!test.has(TestKey.TARGET_NAME) && !base.endsWith("trials")) {
+                return store(test, List.of(new Failure("replay", Anomaly.STALE_READ, "", 1, "The canary.")));
+            }
+            Kind kind = arguments.get(0).equals(CampaignRun.REPLAY) ? Kind.REGRESSION : Kind.PLANNED;
+            if (base.endsWith("trials")) {
+                kind = test.get(TestKey.BINARY).equals(REFERENCE) ? Kind.ON_REFERENCE : Kind.ON_BUILD;
+            }
+            Call call = new Call(kind, count(kind) + 1, test);
+            calls.add(call);
+            return store(
+                    kind == Kind.REGRESSION
+                            ? TestFile.read(Path.of(arguments.get(1))).overriddenBy(test)
+                            : test,
+                    behavior.apply(call));
+        }
+
+        private Outcome store(TestSpec test, List<Failure> results) {
+            List<Failure> failures =
+                    results.stream().filter(each -> !each.equals(INCONCLUSIVE)).toList();
+            List<CheckResult> parts = new ArrayList<>(List.of(CheckResult.valid("workload", "simulated")));
+            results.forEach(each -> parts.add(CheckResult.of(
+                    each.checker(),
+                    each.equals(INCONCLUSIVE) ? Verdict.UNKNOWN : Verdict.INVALID,
+                    each.message(),
+                    Map.of())));
+            CheckResult result = CheckResult.compose("run", parts);
+            long expected = failures.stream()
+                    .filter(each -> Fingerprint.meets(new RunReproducer(test).expected(), each))
+                    .count();
+            printed = Json.line(new FinishedRun.ReplayCounts(results.contains(INCONCLUSIVE) ? 0 : 1, expected));
+            try {
+                Path run = Files.createTempDirectory(Files.createDirectories(base.resolve("runs")), "run");
+                Files.createFile(run.resolve("history.jsonl"));
+                Files.writeString(run.resolve(TestFile.NAME), TestFile.format(test));
+                Files.writeString(
+                        run.resolve("run.json"),
+                        Json.line(Map.of("system", "etcd", "workload", "register", "configuration", test.toMap())));
+                Files.writeString(
+                        run.resolve("verdict.json"),
+                        Json.line(Map.of("verdict", result.verdict(), "checkers", parts, "failures", failures)));
+                return new Outcome(result.verdict(), result.reason(), run, Duration.ofMinutes(1));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public <T> Optional<T> printed(Class<T> type) {
+            return Json.read(printed, type);
+        }
+
+        @Override
+        public boolean cutShort() {
+            return false;
+        }
+
+        @Override
+        public boolean rejectedArguments() {
+            return false;
+        }
+
+        @Override
+        public void recorded() {}
+
+        @Override
+        public void failFast(boolean enabled) {}
+
+        @Override
+        public void stopAfter(Duration limit) {}
+
+        @Override
+        public void stop() {}
+    }
+}

@@ -1,0 +1,249 @@
+package io.schism.nightly.internal.campaign;
+
+import static io.schism.nightly.internal.campaign.SimulatedCampaign.INCONCLUSIVE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.checkers.Anomaly;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.campaign.SimulatedCampaign.Kind;
+import io.schism.nightly.internal.report.CampaignReport;
+import io.schism.results.Failure;
+import io.schism.results.spec.Expectation;
+import io.schism.results.spec.KnownBug;
+import io.schism.results.spec.TestFile;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Drives whole campaigns through {@link RunExecutor}, {@link Triage} and {@link Regressions}. */
+class SimulatedCampaignTest {
+    private static final Failure LOST = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
+    private static final Failure CRASH = new Failure("supervisor", Anomaly.of("crash"), "", 1, "Crash.");
+    private static final Failure KNOWN =
+            new Failure("replay", Anomaly.CORRUPTION_ALARM, "etcd-false-corruption-alarm", 1, "Alarm.");
+    private static final int CAMPAIGNS = Integer.getInteger("schism.campaigns", 100);
+    private static final long SEED = 1;
+
+    @TempDir
+    Path directory;
+
+    private SimulatedCampaign campaign;
+
+    @BeforeEach
+    void createCampaign() {
+        campaign = new SimulatedCampaign(directory);
+    }
+
+    @Test
+    void equalBuildsAreNewAtMostOnePercentOfTheTime() {
+        // Intermediate rates give the most false alarms.
+        List<Double> rates = List.of(0.13, 0.3, 0.5, 0.7);
+        Map<String, Integer> results = simulate(number -> rates.get(number % 4), number -> rates.get(number % 4));
+
+        assertThat(results.getOrDefault("invalid", 0))
+                .as("seed %d: %s", SEED, results)
+                .isLessThanOrEqualTo(CAMPAIGNS / 100);
+        assertThat(results.get("accepted")).as("seed %d: %s", SEED, results).isGreaterThan(CAMPAIGNS * 9 / 10);
+    }
+
+    @Test
+    void failureThatBecomesFrequentIsOldAtMostOnePercentOfTheTime() {
+        Map<String, Integer> results = simulate(number -> 0.8, number -> 0.05);
+
+        assertThat(results.getOrDefault("accepted", 0))
+                .as("seed %d: %s", SEED, results)
+                .isLessThanOrEqualTo(CAMPAIGNS / 100);
+        assertThat(results.get("invalid")).as("seed %d: %s", SEED, results).isGreaterThan(CAMPAIGNS * 95 / 100);
+    }
+
+    /** Counts the results of campaigns whose planned run fails, and whose replays fail at the given rates. */
+    private Map<String, Integer> simulate(IntFunction<Double> onBuild, IntFunction<Double> onReference) {
+        SplittableRandom random = new SplittableRandom(SEED);
+        Map<String, Integer> results = new TreeMap<>();
+        for (int number = 0; number < CAMPAIGNS; number++) {
+            Map<Kind, Double> rates = Map.of(
+                    Kind.PLANNED,
+                    1.0,
+                    Kind.ON_BUILD,
+                    onBuild.apply(number),
+                    Kind.ON_REFERENCE,
+                    onReference.apply(number));
+            CampaignReport report = new SimulatedCampaign(directory.resolve("campaign-" + number))
+                    .run(call -> when(random.nextDouble() < rates.get(call.kind()), LOST));
+            results.merge(report.status(), 1, Integer::sum);
+        }
+        System.out.println("simulated campaigns with seed " + SEED + ": " + results);
+        return results;
+    }
+
+    @Test
+    void healthyBuildNeedsNoTrials() {
+        assertStatus("valid", campaign.run(call -> List.of()));
+        assertThat(campaign.calls).hasSize(1);
+    }
+
+    @Test
+    void failureOfTheUsersSettingIsNewAndComparedOnce() {
+        campaign.plannedRuns = 3;
+        campaign.settings = Map.of("read", "serializable");
+
+        assertStatus(
+                "invalid",
+                campaign.run(call -> when(call.test().get(TestKey.SET).containsKey("read"), LOST)));
+        assertThat(campaign.count(Kind.ON_REFERENCE)).isEqualTo(5);
+    }
+
+    @Test
+    void eachReplayCountsForEveryFailureAndTheRunAgreesWithTheCampaign() {
+        assertStatus("accepted", campaign.run(call -> List.of(LOST, CRASH)));
+
+        assertThat(campaign.count(Kind.ON_REFERENCE)).isEqualTo(2);
+        Path run = campaign.directory()
+                .path()
+                .resolve(campaign.directory().runs().get(1).directory());
+        assertThat(run.resolve("verdict.json"))
+                .content(StandardCharsets.UTF_8)
+                .contains("\"status\" : \"accepted\"", "\"status\" : \"old\"");
+        assertThat(run.resolve("report.html"))
+                .content(StandardCharsets.UTF_8)
+                .contains("class=\"verdict accepted\"")
+                .doesNotContain("First new violation");
+    }
+
+    @Test
+    void newFailureBesideAnOldOneIsDetected() {
+        assertStatus(
+                "invalid",
+                campaign.run(call -> call.kind() == Kind.ON_REFERENCE ? List.of(LOST) : List.of(LOST, CRASH)));
+    }
+
+    @Test
+    void failureThatOnlyAReplayShowsCounts() {
+        CampaignReport report =
+                campaign.run(call -> call.kind() == Kind.ON_BUILD ? List.of(LOST, CRASH) : List.of(LOST));
+
+        assertStatus("invalid", report);
+        assertThat(report.reason()).contains("Crash. (in the replay ");
+    }
+
+    @Test
+    void oldFailureDoesNotAbsorbANewOneWithTheSameId() {
+        campaign.plannedRuns = 2;
+
+        assertStatus(
+                "invalid",
+                campaign.run(
+                        call -> when(call.kind() != Kind.ON_REFERENCE || campaign.count(Kind.PLANNED) == 1, LOST)));
+    }
+
+    @Test
+    void undecidedFailureGetsTheRestOfTheBudgetAfterThePlan() {
+        campaign.plannedRuns = 2;
+
+        assertStatus(
+                "accepted",
+                campaign.run(call -> when(
+                        call.number() == (call.kind() == Kind.PLANNED ? 1 : 12) && call.kind() != Kind.ON_BUILD,
+                        LOST)));
+        assertThat(campaign.calls.get(11).kind()).isEqualTo(Kind.PLANNED);
+    }
+
+    @Test
+    void failureThatNeverRepeatsIsUnknownWhenTheBudgetIsSpent() {
+        campaign.budget = Duration.ofMinutes(30);
+
+        assertStatus("unknown", campaign.run(call -> when(call.kind() == Kind.PLANNED, LOST)));
+        assertThat(campaign.calls).hasSizeBetween(25, 30);
+    }
+
+    @Test
+    void inconclusiveReferenceDecidesNothing() {
+        assertStatus("unknown", campaign.run(call -> List.of(call.kind() == Kind.ON_REFERENCE ? INCONCLUSIVE : LOST)));
+    }
+
+    @Test
+    void comparisonContinuesAfterTheCampaignWasKilled() {
+        assertThatThrownBy(() -> campaign.run(call -> {
+                    if (call.number() == 3) {
+                        throw new IllegalStateException("killed");
+                    }
+                    return when(call.kind() != Kind.ON_REFERENCE, LOST);
+                }))
+                .hasMessage("killed");
+
+        assertStatus("invalid", campaign.run(call -> when(call.kind() != Kind.ON_REFERENCE, LOST)));
+        assertThat(campaign.count(Kind.PLANNED)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.7.0, accepted, 0", "3.1.0, invalid, 5"})
+    void namedReferenceKeepsTheKnownBugsOfItsVersion(String version, String status, int trials) {
+        campaign.referenceVersion = version;
+
+        assertStatus(status, campaign.run(call -> when(call.kind() != Kind.ON_REFERENCE, KNOWN)));
+        assertThat(campaign.count(Kind.ON_REFERENCE)).isEqualTo(trials);
+    }
+
+    @Test
+    void knownBugOfTheReferenceDoesNotStandInForAnotherWithItsAnomaly() {
+        assertStatus(
+                "invalid",
+                campaign.run(call -> List.of(call.kind() == Kind.ON_REFERENCE ? KNOWN : KNOWN.causedBy(""))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true, valid", "1, false, unknown", "2, true, unknown"})
+    void fewInconclusiveRunsAreToleratedIfTheReferenceSharesThem(int runs, boolean shared, String status) {
+        campaign.plannedRuns = 5;
+
+        assertStatus(
+                status,
+                campaign.run(
+                        call -> when(call.kind() == Kind.PLANNED ? call.number() <= 2L * runs : shared, INCONCLUSIVE)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nothing, valid", "its bug, invalid", "an old bug, accepted", "no conclusion, unknown"})
+    void bugOfARegressionFileCountsDespiteTheBaselineAndTheReference(String found, String status) throws IOException {
+        Path files = Files.createDirectory(directory.resolve("regressions"));
+        Files.writeString(
+                files.resolve("lost.yaml"),
+                TestFile.format(TestSpec.parse("--system etcd --workload register --faults none --time-limit 5s")
+                        .with(TestKey.EXPECT, Expectation.of("durability"))));
+        campaign.regressions = Optional.of(files);
+        campaign.baseline =
+                new Baseline(List.of(KnownBug.of(Fingerprint.of(SimulatedCampaign.TARGET, LOST), "reported")));
+        List<Failure> failures = Map.of(
+                        "its bug", List.of(LOST), "an old bug", List.of(CRASH), "no conclusion", List.of(INCONCLUSIVE))
+                .getOrDefault(found, List.of());
+
+        assertStatus(status, campaign.run(call -> call.kind() == Kind.PLANNED ? List.of() : failures));
+    }
+
+    private void assertStatus(String expected, CampaignReport report) {
+        assertThat(report.status())
+                .as("%s%n%s", report.reason(), String.join("\n", campaign.lines))
+                .isEqualTo(expected);
+    }
+
+    private static List<Failure> when(boolean condition, Failure failure) {
+        return condition ? List.of(failure) : List.of();
+    }
+}
