@@ -61,7 +61,8 @@ final class ReplayCommand extends Subcommand {
             names = "--repeat",
             paramLabel = "N",
             description = "Play it until N runs per build were conclusive (default: 1, or " + DEFAULT_COMPARISONS
-                    + " with --against; a known bug gets several attempts to fail once).")
+                    + " with --against, which adds runs until a fix is proven;"
+                    + " a known bug gets several attempts to fail once).")
     private Optional<Integer> repeat = Optional.empty();
 
     @Option(

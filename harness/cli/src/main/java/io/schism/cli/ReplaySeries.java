@@ -8,7 +8,10 @@ import io.schism.core.spi.run.Replayer.Trial;
 import io.schism.core.spi.run.Tally;
 import io.schism.core.spi.run.TrialRunner;
 import io.schism.core.spi.run.TrialSeries;
+import io.schism.core.spi.verdict.StatusRule;
 import io.schism.results.Assessment;
+import io.schism.results.Comparison;
+import io.schism.results.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -24,8 +27,8 @@ import java.util.stream.Stream;
  * machine. Call {@link #run} once. {@link #stop} is thread-safe.
  */
 final class ReplaySeries {
-    /** The probability above which the difference between two builds may be chance. */
-    private static final double SIGNIFICANCE = 0.05;
+    /** The conclusive trials per build after which a fix remains unproven. */
+    private static final int MAX_TRIALS = 30;
 
     private final Recording recording;
     private final Optional<String> binary;
@@ -61,7 +64,7 @@ final class ReplaySeries {
     }
 
     private boolean isComplete(Tally tally) {
-        return tally.conclusive() == times || (untilFailure && tally.failed() > 0);
+        return tally.conclusive() >= times || (untilFailure && tally.failed() > 0);
     }
 
     /** Returns why too few trials were conclusive; empty if enough were. */
@@ -105,6 +108,7 @@ final class ReplaySeries {
         TrialSeries.alternate(
                 Stream.concat(old.stream(), Stream.of(tested)).toList(),
                 tally -> isComplete(tally) || tally.inconclusiveInARow() >= times);
+        old.ifPresent(this::gatherEvidence);
         // Show a violation, preferably the recorded one, or else what kept the replays from a conclusion.
         Optional<Trial> shown = tested.trials().stream()
                 .filter(trial -> trial.verdict() == Verdict.INVALID
@@ -142,9 +146,7 @@ final class ReplaySeries {
         Optional<String> doubt = shortfall(before).map(reason -> "on the old build, " + reason);
         if (doubt.isEmpty() && before.tally().failed() == 0) {
             doubt = Optional.of("the old build did not fail either; pass a build that has the bug to --against");
-        } else if (doubt.isEmpty()
-                && !recording.lockStep()
-                && chance(before.tally().failed()) > SIGNIFICANCE) {
+        } else if (doubt.isEmpty() && !recording.lockStep() && statusIfReverted(before) != Status.NEW) {
             doubt = Optional.of(
                     "the old build failed so rarely that the new one may have passed by chance; increase --repeat");
         }
@@ -152,16 +154,27 @@ final class ReplaySeries {
                 .orElse(new Assessment.Result(Verdict.VALID, "only the old build fails"));
     }
 
-    /** Returns the probability that all failures fall to the old build if the builds are alike (Fisher's exact test). */
-    private double chance(long failures) {
-        double numerator = 1;
-        double denominator = 1;
-        // Each factor is at most a half, so five of them are below the significance level.
-        for (long i = 0; i < Math.min(failures, 5); i++) {
-            numerator *= times - i;
-            denominator *= 2L * times - i;
+    /** Returns the status that the failure would have if the change were reverted. A fix is proven if that is new. */
+    private Status statusIfReverted(TrialSeries<Trial> before) {
+        return StatusRule.of(
+                new Comparison.Sampled(before.tally().trials(), tested.tally().trials(), false, 1));
+    }
+
+    /** Plays further rounds while only the old build has failed, but too rarely to prove the fix. */
+    private void gatherEvidence(TrialSeries<Trial> before) {
+        for (int rounds = times; rounds < MAX_TRIALS && mayProveFix(before, rounds); rounds++) {
+            int wanted = rounds + 1;
+            TrialSeries.alternate(List.of(before, tested), tally -> tally.conclusive() == wanted);
         }
-        return numerator / denominator;
+    }
+
+    private boolean mayProveFix(TrialSeries<Trial> before, int rounds) {
+        return !recording.lockStep()
+                && before.tally().conclusive() == rounds
+                && before.tally().failed() > 0
+                && tested.tally().passed() == rounds
+                && tested.trials().stream().noneMatch(trial -> trial.verdict() == Verdict.INVALID)
+                && statusIfReverted(before) == Status.UNDECIDED;
     }
 
     private List<String> lines(Optional<Trial> shown, Assessment.Result outcome) {

@@ -25,15 +25,15 @@ class ReplaySeriesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            FFFFP   | PPPPP   | 5 | VALID   | old 4 of 5, new 0 of 5
-            FIFF    | IPIPIP  | 3 | VALID   | old 3 of 3, new 0 of 3
+            FFFFPFF | PPPPPPP | 5 | VALID   | old 6 of 7, new 0 of 7
+            FIFFFF  | IPIPPPP | 3 | VALID   | old 5 of 5, new 0 of 5
             FFF     | PFP     | 3 | INVALID | old 3 of 3, new 1 of 3
             AAA     | APA     | 3 | INVALID | old 3 of 3, new 2 of 3
             FFF     | POP     | 3 | INVALID | old 3 of 3, new 0 of 3
             FFF     | PIII    | 3 | UNKNOWN | old 3 of 3, new 0 of 1
             FIII    | PPP     | 3 | UNKNOWN | old 1 of 1, new 0 of 3
             PPPO    | PPPP    | 4 | UNKNOWN | old 0 of 4, new 0 of 4
-            FFFPP   | PPPPP   | 5 | UNKNOWN | old 3 of 5, new 0 of 5
+            FFPF    | PPPF    | 3 | INVALID | old 3 of 4, new 1 of 4
             """)
     void provesAFixOnlyWithEnoughConclusiveRuns(String old, String fixed, int times, Verdict verdict, String line) {
         ReplaySeries.Result result = replay(fixed, Optional.of(old), times);
@@ -67,6 +67,14 @@ class ReplaySeriesTest {
         assertThat(result.verdict()).isEqualTo(verdict);
         assertThat(result.lines()).endsWith(lastLine);
         assertThat(played).hasSize(trials.length());
+    }
+
+    @Test
+    void doesNotProveTheFixOfAFailureThatStaysRare() {
+        ReplaySeries.Result result = replay("P".repeat(30), Optional.of("FFF" + "P".repeat(27)), 5);
+
+        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.lines()).endsWith("old 3 of 30, new 0 of 30");
     }
 
     @Test

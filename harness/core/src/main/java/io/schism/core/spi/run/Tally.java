@@ -1,6 +1,7 @@
 package io.schism.core.spi.run;
 
 import io.schism.core.spi.run.Replayer.Finding;
+import io.schism.results.Trials;
 
 /**
  * The findings of the trials of one test on one build. Immutable.
@@ -21,6 +22,11 @@ public record Tally(int failed, int passed, int inconclusiveInARow) {
 
     public int conclusive() {
         return failed + passed;
+    }
+
+    /** Returns the conclusive trials. */
+    public Trials trials() {
+        return new Trials(failed, conclusive());
     }
 
     /** Returns the share of the conclusive trials that have failed; 0 if there is none. */
