@@ -1,9 +1,8 @@
 package io.schism.results;
-import java.util.stream.Stream;
-import io.schism.checkers.raft.RaftRule;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.raft.RaftRule;
+import java.util.stream.Stream;
 
 /** How much a failure hurts the users of a system. The constants are ordered from most to least harmful. */
 public enum Harm {
@@ -28,10 +27,10 @@ public enum Harm {
     }
 
     /** Returns the harm of an anomaly. */
-public static Harm of(Anomaly anomaly) {
-if (Stream.of(RaftRule.values()).anyMatch(rule -> rule.id().equals(anomaly.id()))) {
-return BROKEN_RULE;
-}
+    public static Harm of(Anomaly anomaly) {
+        if (Stream.of(RaftRule.values()).anyMatch(rule -> rule.id().equals(anomaly.id()))) {
+            return BROKEN_RULE;
+        }
         if (anomaly.isDivergence() || anomaly.guarantee().equals(Anomaly.LOST_WRITE.guarantee())) {
             return DATA_LOSS;
         }

@@ -83,15 +83,13 @@ public record ReferenceComparison(
         }
 
         /** Returns all of its anomalies, the most harmful first. */
-public List<Anomaly> anomalies() {
-return Stream.concat(Stream.of(anomaly), otherAnomalies.stream()).toList();
-}
+        public List<Anomaly> anomalies() {
+            return Stream.concat(Stream.of(anomaly), otherAnomalies.stream()).toList();
+        }
 
-/** Returns the ids of all anomalies, separated by commas. */
+        /** Returns the ids of all anomalies, separated by commas. */
         public String describeAnomalies() {
-            return anomalies().stream()
-                    .map(Anomaly::id)
-                    .collect(Collectors.joining(", "));
+            return anomalies().stream().map(Anomaly::id).collect(Collectors.joining(", "));
         }
     }
 }

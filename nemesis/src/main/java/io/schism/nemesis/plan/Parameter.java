@@ -1,6 +1,7 @@
 package io.schism.nemesis.plan;
 
 import io.schism.checkers.UsageException;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -220,6 +221,25 @@ public final class Parameter<T> {
     /** Returns a description of the valid values. */
     public String range() {
         return range;
+    }
+
+    /**
+     * Returns the spelling that all texts with the same value share, such as {@code 1s} for {@code 1000ms}. An invalid
+     * text is returned unchanged.
+     */
+    public String canonical(String text) {
+        Object value = parser.apply(text).orElse(null);
+        if (value == null || !choices.isEmpty()) {
+            return text;
+        }
+        if (value instanceof Number && parseNumber(text).isPresent()) {
+            return new BigDecimal(value.toString()).stripTrailingZeros().toPlainString();
+        }
+        if (value instanceof Set) {
+            return Stream.of(text.split(",", -1)).distinct().sorted().collect(Collectors.joining(","));
+        }
+        // This also covers the native settings of a system, which are passed through as text.
+        return Durations.parse(text).map(Durations::format).orElse(text);
     }
 
     /** Returns whether the text is a valid value. */

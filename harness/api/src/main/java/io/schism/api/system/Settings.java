@@ -43,6 +43,17 @@ public final class Settings {
         return settings;
     }
 
+    /** Returns the values in their {@linkplain Parameter#canonical canonical} spelling. Unknown settings are unchanged. */
+    public static Map<String, String> canonical(List<Parameter<?>> declared, Map<String, String> values) {
+        Map<String, String> canonical = new TreeMap<>(values);
+        canonical.replaceAll((name, text) -> declared.stream()
+                .filter(setting -> setting.matches(name))
+                .findFirst()
+                .map(setting -> setting.canonical(text))
+                .orElse(text));
+        return canonical;
+    }
+
     private void put(Parameter<?> setting, String name, String text) {
         if (!setting.accepts(text)) {
             throw new UsageException("--set " + name + "=" + text + " is not allowed; it takes " + setting.range());

@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -203,7 +202,7 @@ class TestFileTest {
                 .with(test)
                 .commandLine(List.of("schism", "test", "FILE"))
                 .build();
-        return Fingerprint.target(RunFacts.of(run, run.createSystem(false, line -> {}), 1), Map.of());
+        return Fingerprint.target(RunFacts.of(run, run.createSystem(false, line -> {}), 1), Optional.of(run.system()));
     }
 
     private static TestSpec given(String... options) {

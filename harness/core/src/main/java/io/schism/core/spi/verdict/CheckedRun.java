@@ -1,7 +1,6 @@
 package io.schism.core.spi.verdict;
 
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.TestDefaults;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -25,7 +24,6 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -87,7 +85,7 @@ public record CheckedRun(
                 .map(failure -> failure.withComparison(comparisons.apply(failure)))
                 .toList();
         List<Decision> decisions = baseline.decide(
-                target(),
+                Fingerprint.target(record.info(), system),
                 Baseline.verifiedLabels(record.faults()),
                 Failure.chronological(failures),
                 LocalDate.now(ZoneId.systemDefault()));
@@ -147,13 +145,6 @@ public record CheckedRun(
             directory.writeVerdict(verdict, notes);
         });
         return new RunOutcome(directory.path(), verdict, explained.with(verdict.result(), notes));
-    }
-
-    private String target() {
-        return Fingerprint.target(
-                record.info(),
-                system.map(provider -> TestDefaults.of(provider).selfCheckSettings())
-                        .orElse(Map.of()));
     }
 
     /** Returns the cards of the failures: the new ones first, then those that no known bug explains, then the earliest. */

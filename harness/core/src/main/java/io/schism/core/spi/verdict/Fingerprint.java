@@ -1,7 +1,11 @@
 package io.schism.core.spi.verdict;
 
 import io.schism.api.spi.process.Sha256;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.Settings;
+import io.schism.api.system.TestDefaults;
 import io.schism.checkers.Anomaly;
+import io.schism.nemesis.plan.Parameter;
 import io.schism.results.Cause;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
@@ -116,7 +120,7 @@ public final class Fingerprint {
      * Returns the name of a target, such as {@code ratis 3.3.0 read=stale, local}.
      *
      * @param binary the value of {@code --binary}; a path becomes {@code custom}, because it may change with every build
-     * @param settings the values of {@code --set}
+     * @param settings the {@linkplain Settings#canonical canonical} values of {@code --set}
      */
     public static String target(
             String system, String version, Optional<String> binary, Map<String, String> settings, String environment) {
@@ -131,16 +135,25 @@ public final class Fingerprint {
     /**
      * Returns the value of {@code --target-name}, or else the name that a campaign gives to the target of this run.
      *
-     * @param selfChecks the settings that a campaign adds to some runs of a target, which are not part of its name
+     * @param system the system under test; empty if it is not installed
      */
-    public static String target(RunInfo run, Map<String, String> selfChecks) {
+    public static String target(RunInfo run, Optional<DatabaseProvider> system) {
+        return target(
+                run,
+                system.map(DatabaseProvider::parameters).orElse(List.of()),
+                system.map(provider -> TestDefaults.of(provider).selfCheckSettings())
+                        .orElse(Map.of()));
+    }
+
+    /** Leaves out the {@code selfChecks}, which a campaign adds to some runs of a target. */
+    static String target(RunInfo run, List<Parameter<?>> declared, Map<String, String> selfChecks) {
         TestSpec test = run.test().differenceFrom(TestSpec.EMPTY.withSettings(selfChecks));
         return test.find(TestKey.TARGET_NAME)
                 .orElseGet(() -> target(
                         run.system(),
                         run.versions().getOrDefault("version", ""),
                         test.find(TestKey.BINARY),
-                        test.get(TestKey.SET),
+                        Settings.canonical(declared, test.get(TestKey.SET)),
                         environment(run.environment(), test.find(TestKey.COMPOSE), test.find(TestKey.IMAGE))));
     }
 

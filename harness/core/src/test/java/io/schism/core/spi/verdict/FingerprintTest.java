@@ -2,7 +2,9 @@ package io.schism.core.spi.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.system.Settings;
 import io.schism.checkers.Anomaly;
+import io.schism.nemesis.plan.Parameter;
 import io.schism.results.Cause;
 import io.schism.results.Comparison;
 import io.schism.results.Failure;
@@ -12,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -192,10 +195,38 @@ class FingerprintTest {
                 null,
                 null,
                 List.of(),
-                Map.of("binary", "bin/etcd", "set", Map.of("read", "serializable", "verify", "on")),
+                Map.of(
+                        "binary",
+                        "bin/etcd",
+                        "set",
+                        Map.of("read", "serializable", "timeout", "1000ms", "verify", "on")),
                 Map.of("version", "3.7.5"));
 
-        assertThat(Fingerprint.target(info, Map.of("verify", "on")))
-                .isEqualTo("etcd 3.7.5 custom read=serializable, local");
+        assertThat(Fingerprint.target(info, List.of(Parameter.duration("timeout", "2s", "")), Map.of("verify", "on")))
+                .isEqualTo("etcd 3.7.5 custom read=serializable timeout=1s, local");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            timeout   | 1000ms        | 1s            | true
+            timeout   | 1001ms        | 1s            | false
+            raft.wait | 60s           | 1m            | true
+            size      | 010           | 10            | true
+            share     | 0.50          | 0.5           | true
+            units     | days,hours    | hours,days    | true
+            version   | 3.10          | 3.1           | false
+            """)
+    void settingsCountByTheirValues(String name, String one, String other, boolean equal) {
+        List<Parameter<?>> declared = List.of(
+                Parameter.duration("timeout", "2s", ""),
+                Parameter.text("raft.*", "", ""),
+                Parameter.number("size", 1, 1, 99, ""),
+                Parameter.number("share", "1", ""),
+                Parameter.enumSet("units", TimeUnit.class, ""),
+                Parameter.text("version", "", ""));
+
+        assertThat(Settings.canonical(declared, Map.of(name, one))
+                        .equals(Settings.canonical(declared, Map.of(name, other))))
+                .isEqualTo(equal);
     }
 }

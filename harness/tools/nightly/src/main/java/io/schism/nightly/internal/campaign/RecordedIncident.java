@@ -1,7 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.provider.Placement;
-import io.schism.api.system.TestDefaults;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.UsageException;
@@ -143,11 +142,7 @@ final class RecordedIncident {
                         found.test().has(TestKey.WORKLOAD) && found.test().has(TestKey.TIME_LIMIT))
                 .orElseThrow(() -> new UsageException(
                         "its run.json is missing or damaged, or is not that of schism test; choose another run"));
-        this.target = Fingerprint.target(
-                info,
-                plugins.findSystem(system())
-                        .map(system -> TestDefaults.of(system).selfCheckSettings())
-                        .orElse(Map.of()));
+        this.target = Fingerprint.target(info, plugins.findSystem(system()));
         this.faults = InjectedFault.in(run, info);
         boolean reportsRolesLive = plugins.environments().stream()
                 .anyMatch(environment -> environment.name().equals(info.environment())

@@ -236,7 +236,12 @@ final class TargetResolver {
         UnaryOperator<String> nameIn = place -> entry.test()
                 .find(TestKey.TARGET_NAME)
                 .map(own -> own + ", " + place)
-                .orElseGet(() -> Fingerprint.target(type.name(), release, entry.version(), entry.set(), place));
+                .orElseGet(() -> Fingerprint.target(
+                        type.name(),
+                        release,
+                        entry.version(),
+                        Settings.canonical(type.parameters(), entry.set()),
+                        place));
         String name = nameIn.apply(environment)
                 + entry.test()
                         .find(TestKey.NODES)

@@ -73,10 +73,11 @@ record ComparedFailure(
             String id,
             boolean explained,
             String message,
-            List<Anomaly> anomalies, Comparison comparison,
+            List<Anomaly> anomalies,
+            Comparison comparison,
             Optional<Finding> finding) {
         static Sighting of(CampaignRun run, Finding found) {
-            
+
             boolean explained = !found.bug().isEmpty();
             return new Sighting(
                     run,
@@ -90,12 +91,13 @@ record ComparedFailure(
 
         static Sighting of(CampaignRun run, Decision decision) {
             Failure first = decision.failure();
-            
+
             return new Sighting(
                     run,
                     decision.id(),
                     !first.bug().isEmpty(),
-                    first.message(), decision.failures().stream().map(Failure::anomaly).toList(),
+                    first.message(),
+                    decision.failures().stream().map(Failure::anomaly).toList(),
                     first.comparison(),
                     Optional.empty());
         }
@@ -188,7 +190,8 @@ record ComparedFailure(
                 rates(group, runs),
                 shortest.message,
                 group.stream()
-                        .flatMap(each -> each.anomalies.stream()).filter(anomaly -> Harm.of(anomaly) != Harm.BROKEN_RULE)
+                        .flatMap(each -> each.anomalies.stream())
+                        .filter(anomaly -> Harm.of(anomaly) != Harm.BROKEN_RULE)
                         .distinct()
                         .sorted(Comparator.<Anomaly, Harm>comparing(Harm::of).thenComparing(Anomaly::id))
                         .toList(),
