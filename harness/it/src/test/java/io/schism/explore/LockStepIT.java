@@ -267,7 +267,8 @@ class LockStepIT {
 
         JsonNode result = run(1, "replay " + schedule("voters=3", "crash n2\nheal") + " --binary " + wrapper);
 
-        assertThat(result.toString()).contains("failed-restart (panic: entry _ is missing)");
+        assertThat(Files.readString(Path.of(result.get("directory").asText(), "verdict.json")))
+                .contains("failed-restart (panic: entry _ is missing)");
         run(0, "replay " + schedule("voters=3", "crash n3\nheal") + " --binary " + wrapper);
     }
 
