@@ -93,6 +93,7 @@ public final class BuildComparison {
         this.source = source;
         this.limits = limits;
         onReference = new ReferenceFailures(reference, catalog);
+        reference.compareWith(tested);
         reference.observe(onReference::add);
     }
 
@@ -233,12 +234,12 @@ public final class BuildComparison {
         Mutation mutation = Mutation.of(example, suspect.mutations(), random);
         ReplayScript script = mutation.script(source);
         Optional<Episode> control =
-                reference.run(shape, script, limits.evidence()).filter(BuildComparison::isConclusive);
+                reference.run(example.episode(), script, limits.evidence()).filter(BuildComparison::isConclusive);
         suspect.countMutation();
         int length = mutation.prefix().size();
         boolean followed = control.isPresent()
                 && script.appliedThrough(length)
-                && Reference.hasSameParks(control.get(), example.episode(), length);
+                && control.get().parkedLike(example.episode(), length);
         if (followed && !suspect.seenOnReference() && !suspect.awaitsReference()) {
             tested.run(shape, mutation.script(source), limits.evidence())
                     .filter(BuildComparison::isConclusive)

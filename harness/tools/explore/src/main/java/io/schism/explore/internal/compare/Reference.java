@@ -9,8 +9,10 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.InternalErrors;
+import io.schism.explore.internal.engine.ParkTranslation;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.StoreLimits;
+import io.schism.explore.internal.process.SiteAlignment;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleFile;
@@ -35,6 +37,8 @@ public final class Reference implements AutoCloseable {
     private final Map<String, String> description;
     private final ReferenceComparison.Build build;
     private Consumer<Episode> observer = episode -> {};
+    private Optional<EpisodePool> tested = Optional.empty();
+    private Optional<SiteAlignment> alignment = Optional.empty();
 
     /**
      * What the reference did with the steps of an episode.
@@ -50,7 +54,7 @@ public final class Reference implements AutoCloseable {
         boolean followed(Hit hit) {
             boolean brokenRule = hit.failure().checker().equals(ProtocolReport.NAME);
             return script.appliedThrough(hit.step())
-                    && hasSameParks(episode, hit.episode(), hit.step())
+                    && episode.parkedLike(hit.episode(), hit.step())
                     && episode.stuck().isEmpty()
                     && episode.result().verdict() != Verdict.UNKNOWN
                     && (!brokenRule
@@ -98,10 +102,11 @@ public final class Reference implements AutoCloseable {
     public void open(int voters) throws IOException {
         if (!build.unchanged()) {
             pool.open(Optional.of(pool.servers(defaults)));
-            Episode first = play(
+            Episode first = observed(() -> pool.run(
                             new ClusterShape(voters, 0, false, defaults),
-                            ReplayScript.exact(List.of(ScheduleStep.of(StepKind.HEAL)), 0))
-                    .episode();
+                            Stepper.Script.of(List.of(ScheduleStep.of(StepKind.HEAL))),
+                            () -> true))
+                    .orElseThrow();
             if (first.stuck().isPresent()) {
                 throw new IOException(
                         "the reference cannot be used: " + first.stuck().get().describe());
@@ -124,8 +129,8 @@ public final class Reference implements AutoCloseable {
     }
 
     /**
-     * Returns whether an internal error may be an old one whose class was renamed: the reference threw the same type
-     * of exception from at least as many classes as the tested build.
+     * Returns whether an internal error may be an old one whose method was renamed: the reference threw the same type
+     * of exception from at least as many methods as the tested build.
      */
     static boolean hasCounterpart(Episode played, Hit hit) {
         Anomaly error = hit.failure().anomaly();
@@ -141,10 +146,10 @@ public final class Reference implements AutoCloseable {
                 .count();
     }
 
-    /** A park step applies even if the build has no such site, as after a method was renamed. */
-    static boolean hasSameParks(Episode played, Episode original, int lastStep) {
-        return original.parks().entrySet().stream()
-                .allMatch(park -> park.getValue() > lastStep || played.parks().containsKey(park.getKey()));
+    /** Names the build whose episodes this one replays, so that their {@code park} steps can be translated. */
+    void compareWith(EpisodePool testedBuild) {
+        tested = Optional.of(testedBuild);
+        alignment = ParkTranslation.align(testedBuild.servers(defaults), pool.servers(defaults));
     }
 
     /** Sets the receiver of every later episode. */
@@ -173,12 +178,34 @@ public final class Reference implements AutoCloseable {
     }
 
     Outcome replay(Episode episode) throws IOException {
-        return play(episode.shape(), ReplayScript.exact(episode.steps(), 0));
+        Outcome outcome = play(episode, ReplayScript.exact(episode.steps(), 0));
+        boolean agrees = episode.stuck().isEmpty() && outcome.violations().containsAll(episode.violations());
+        boolean skipsUnseen = episode.parks().stream()
+                .anyMatch(park -> park.stop().skipped().size() < park.stop().skip());
+        if (tested.isEmpty()
+                || !skipsUnseen
+                || outcome.episode().parkedLike(episode, episode.lines().size())
+                || agrees) {
+            return outcome;
+        }
+        // The skipped arrivals may include some that the reference lacks. Only a replay records their stacks.
+        Episode traced = tested.get()
+                .run(episode.shape(), Stepper.Script.of(episode.steps()), () -> true)
+                .orElseThrow();
+        return play(traced, ReplayScript.exact(episode.steps(), 0));
     }
 
-    Outcome play(ClusterShape shape, ReplayScript steps) throws IOException {
-        Episode episode = run(shape, steps, () -> true).orElseThrow();
+    /** Plays steps that derive from an episode of the tested build, on the same cluster. */
+    Outcome play(Episode original, ReplayScript steps) throws IOException {
+        Episode episode = run(original, steps, () -> true).orElseThrow();
         return new Outcome(episode, steps, steps.violationsOf(episode));
+    }
+
+    Optional<Episode> run(Episode original, Stepper.Script script, BooleanSupplier proceed) throws IOException {
+        return run(
+                original.shape(),
+                alignment.isPresent() ? new ParkTranslation(alignment.get(), original, script) : script,
+                proceed);
     }
 
     Optional<Episode> run(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed) throws IOException {

@@ -98,13 +98,13 @@ final class ScheduleTrials {
         Anomaly anomaly = hit.failure().anomaly();
         ClusterShape shape = hit.episode().shape();
         List<ScheduleStep> steps = hit.episode().steps();
-        Reference.Outcome original = reference.play(shape, ReplayScript.lenient(steps, 0));
+        Reference.Outcome original = reference.play(hit.episode(), ReplayScript.lenient(steps, 0));
         if (original.has(anomaly) || Reference.hasCounterpart(original.episode(), hit)) {
             return reproduced(hit);
         }
         Sample sample = Sample.empty(ordinal);
         for (int seed = 1; isWorthPlaying(seed, sample, original.followed(hit)); seed++) {
-            Reference.Outcome outcome = reference.play(shape, ReplayScript.lenient(steps, seed));
+            Reference.Outcome outcome = reference.play(hit.episode(), ReplayScript.lenient(steps, seed));
             if (outcome.has(anomaly)) {
                 return reproduced(hit);
             } else if (outcome.followed(hit) && !sample.showsRise()) {
@@ -117,7 +117,7 @@ final class ScheduleTrials {
         }
         Episode passing = reference.replay(hit.episode()).episode();
         for (List<ScheduleStep> variant : Variants.of(hit.episode().lines(), passing.lines(), shape.voters())) {
-            if (reference.play(shape, ReplayScript.lenient(variant, 0)).has(anomaly)) {
+            if (reference.play(hit.episode(), ReplayScript.lenient(variant, 0)).has(anomaly)) {
                 return reproduced(hit);
             }
         }

@@ -9,6 +9,7 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftChecker;
 import io.schism.checkers.txn.ListAppend;
+import io.schism.explore.internal.process.Preemption;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
@@ -36,7 +37,7 @@ import java.util.stream.LongStream;
  *
  * @param lines the steps that applied, with their recordings
  * @param causes for the number of each delivery, the number of the step that sent its message
- * @param parks for each site at which a thread has parked, the number of the first such step
+ * @param parks where threads have parked; under a {@link ParkTranslation}, the original stops that were repeated
  * @param counts the number of steps of each kind, including those within {@code heal}
  * @param elections the number of elections that produced a leader, after the first
  * @param shutdowns how often an added node shut itself down although its removal was not requested, which is no crash
@@ -51,7 +52,7 @@ public record Episode(
         ClusterShape shape,
         List<Line> lines,
         Map<Integer, Integer> causes,
-        Map<String, Integer> parks,
+        List<Park> parks,
         Map<StepKind, Long> counts,
         int elections,
         int shutdowns,
@@ -74,6 +75,9 @@ public record Episode(
 
     /** An event in the given step, as a clause such as {@code n2 became the leader of term 3}. */
     public record Milestone(int step, String clause) {}
+
+    /** A thread that has parked in the given step. */
+    public record Park(int step, Preemption.Stop stop) {}
 
     /**
      * A step that could not be completed. The cause may lie in the system, in the harness or in the machine.
@@ -128,6 +132,18 @@ public record Episode(
                                         .anyMatch(operation -> operation.f().equals("grant")))
                 : SteppedClients.isCheckable(history);
         return checkable ? Optional.of(shape.kind().workload()) : Optional.empty();
+    }
+
+    /** Returns whether a thread has parked at each place at which one did in the first steps of another episode. */
+    public boolean parkedLike(Episode original, int lastStep) {
+        List<Preemption.Arrival> unmatched = new ArrayList<>();
+        parks.forEach(park -> unmatched.add(park.stop().arrival()));
+        for (Park park : original.parks) {
+            if (park.step() <= lastStep && !unmatched.remove(park.stop().arrival())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns the steps that applied. */

@@ -5,6 +5,7 @@ import io.schism.checkers.SystemFailure;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.explore.internal.process.Preemption;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
@@ -30,7 +31,7 @@ final class EpisodeLog {
 
     final List<Line> lines = new ArrayList<>();
     final Map<Integer, Integer> causes = new HashMap<>();
-    final Map<String, Integer> parks = new HashMap<>();
+    final List<Episode.Park> parks = new ArrayList<>();
     final List<RaftEvent> trace = new ArrayList<>();
     final List<RoleChange> roles = new ArrayList<>();
     final List<Episode.Milestone> milestones = new ArrayList<>();
@@ -117,9 +118,8 @@ final class EpisodeLog {
     }
 
     /** Records that a thread has stopped at a site. */
-    void parked(String site) {
-        parks.putIfAbsent(site, step);
-        reacted("parks at " + site);
+    void parked(Preemption.Stop stop) {
+        parks.add(new Episode.Park(step, stop));
     }
 
     /** Records the delivery of a message. */

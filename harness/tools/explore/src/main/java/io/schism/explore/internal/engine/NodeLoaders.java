@@ -34,7 +34,7 @@ final class NodeLoaders implements AutoCloseable {
         return ofEpisode.get(ofEpisode.size() - 1);
     }
 
-    private static RewritingLoader create(EmbeddedServers servers) {
+    static RewritingLoader create(EmbeddedServers servers) {
         return new RewritingLoader(servers.nodeClass(), servers.classPath(), servers.preemptedClasses());
     }
 

@@ -12,6 +12,7 @@ import io.schism.explore.internal.schedule.StepKind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,9 @@ final class NodeThreads {
 
     /** See {@link Stepper#parkWhere}. */
     @Nullable Function<SteppedNode, Preemption.Chooser> choosers;
+
+    /** Set if the steps name the sites of another build. */
+    @Nullable ParkTranslation translation;
 
     NodeThreads(SteppedCluster cluster) {
         this.cluster = cluster;
@@ -43,7 +47,11 @@ final class NodeThreads {
             return resume(node, step.subject());
         }
         return node.process instanceof VirtualProcess process
-                && process.preemption().arm(step.subject(), step.option("skip"));
+                && process.preemption().arm(step.subject(), trapFor(node, step.subject(), step.option("skip")));
+    }
+
+    private Preemption.Trap trapFor(SteppedNode node, String site, int skip) {
+        return translation == null ? new Preemption.Trap(site, skip) : translation.trapFor(node.name(), site, skip);
     }
 
     /** Resumes all threads of a node, and parks none for the rest of the step. */
@@ -93,13 +101,18 @@ final class NodeThreads {
 
     private void recordStops(SteppedNode node, VirtualProcess process) {
         for (Preemption.Stop stop : process.preemption().takeStops()) {
-            String source = " (" + stop.source() + ")";
-            stop.chosenAfter()
-                    .ifPresent(skip -> cluster.log.insert(ScheduleStep.of(StepKind.PARK, node.name())
-                            .with(stop.site() + (skip == 0 ? "" : " skip=" + skip) + source)));
+            String source = " (" + stop.arrival().source() + ")";
+            if (stop.chosen()) {
+                cluster.log.insert(ScheduleStep.of(StepKind.PARK, node.name())
+                        .with(stop.name() + (stop.skip() == 0 ? "" : " skip=" + stop.skip()) + source));
+            }
+            Optional<Preemption.Stop> recorded =
+                    translation == null ? Optional.of(stop) : translation.originalOf(node.name(), stop);
+            recorded.ifPresent(cluster.log::parked);
             // The recording has no line number, so that it holds for another build.
-            cluster.log.parked(stop.site());
-            cluster.log.milestone("a thread of " + node.name() + " was parked at " + stop.site() + source);
+            cluster.log.reacted("parks at " + stop.name());
+            cluster.log.milestone("a thread of " + node.name() + " was parked at "
+                    + stop.arrival().site() + source);
         }
     }
 

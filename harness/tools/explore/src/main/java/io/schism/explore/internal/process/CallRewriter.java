@@ -142,6 +142,16 @@ final class CallRewriter {
         }
     }
 
+    /** Returns a new marker for the class with an internal name, or null if its threads are never parked. */
+    @Nullable SiteMarker siteMarker(String type) {
+        return isPreempted(type) ? new SiteMarker(type, this::isPreempted, this::isVolatile) : null;
+    }
+
+    /** Returns whether a method with these flags is rewritten to enter its monitor itself. */
+    static boolean locks(int access) {
+        return (access & Opcodes.ACC_SYNCHRONIZED) != 0 && (access & Opcodes.ACC_NATIVE) == 0;
+    }
+
     private boolean isPreempted(String type) {
         return preempted.stream().anyMatch(type::startsWith);
     }
@@ -194,9 +204,7 @@ final class CallRewriter {
         public void visit(
                 int version, int access, String name, String signature, @Nullable String parent, String[] interfaces) {
             className = name;
-            sites = isPreempted(name)
-                    ? new SiteMarker(name, CallRewriter.this::isPreempted, CallRewriter.this::isVolatile)
-                    : null;
+            sites = siteMarker(name);
             this.version = version & 0xFFFF;
             super.visit(version, access, name, signature, parent == null ? null : substitute(parent), interfaces);
         }
@@ -204,7 +212,7 @@ final class CallRewriter {
         @Override
         public MethodVisitor visitMethod(
                 int access, String name, String descriptor, String signature, String[] exceptions) {
-            boolean locks = (access & Opcodes.ACC_SYNCHRONIZED) != 0 && (access & Opcodes.ACC_NATIVE) == 0;
+            boolean locks = locks(access);
             MethodVisitor next = new Calls(
                     super.visitMethod(
                             locks ? access & ~Opcodes.ACC_SYNCHRONIZED : access,

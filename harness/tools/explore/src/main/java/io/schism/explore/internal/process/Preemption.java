@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +40,8 @@ public final class Preemption {
             "java\\.(io\\.|nio\\.|lang\\.(ClassLoader|StringBuffer|Throwable)|util\\.(logging\\.|Hashtable|Vector"
                     + "|Collections\\$Synchronized|concurrent\\.(ConcurrentHashMap|CopyOnWrite|\\w*Blocking|DelayQueue)))");
 
-    /** How many more arrivals to pass over, by site. */
-    private final Map<String, Integer> armed = new HashMap<>();
+    /** The traps that no strand has parked at yet, by the name that the schedule gives their site. */
+    private final Map<String, Armed> armed = new LinkedHashMap<>();
 
     private final Map<String, Integer> arrivalsInStep = new HashMap<>();
     private final Map<Strand, String> parked = new LinkedHashMap<>();
@@ -59,18 +58,50 @@ public final class Preemption {
     }
 
     /**
+     * A strand at a site.
+     *
+     * @param stack its frames, innermost first
+     */
+    public record Arrival(String site, List<StackTraceElement> stack) {
+
+        /** Returns the file and the line, such as {@code Server.java:12}. */
+        public String source() {
+            StackTraceElement top = stack.get(0);
+            return top.getLineNumber() > 0 ? top.getFileName() + ":" + top.getLineNumber() : "unknown";
+        }
+    }
+
+    /**
+     * Where to park a strand.
+     *
+     * @param skip how many arrivals to pass over
+     * @param counts rejects the arrivals that are neither parked nor counted
+     */
+    public record Trap(String site, int skip, Predicate<Arrival> counts) {
+
+        /** Creates a trap that counts every arrival. */
+        public Trap(String site, int skip) {
+            this(site, skip, arrival -> true);
+        }
+    }
+
+    /**
      * A strand has been parked.
      *
-     * @param source the file and the line, such as {@code Server.java:12}
-     * @param chosenAfter if the site was not armed: how many arrivals at it preceded this one in the step
+     * @param name the name of the site in the schedule, which may be that of another build
+     * @param chosen whether a {@link Chooser} parked it, although the site was not armed
+     * @param skip how many arrivals were passed over since the site was armed or, if it was chosen, in the step
+     * @param skipped those arrivals; empty if it was chosen, because walking every stack would take too long
      */
-    public record Stop(String site, String source, OptionalInt chosenAfter) {}
+    public record Stop(String name, Arrival arrival, boolean chosen, int skip, List<Arrival> skipped) {}
+
+    private record Armed(String name, Trap trap, List<Arrival> skipped) {}
 
     Preemption() {}
 
-    /** Parks a strand at a site after passing over some arrivals. Returns false if the site is already armed. */
-    public boolean arm(String site, int skip) {
-        return armed.putIfAbsent(site, skip) == null;
+    /** Sets a trap under the name that the schedule gives its site. Returns false if that name is already armed. */
+    public boolean arm(String name, Trap trap) {
+        return armed.putIfAbsent(name, new Armed(name, trap, new ArrayList<>())) == null;
     }
 
     /** Begins a step, in which a strand also parks at any site that the chooser accepts. */
@@ -153,41 +184,64 @@ public final class Preemption {
 
     private void arrive(Strand strand, String site, double weight) {
         strand.passedSite();
-        if (!armed.isEmpty() && armed.containsKey(site)) {
-            if (armed.merge(site, -1, Integer::sum) < 0) {
-                park(strand, site, OptionalInt.empty());
-            }
-        } else if (chooser != null && parked.size() < MAX_CHOSEN) {
+        boolean trapped = !armed.isEmpty() && checkTraps(strand, site);
+        if (!trapped && chooser != null && parked.size() < MAX_CHOSEN) {
             int earlier = arrivalsInStep.merge(site, 1, Integer::sum) - 1;
             if (weight > 0
                     && earlier <= MAX_CHOSEN_SKIP
                     && chooser.parksAt(
                             site, anyShared(strand.monitors) || anyShared(strand.locks) ? weight * UNDER_LOCK : weight)
                     && !parked.containsValue(site)) {
-                park(strand, site, OptionalInt.of(earlier));
+                park(strand, new Stop(site, arrivalAt(site), true, earlier, List.of()));
             }
         }
     }
 
-    private void park(Strand strand, String site, OptionalInt chosenAfter) {
-        List<StackFrame> frames = StackWalker.getInstance()
-                .walk(all -> all.dropWhile(frame -> frame.getClassName().equals(Preemption.class.getName()))
-                        .toList());
-        if (strand.process.unwinding() || frames.stream().anyMatch(Preemption::mustNotBlock)) {
+    /** Counts or parks a strand that has arrived at a site, and returns whether the site has a trap. */
+    private boolean checkTraps(Strand strand, String site) {
+        for (Armed candidate : armed.values()) {
+            if (candidate.trap().site().equals(site)) {
+                arriveAtTrap(strand, candidate, arrivalAt(site));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void arriveAtTrap(Strand strand, Armed reached, Arrival arrival) {
+        Trap trap = reached.trap();
+        if (!trap.counts().test(arrival)) {
             return;
         }
-        StackFrame top = frames.get(0);
-        armed.remove(site);
-        parked.put(strand, site);
-        stops.add(new Stop(
+        if (reached.skipped().size() < trap.skip()) {
+            reached.skipped().add(arrival);
+        } else {
+            park(strand, new Stop(reached.name(), arrival, false, trap.skip(), reached.skipped()));
+        }
+    }
+
+    private static Arrival arrivalAt(String site) {
+        return new Arrival(
                 site,
-                top.getLineNumber() > 0 ? top.getFileName() + ":" + top.getLineNumber() : "unknown",
-                chosenAfter));
+                StackWalker.getInstance()
+                        .walk(all -> all.dropWhile(frame -> frame.getClassName().equals(Preemption.class.getName()))
+                                .takeWhile(frame -> !frame.getClassName().equals(Carrier.class.getName()))
+                                .map(StackFrame::toStackTraceElement)
+                                .toList()));
+    }
+
+    private void park(Strand strand, Stop stop) {
+        if (strand.process.unwinding() || stop.arrival().stack().stream().anyMatch(Preemption::mustNotBlock)) {
+            return;
+        }
+        armed.remove(stop.name());
+        parked.put(strand, stop.name());
+        stops.add(stop);
         strand.awaitUninterruptibly(() -> !parked.containsKey(strand));
     }
 
     /** The scheduler runs the library's code when it evaluates the condition of a waiting strand. */
-    private static boolean mustNotBlock(StackFrame frame) {
+    private static boolean mustNotBlock(StackTraceElement frame) {
         return frame.getMethodName().equals("<clinit>")
                 || frame.getClassName().equals(VirtualProcess.class.getName())
                 || LOCKING.matcher(frame.getClassName()).lookingAt();

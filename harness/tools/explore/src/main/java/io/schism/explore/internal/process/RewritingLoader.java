@@ -13,6 +13,7 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.stream.Stream;
@@ -85,6 +86,20 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
     public RewritingLoader(Class<?> nodeClass, List<Path> classPath, List<String> preempted) {
         super("lock-step", getPlatformClassLoader());
         library = LIBRARIES.computeIfAbsent(new Source(nodeClass, classPath, preempted), Library::new);
+    }
+
+    CallRewriter rewriter() {
+        return library.rewriter;
+    }
+
+    /** Returns a class as it was compiled. */
+    Optional<byte[]> classFile(String internalName) {
+        return library.classFile(internalName);
+    }
+
+    /** Returns the internal names of the classes that any loader of this build has been asked for. */
+    Set<String> loadedClasses() {
+        return library.rewritten.keySet();
     }
 
     /** Closes a resource with this loader, because a static field may hold it beyond the end of its process. */

@@ -14,8 +14,8 @@ import org.objectweb.asm.Type;
  * Inserts the calls of {@link Preemption} into the methods of one class.
  *
  * <p>A site is named {@code Class.method:operation}, where the operation is {@code synchronized}, a volatile field or a
- * called method. Repetitions get {@code #2}, {@code #3} and so on. A name thus survives changes to other methods, and
- * most changes to its own.
+ * called method. Repetitions get {@code #2}, {@code #3} and so on. A name thus survives changes to other
+ * methods. A {@link SiteAlignment} translates it after other changes.
  */
 final class SiteMarker {
     private static final String PREEMPTION = Type.getInternalName(Preemption.class);

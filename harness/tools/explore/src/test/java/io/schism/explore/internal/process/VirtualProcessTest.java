@@ -141,7 +141,7 @@ class VirtualProcessTest {
         VirtualProcess process = start("retries");
         assertThat(afterOneSecond(process)).isEmpty();
 
-        process.preemption().arm("Programs.retries:set", 0);
+        process.preemption().arm("set", new Preemption.Trap("Programs.retries:set", 0));
         syncsProceed = true;
         assertThat(afterOneSecond(process)).isEmpty();
 
