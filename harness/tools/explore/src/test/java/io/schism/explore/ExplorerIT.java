@@ -59,6 +59,13 @@ class ExplorerIT {
     }
 
     @Test
+    void isUnknownWhenOnlyTheTestedBuildGetsStuck() {
+        assertThatThrownBy(oneEpisode(NodeIsolation.ON_FAILURE, "restless").against("target/test-classes")::explore)
+                .hasMessageStartingWith("UNKNOWN")
+                .hasMessageContainingAll("stuck in step", "inconclusive-1.schedule");
+    }
+
+    @Test
     void losesUnsyncedWritesWithoutADecoderOfLogFiles() throws IOException {
 
         Path schedule = Files.writeString(

@@ -180,7 +180,7 @@ final class ThreadStates implements AutoCloseable {
     }
 
     private String describe(Task thread) {
-        String name = "thread " + thread.id + " (" + read(thread, "comm") + ")";
+        String name = "thread " + thread.id;
         char state = state(thread);
         int call = currentCall(thread);
         if (state == RUNNABLE) {

@@ -10,6 +10,7 @@ import io.schism.cli.spi.console.ProgressLine;
 import io.schism.cli.spi.console.TestOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.Exploration;
+import io.schism.explore.internal.run.InconclusiveEpisodes;
 import io.schism.explore.internal.run.Investigation;
 import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.run.SavedSchedule;
@@ -55,6 +56,9 @@ import picocli.CommandLine.Spec;
         footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
 @HelpPosition(group = HelpPosition.Group.START, value = 15)
 public final class ExploreCommand extends LockStepCommand {
+
+    private static final int MAX_INCONCLUSIVE_SHOWN = 3;
+
     private static final int SEED_BOUND = 1_000_000;
 
     private static final Duration DEFAULT_TIME_LIMIT = Duration.ofSeconds(60);
@@ -169,6 +173,7 @@ public final class ExploreCommand extends LockStepCommand {
             row("unknown", Formats.count(result.unconfirmed(), "failure") + " could not be confirmed");
         }
 
+        printInconclusive(result.inconclusive());
         printCounts("accepted", result.accepted(), "episode");
         for (Decision decision : outcome.verdict().rejected()) {
             row("id", decision.id() + "  " + decision.failure().name());
@@ -280,6 +285,17 @@ public final class ExploreCommand extends LockStepCommand {
         row("skipped", String.join("; ", missed));
     }
 
+    private void printInconclusive(InconclusiveEpisodes.Summary inconclusive) {
+        if (!inconclusive.saved().isEmpty()) {
+            row(
+                    "partial",
+                    Formats.count(inconclusive.episodes(), "episode") + " and "
+                            + Formats.count(inconclusive.replays() + inconclusive.onReference(), "replay")
+                            + " could not be checked to the end");
+            inconclusive.saved().stream().limit(MAX_INCONCLUSIVE_SHOWN).forEach(saved -> row("", saved.describe()));
+        }
+    }
+
     private void printCounts(String label, Map<String, Long> counts, String noun) {
         if (!counts.isEmpty()) {
             row(
@@ -308,6 +324,7 @@ public final class ExploreCommand extends LockStepCommand {
 
             Map<String, Long> accepted,
             int unconfirmed,
+            InconclusiveEpisodes.Summary inconclusive,
             @Nullable String disksUnsupportedReason,
             List<String> skipped,
             List<Decision> rejected,
@@ -337,6 +354,7 @@ public final class ExploreCommand extends LockStepCommand {
                     result.totals().cases(),
                     result.accepted(),
                     result.unconfirmed(),
+                    result.inconclusive(),
                     result.disksUnsupportedReason().orElse(null),
                     result.skipped(),
                     outcome.verdict().rejected(),

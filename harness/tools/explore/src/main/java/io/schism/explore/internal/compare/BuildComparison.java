@@ -1,6 +1,5 @@
 package io.schism.explore.internal.compare;
 
-import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -195,8 +194,8 @@ public final class BuildComparison {
 
     /** Lets the reference play an episode with the same random choices, which is a trial for every suspect. */
     private void compareEpisode(int index, Episode episode, Deadline deadline) throws IOException {
-        Optional<Episode> control = reference.run(source, index, deadline).filter(BuildComparison::isConclusive);
-        if (control.isEmpty() || !isConclusive(episode)) {
+        Optional<Episode> control = reference.run(source, index, deadline).filter(Episode::conclusive);
+        if (control.isEmpty() || !episode.conclusive()) {
             return;
         }
         Map<Symptom, Hit> ofBuild = catalog.symptomsIn(episode);
@@ -206,10 +205,6 @@ public final class BuildComparison {
             boolean renamed = hit != null && suspect.seenOnReference() && Reference.hasCounterpart(control.get(), hit);
             suspect.addEpisode(hit != null, renamed || ofReference.containsKey(symptom));
         });
-    }
-
-    private static boolean isConclusive(Episode episode) {
-        return episode.stuck().isEmpty() && episode.result().verdict() != Verdict.UNKNOWN;
     }
 
     /** Makes one attempt to find a symptom on the reference that it has not shown. The suspects take turns. */
@@ -234,7 +229,7 @@ public final class BuildComparison {
         Mutation mutation = Mutation.of(example, suspect.mutations(), random);
         ReplayScript script = mutation.script(source);
         Optional<Episode> control =
-                reference.run(example.episode(), script, limits.evidence()).filter(BuildComparison::isConclusive);
+                reference.run(example.episode(), script, limits.evidence()).filter(Episode::conclusive);
         suspect.countMutation();
         int length = mutation.prefix().size();
         boolean followed = control.isPresent()
@@ -242,7 +237,7 @@ public final class BuildComparison {
                 && control.get().parkedLike(example.episode(), length);
         if (followed && !suspect.seenOnReference() && !suspect.awaitsReference()) {
             tested.run(shape, mutation.script(source), limits.evidence())
-                    .filter(BuildComparison::isConclusive)
+                    .filter(Episode::conclusive)
                     .ifPresent(trial ->
                             suspect.addMutation(catalog.symptomsIn(trial).containsKey(suspect.symptom())));
         }

@@ -4,7 +4,6 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.LockStep;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
@@ -55,8 +54,7 @@ public final class Reference implements AutoCloseable {
             boolean brokenRule = hit.failure().checker().equals(ProtocolReport.NAME);
             return script.appliedThrough(hit.step())
                     && episode.parkedLike(hit.episode(), hit.step())
-                    && episode.stuck().isEmpty()
-                    && episode.result().verdict() != Verdict.UNKNOWN
+                    && episode.conclusive()
                     && (!brokenRule
                             || episode.protocol().notChecked().size()
                                     <= hit.episode().protocol().notChecked().size());
@@ -102,10 +100,10 @@ public final class Reference implements AutoCloseable {
     public void open(int voters) throws IOException {
         if (!build.unchanged()) {
             pool.open(Optional.of(pool.servers(defaults)));
-            Episode first = observed(() -> pool.run(
+            Episode first = run(
                             new ClusterShape(voters, 0, false, defaults),
                             Stepper.Script.of(List.of(ScheduleStep.of(StepKind.HEAL))),
-                            () -> true))
+                            () -> true)
                     .orElseThrow();
             if (first.stuck().isPresent()) {
                 throw new IOException(
@@ -152,6 +150,11 @@ public final class Reference implements AutoCloseable {
         alignment = ParkTranslation.align(testedBuild.servers(defaults), pool.servers(defaults));
     }
 
+    /** See {@link EpisodePool#onStuck}. */
+    public void onStuck(Consumer<Episode> listener) {
+        pool.onStuck(listener);
+    }
+
     /** Sets the receiver of every later episode. */
     void observe(Consumer<Episode> receiver) {
         observer = receiver;
@@ -179,7 +182,7 @@ public final class Reference implements AutoCloseable {
 
     Outcome replay(Episode episode) throws IOException {
         Outcome outcome = play(episode, ReplayScript.exact(episode.steps(), 0));
-        boolean agrees = episode.stuck().isEmpty() && outcome.violations().containsAll(episode.violations());
+        boolean agrees = episode.conclusive() && outcome.violations().containsAll(episode.violations());
         boolean skipsUnseen = episode.parks().stream()
                 .anyMatch(park -> park.stop().skipped().size() < park.stop().skip());
         if (tested.isEmpty()
@@ -202,10 +205,9 @@ public final class Reference implements AutoCloseable {
     }
 
     Optional<Episode> run(Episode original, Stepper.Script script, BooleanSupplier proceed) throws IOException {
-        return run(
-                original.shape(),
-                alignment.isPresent() ? new ParkTranslation(alignment.get(), original, script) : script,
-                proceed);
+        Stepper.Script translated =
+                alignment.isPresent() ? new ParkTranslation(alignment.get(), original, script) : script;
+        return run(original.shape(), translated, proceed);
     }
 
     Optional<Episode> run(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed) throws IOException {

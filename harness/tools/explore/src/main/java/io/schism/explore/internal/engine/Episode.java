@@ -4,6 +4,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -144,6 +145,17 @@ public record Episode(
             }
         }
         return true;
+    }
+
+    /** Returns why the episode proves nothing beyond its violations: it got stuck, or a checker reached no verdict. */
+    public Optional<String> inconclusiveReason() {
+        return stuck.map(Stuck::describe)
+                .or(() -> result.verdict() == Verdict.UNKNOWN ? Optional.of(result.reason()) : Optional.empty());
+    }
+
+    /** Returns whether there is no {@link #inconclusiveReason}. */
+    public boolean conclusive() {
+        return inconclusiveReason().isEmpty();
     }
 
     /** Returns the steps that applied. */

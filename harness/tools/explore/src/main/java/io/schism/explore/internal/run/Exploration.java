@@ -87,6 +87,7 @@ public final class Exploration {
             Optional<ReferenceComparison> comparison,
             Map<String, Long> accepted,
             int unconfirmed,
+            InconclusiveEpisodes.Summary inconclusive,
             List<String> missingFeatures,
             Optional<String> disksUnsupportedReason,
             List<String> skipped) {}
@@ -136,7 +137,12 @@ public final class Exploration {
         requireExtraSteps(pool, variants.usual());
         LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.usual());
         run.storeTest(options);
-        FailureSearch failures = new FailureSearch(target, options, pool, run, progress, sought);
+        Optional<Reference> compared = Optional.ofNullable(reference)
+                .filter(other ->
+                        !seeksOld && !(sought.isPresent() && other.build().unchanged()));
+        InconclusiveEpisodes inconclusive = new InconclusiveEpisodes(
+                pool, compared, run, progress, options.timeLimit().plus(options.shrinkLimit()));
+        FailureSearch failures = new FailureSearch(target, options, pool, run, progress, inconclusive, sought);
         Optional<String> problem = Optional.empty();
         // Closing the pool frees the nodes' memory, which concluding may need.
         try (pool;
@@ -144,13 +150,12 @@ public final class Exploration {
             pool.open(Optional.of(pool.servers(variants.usual())));
             RandomSearch search = new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual()));
             search.focusOn(options.focus());
-            if (reference == null
-                    || seeksOld
-                    || (sought.isPresent() && reference.build().unchanged())) {
+            if (compared.isEmpty()) {
                 failures.searchAlone(search, variants);
             } else {
-                failures.searchAgainst(reference, search, variants);
+                failures.searchAgainst(compared.get(), search, variants);
             }
+            inconclusive.finish(failures.found().isEmpty());
             pool.unmodeledFile()
                     .ifPresent(file -> skipped.add("power failures for files that bypass the disk model, such as "
                             + CrashReport.printable(file)));
@@ -166,6 +171,7 @@ public final class Exploration {
                 failures.listing().map(FailureListing::comparison),
                 failures.accepted(),
                 failures.unconfirmed().size(),
+                inconclusive.summary(),
                 StoreLimits.missing(pool.servers(variants.usual())),
                 pool.disksUnsupportedReason(),
                 skipped);
@@ -247,15 +253,20 @@ public final class Exploration {
         Optional<String> doubt = problem.or(() -> missingReference)
                 .or(() -> failures.unconfirmed().stream().findFirst())
                 .or(() -> failures.listing().flatMap(FailureListing::doubt))
-                .or(totals::undecided)
+                .or(failures.inconclusive()::doubt)
                 .or(() -> sought.map(
                         guarantee -> "the search looked only for violations of " + guarantee + ", and found none"))
                 .or(() -> progress.stopped()
                         ? Optional.of("the search was stopped before its time limit")
                         : Optional.empty());
+        InconclusiveEpisodes.Summary inconclusive = failures.inconclusive().summary();
         String summary = "no " + (accepted.isEmpty() && !hasOld ? "" : "new ") + "violation in "
                 + Formats.count(totals.episodes(), "episode") + ", " + Formats.count(totals.steps(), "step") + " and "
-                + Formats.count(totals.elections(), "election");
+                + Formats.count(totals.elections(), "election")
+                + (inconclusive.episodes() == 0
+                        ? ""
+                        : "; " + Formats.count(inconclusive.episodes(), "episode")
+                                + " could not be checked to the end");
         return CheckResult.of(
                 "search",
                 doubt.isPresent() ? Verdict.UNKNOWN : Verdict.VALID,
@@ -268,6 +279,7 @@ public final class Exploration {
                         totals.steps(StepKind.CRASH, StepKind.POWER),
                         totals.shutdowns(),
                         totals.unsettled(),
+                        inconclusive,
                         totals.cases(),
                         accepted));
     }
@@ -281,6 +293,7 @@ public final class Exploration {
             long restarts,
             long shutdowns,
             long unsettled,
+            InconclusiveEpisodes.Summary inconclusive,
             Map<String, Long> cases,
 
             Map<String, Long> accepted) {}

@@ -45,6 +45,7 @@ final class FailureSearch {
     private final Optional<String> sought;
     private final Deadline running;
     private final Confirmation confirmation;
+    private final InconclusiveEpisodes inconclusive;
     private final Map<String, Long> accepted = new TreeMap<>();
     private Optional<Episode> lastPassed = Optional.empty();
     private Optional<NewFailure> newFailure = Optional.empty();
@@ -63,12 +64,14 @@ final class FailureSearch {
             EpisodePool pool,
             LockStepRun run,
             SearchProgress progress,
+            InconclusiveEpisodes inconclusive,
             Optional<String> sought) {
         this.target = target;
         this.options = options;
         this.pool = pool;
         this.run = run;
         this.progress = progress;
+        this.inconclusive = inconclusive;
         this.sought = sought;
         running = new Deadline(() -> !progress.stopped());
         confirmation = new Confirmation(pool, run, running);
@@ -144,10 +147,11 @@ final class FailureSearch {
     }
 
     /** Counts an episode, and returns its violations that are sought and that the baseline does not accept. */
-    private List<Occurrence> count(Episode episode) {
+    private List<Occurrence> count(Episode episode) throws IOException {
         progress.totals().add(episode);
+        inconclusive.add(episode);
         if (episode.result().verdict() != Verdict.INVALID) {
-            lastPassed = Optional.of(episode);
+            lastPassed = episode.conclusive() ? Optional.of(episode) : lastPassed;
             return List.of();
         }
         RunVerdict verdict = run.verdictOf(episode);
@@ -284,6 +288,10 @@ final class FailureSearch {
 
     List<String> unconfirmed() {
         return confirmation.unconfirmed();
+    }
+
+    InconclusiveEpisodes inconclusive() {
+        return inconclusive;
     }
 
     Duration searchTime() {

@@ -264,9 +264,18 @@ final class LockStepRun {
                 writer.write(event);
             }
         }
+        storeNodes(episode, directory.path());
+    }
+
+    /** Writes the logs of an episode's nodes and, if it is stuck, the states of their threads. */
+    static void storeNodes(Episode episode, Path parent) throws IOException {
+        Files.createDirectories(parent);
+        if (episode.stuck().isPresent()) {
+            Files.write(parent.resolve("threads.txt"), episode.stuck().get().threads());
+        }
         for (Map.Entry<Node, String> output : episode.output().entrySet()) {
             Path node = Files.createDirectories(
-                    directory.path().resolve("nodes").resolve(output.getKey().name()));
+                    parent.resolve("nodes").resolve(output.getKey().name()));
             Files.writeString(node.resolve("output.log"), output.getValue());
         }
     }

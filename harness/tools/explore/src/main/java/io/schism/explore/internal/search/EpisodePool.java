@@ -34,6 +34,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Runs episodes of one build in parallel, each on a thread and in a workspace of its own. Thread-safe. */
 public final class EpisodePool implements AutoCloseable {
@@ -49,6 +50,7 @@ public final class EpisodePool implements AutoCloseable {
     private Optional<String> disksUnsupportedReason = Optional.empty();
     private volatile ClassLoading loading = ClassLoading.WARM;
     private volatile boolean closed;
+    private volatile Consumer<Episode> stuckListener = episode -> {};
 
     /** How many episodes in a row have started with a nearly full heap. */
     private final AtomicInteger episodesUnderPressure = new AtomicInteger();
@@ -176,6 +178,11 @@ public final class EpisodePool implements AutoCloseable {
         workspaces.values().forEach(Workspace::renewClasses);
     }
 
+    /** Sets the receiver of every later episode that gets stuck. It is called on the episode's thread. */
+    public void onStuck(Consumer<Episode> listener) {
+        stuckListener = listener;
+    }
+
     /** Gives every later episode fresh classes. */
     public void stopSharingClasses() {
         loading = ClassLoading.FRESH;
@@ -217,7 +224,11 @@ public final class EpisodePool implements AutoCloseable {
         checkHeap();
         Workspace workspace = Objects.requireNonNull(workspaces.get(Thread.currentThread()));
         try {
-            return Optional.of(Stepper.run(servers(shape.settings()), shape, workspace, script, classes, wanted));
+            Episode episode = Stepper.run(servers(shape.settings()), shape, workspace, script, classes, wanted);
+            if (episode.stuck().isPresent()) {
+                stuckListener.accept(episode);
+            }
+            return Optional.of(episode);
         } catch (CancellationException abandoned) {
             return Optional.empty();
         }

@@ -1,7 +1,6 @@
 package io.schism.explore.internal.search;
 
 import io.schism.checkers.Guarantee;
-import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.StepKind;
@@ -27,7 +26,6 @@ public final class SearchTotals {
     private long sharedClockEpisodes;
     private long partlyChecked;
     private Optional<String> firstGap = Optional.empty();
-    private Optional<String> undecided = Optional.empty();
 
     /** Adds an episode. */
     public synchronized void add(Episode episode) {
@@ -52,9 +50,6 @@ public final class SearchTotals {
         if (!protocol.notChecked().isEmpty()) {
             partlyChecked++;
             firstGap = firstGap.or(() -> protocol.notChecked().stream().findFirst());
-        }
-        if (episode.result().verdict() == Verdict.UNKNOWN || episode.stuck().isPresent()) {
-            undecided = undecided.or(() -> Optional.of(episode.result().reason()));
         }
     }
 
@@ -123,10 +118,5 @@ public final class SearchTotals {
     /** Returns the reason of the first such episode. */
     public synchronized Optional<String> firstGap() {
         return firstGap;
-    }
-
-    /** Returns why a checker could not decide an episode, if that ever happened. */
-    public synchronized Optional<String> undecided() {
-        return undecided;
     }
 }

@@ -1,0 +1,107 @@
+package io.schism.explore.internal.compare;
+
+import io.schism.api.spi.process.CrashReport;
+import io.schism.core.spi.verdict.StatusRule;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.search.Deadline;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.results.Comparison;
+import io.schism.results.Status;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** Gathers the evidence on whether the tested build is the cause of inconclusive episodes. Not thread-safe. */
+public final class InconclusiveTrials {
+
+    /** If this many replays in a row are conclusive, the machine or an earlier episode was the likely cause. */
+    private static final int REPLAYS = 3;
+
+    private static final int MAX_SEEDS = 8;
+
+    private final EpisodePool tested;
+    private final Optional<Reference> reference;
+    private final Deadline running;
+
+    /** The {@linkplain #causeOf causes} of the reference's inconclusive replays. */
+    private final Set<String> onReference = new HashSet<>();
+
+    private int ordinals;
+
+    /**
+     * Creates the trials for open builds.
+     *
+     * @param running passes only if the run is stopped
+     */
+    public InconclusiveTrials(EpisodePool tested, Optional<Reference> reference, Deadline running) {
+        this.tested = tested;
+        this.reference = reference;
+        this.running = running;
+    }
+
+    /**
+     * Compares the builds on the steps of an inconclusive episode.
+     *
+     * @param budget limits the trials with other random numbers, but not the first replays
+     * @return empty if the tested build completes those steps when it replays them
+     */
+    public Optional<Comparison> compare(Episode episode, Deadline budget) throws IOException {
+        if (reference.isEmpty()) {
+            return recurs(episode) ? Optional.of(new Comparison.NoReference()) : Optional.empty();
+        } else if (reference.get().build().unchanged()) {
+            return Optional.of(new Comparison.SameBuild());
+        }
+        int length = episode.lines().size();
+        Reference.Outcome replay = reference.get().replay(episode);
+        if (sharesCause(replay.episode(), episode) && replay.episode().lines().size() == length) {
+            return Optional.of(new Comparison.Reproduced());
+        } else if (!recurs(episode)) {
+            return Optional.empty();
+        }
+        // If the reference has completed these very steps, what it does in others is no excuse.
+        boolean followed =
+                replay.script().appliedThrough(length) && replay.episode().parkedLike(episode, length);
+        return Optional.of(sample(episode, !followed && onReference.contains(causeOf(episode)), budget));
+    }
+
+    private boolean recurs(Episode episode) throws IOException {
+        for (int i = 0; i < REPLAYS; i++) {
+            if (tested.runFresh(episode.shape(), Stepper.Script.of(episode.steps()), running)
+                    .filter(Episode::conclusive)
+                    .isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Comparison sample(Episode episode, boolean seenOnReference, Deadline budget) throws IOException {
+        Sample sample = Sample.empty(++ordinals);
+        for (int seed = 1;
+                seed <= MAX_SEEDS && StatusRule.of(sample.toComparison(seenOnReference)) == Status.UNDECIDED;
+                seed++) {
+            Optional<Episode> control =
+                    reference.orElseThrow().run(episode, ReplayScript.lenient(episode.steps(), seed), budget);
+            Optional<Episode> trial = tested.run(episode.shape(), ReplayScript.lenient(episode.steps(), seed), budget);
+            if (control.isEmpty() || trial.isEmpty()) {
+                break;
+            }
+            sample = sample.plus(!trial.get().conclusive(), sharesCause(control.get(), episode));
+        }
+        return sample.toComparison(seenOnReference);
+    }
+
+    private boolean sharesCause(Episode ofReference, Episode ofTested) {
+        if (ofReference.conclusive()) {
+            return false;
+        }
+        onReference.add(causeOf(ofReference));
+        return causeOf(ofReference).equals(causeOf(ofTested));
+    }
+
+    private static String causeOf(Episode inconclusive) {
+        return CrashReport.withoutValues(inconclusive.inconclusiveReason().orElseThrow());
+    }
+}
