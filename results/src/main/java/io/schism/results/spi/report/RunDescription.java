@@ -70,7 +70,9 @@ final class RunDescription {
                 .forEach((family, faults) -> sentences.add(unverified(family, faults)));
         run.faults().stream()
                 .filter(fault -> !fault.problem().isEmpty())
-                .map(fault -> "Fault " + fault.id() + " (" + fault.name() + ") had a problem: " + fault.problem() + ".")
+                .map(fault -> "Fault " + fault.id() + " (" + fault.name() + ") "
+                        + (fault.healed() == null ? "" : "was healed in the end, but ") + "had a problem: "
+                        + fault.problem() + ".")
                 .forEach(sentences::add);
         if (sentences.size() > MAX_FAULT_CAVEATS) {
             int omitted = sentences.size() - MAX_FAULT_CAVEATS;
