@@ -1,20 +1,15 @@
 package io.schism.checkers.spi;
 
-import io.schism.checkers.UsageException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Formats numbers, durations and tables for messages and reports, and parses sizes. Thread-safe. */
+/** Formats numbers, durations and tables for messages and reports. Thread-safe. */
 public final class Formats {
-    private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB");
-    private static final Pattern SIZE = Pattern.compile("(\\d{1,6}(?:\\.\\d{1,3})?) ?([KMGT])B?");
     private static final double MICRO = 1e3;
     private static final double MILLI = 1e6;
     private static final double SECOND = 1e9;
@@ -119,39 +114,6 @@ public final class Formats {
 
     private static int width(List<List<String>> lines, int column) {
         return lines.stream().mapToInt(line -> line.get(column).length()).max().orElse(0);
-    }
-
-    /**
-     * Parses the value of an option such as {@code 500MB}, in decimal units, and returns it in bytes.
-     *
-     * @param option the name of the option, for the error message
-     * @throws UsageException if the text is not a size
-     */
-    public static long parseBytes(String option, String text) {
-        if (text.equals("0")) {
-            return 0;
-        }
-        Matcher size = SIZE.matcher(text.toUpperCase(Locale.ROOT));
-        if (!size.matches()) {
-            throw new UsageException(option + " (" + text + ") is not a size; write it as 500MB, 20GB or 1TB");
-        }
-        return new BigDecimal(size.group(1))
-                .scaleByPowerOfTen(3 * ("KMGT".indexOf(size.group(2)) + 1))
-                .longValue();
-    }
-
-    /** Formats a size exactly, in the largest unit that divides it. */
-    public static String exactBytes(long bytes) {
-        if (bytes % 1000 != 0) {
-            return BigDecimal.valueOf(bytes, 3) + "kB";
-        }
-        long amount = bytes;
-        int unit = 0;
-        while (amount != 0 && amount % 1000 == 0 && unit < UNITS.size() - 1) {
-            amount /= 1000;
-            unit++;
-        }
-        return amount == 0 ? "0" : amount + UNITS.get(unit);
     }
 
     /** Escapes one line of text for XML or HTML. Replaces the characters that XML forbids, which a system may return. */

@@ -1,7 +1,7 @@
 package io.schism.results.spec;
 
-import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.input.InputValue;
+import io.schism.nemesis.input.Sizes;
 import io.schism.nemesis.plan.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,8 +48,8 @@ final class ValueTypes {
 
     /** A size in bytes. */
     static final ValueType<Long> SIZE = new Scalar<>(
-            input -> Formats.parseBytes(input.name(), input.text()),
-            bytes -> bytes == 0 ? "0" : Formats.exactBytes(bytes),
+            input -> Sizes.parse(input.name(), input.text()),
+            bytes -> bytes == 0 ? "0" : Sizes.format(bytes),
             numberOr("0|" + AMOUNT + " ?[kKmMgGtT][bB]?"));
 
     static final ValueType<String> PERCENTAGE =

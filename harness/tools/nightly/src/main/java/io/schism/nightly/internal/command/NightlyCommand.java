@@ -1,13 +1,13 @@
 package io.schism.nightly.internal.command;
 
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
 import io.schism.cli.Main;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nemesis.input.Sizes;
 import io.schism.nightly.internal.campaign.Campaign;
 import io.schism.nightly.internal.campaign.MatrixOptions;
 import io.schism.nightly.internal.campaign.PlanOptions;
@@ -168,7 +168,7 @@ public final class NightlyCommand extends Subcommand {
                 runs,
                 name.or(planOptions::campaignName)
                         .orElseGet(() -> CampaignDirectory.dayOf(Instant.now()).toString()));
-        long limit = Formats.parseBytes("--keep", keep);
+        long limit = Sizes.parse("--keep", keep);
         Baseline accepted = baseline.load(plugins(), noSummary || kubernetes.dryRun() ? line -> {} : out::println)
                 .orElse(Baseline.EMPTY);
         MatrixOptions matrix = new MatrixOptions(matrixFile, system, binary, targetName, against);

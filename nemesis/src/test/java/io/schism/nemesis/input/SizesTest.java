@@ -1,4 +1,4 @@
-package io.schism.checkers.spi;
+package io.schism.nemesis.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -12,15 +12,15 @@ class SizesTest {
     @CsvSource({"0, 0", "1GB, 1000000000", "1.5g, 1500000000", "500MB, 500000000", "1.001kB, 1001", "2TB, 2000000000000"
     })
     void readsWhatItFormats(String text, long bytes) {
-        assertThat(Formats.parseBytes("--preload", text)).isEqualTo(bytes);
-        assertThat(Formats.parseBytes("--preload", Formats.exactBytes(bytes))).isEqualTo(bytes);
+        assertThat(Sizes.parse("--preload", text)).isEqualTo(bytes);
+        assertThat(Sizes.parse("--preload", Sizes.format(bytes))).isEqualTo(bytes);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "100", "-1GB", "1GiB", "99999999999999999999GB"})
     void rejectsOtherText(String text) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Formats.parseBytes("--preload", text))
+                .isThrownBy(() -> Sizes.parse("--preload", text))
                 .withMessageStartingWith("--preload (" + text + ") is not a size");
     }
 }
