@@ -165,6 +165,7 @@ public final class Main implements Runnable, Subcommand.Root {
      * {@link #handleExecutionError}.
      */
     private static int execute(ParseResult parsed) {
+        HelpRequests.requireAlone(parsed);
         try {
             return new CommandLine.RunLast().execute(parsed);
         } catch (Error e) {
@@ -215,6 +216,9 @@ public final class Main implements Runnable, Subcommand.Root {
                     .replaceFirst(" is not an? (int|long|double)$", " is not a valid number");
         }
         String argument = unmatched.getUnmatched().get(0);
+        if (argument.matches("-V|--version(=.*)?")) {
+            return HelpRequests.misplacedVersion(e.getCommandLine());
+        }
         boolean command = !e.getCommandLine().getSubcommands().isEmpty();
         if (!command && argument.matches("--plugin(=.*)?")) {
             return "--plugin goes before the command, as in schism --plugin PATH "

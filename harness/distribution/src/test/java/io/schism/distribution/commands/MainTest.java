@@ -2,14 +2,18 @@ package io.schism.distribution.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.UsageException;
 import io.schism.cli.CommandRun;
 import io.schism.cli.Main;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 class MainTest {
     @ParameterizedTest
@@ -33,6 +37,42 @@ class MainTest {
                 .asString()
                 .startsWith("schism: ")
                 .contains("--help");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"test --version 3.7", "explore --version=3.7", "nightly -V", "--version 3.7 test"})
+    void suggestsBinaryInsteadOfVersion(String arguments) {
+        CommandRun run = CommandRun.of(arguments.split(" "));
+
+        assertThat(run.exit()).isEqualTo(64);
+        assertThat(run.err()).contains("use --binary");
+    }
+
+    @Test
+    void noCommandPassesWhenHelpOrVersionReplacesItsWork() {
+        for (String command : Main.commandLine().getSubcommands().keySet()) {
+            assertThat(CommandRun.of(command, "--version", "3.7").exit())
+                    .as(command)
+                    .isEqualTo(64);
+            assertThat(CommandRun.of(command, "-h", "n1,n2").exit()).as(command).isEqualTo(64);
+            assertThat(CommandRun.of(command, "-h").exit()).as(command).isZero();
+        }
+        assertThat(CommandRun.of("test", "--nodes", "3", "--help-all").exit()).isEqualTo(64);
+    }
+
+    @Test
+    void exitsWith64OnlyForUsageException() {
+        assertThat(exitAfter(new UsageException("a mistake"))).isEqualTo(64);
+        assertThat(exitAfter(new IllegalArgumentException("a bug"))).isEqualTo(70);
+    }
+
+    private static int exitAfter(RuntimeException failure) {
+        Runnable command = () -> {
+            throw failure;
+        };
+        return Main.withConventions(new CommandLine(CommandLine.Model.CommandSpec.wrapWithoutInspection(command)))
+                .setErr(new PrintWriter(new StringWriter()))
+                .execute();
     }
 
     @Test

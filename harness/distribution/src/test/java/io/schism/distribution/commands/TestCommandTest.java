@@ -132,7 +132,7 @@ class TestCommandTest {
                         .options())
                 .map(option -> option.longestName().substring(2))
                 .filteredOn(name -> TestKey.named(name).isEmpty())
-                .containsExactlyInAnyOrder("help", "help-all", "version", "json", "live", "baseline", "repeat");
+                .containsExactlyInAnyOrder("help", "help-all", "json", "live", "baseline", "repeat");
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
@@ -14,11 +15,17 @@ import picocli.CommandLine.Spec;
  * <p>A module adds a command by listing a public subclass, annotated with {@link Command} and {@link HelpPosition}, in
  * {@code META-INF/services/io.schism.cli.spi.console.Subcommand}.
  */
-@Command(mixinStandardHelpOptions = true, usageHelpWidth = 110)
+@Command(usageHelpWidth = 110)
 public abstract class Subcommand implements Callable<Integer> {
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     protected CommandSpec spec;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
+    boolean helpRequested;
 
     /** Returns the installed plug-ins, and those of {@code --plugin}. */
     protected final Plugins plugins() {
