@@ -120,9 +120,9 @@ public final class ClusterTest {
      * Checks linearizability against a plain Java class that serves as the sequential specification. Each key is a
      * separate instance.
      *
-     * <p>The public methods of the class are the operations. Their parameters may be {@code long}, {@code int},
-     * {@code boolean} or {@code String}. The class needs a no-argument constructor, {@code equals} and
-     * {@code hashCode}.
+     * <p>The public instance methods of the class are the operations, including inherited ones. They must not be
+     * overloaded, and their parameters may be {@code long}, {@code int}, {@code boolean} or {@code String}. The class
+     * needs a no-argument constructor, {@code equals} and {@code hashCode}.
      *
      * @throws UsageException if the class does not meet these requirements
      */

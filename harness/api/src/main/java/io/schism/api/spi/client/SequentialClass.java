@@ -8,13 +8,9 @@ import io.schism.checkers.model.NotInModelException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * instance.
  */
 final class SequentialClass implements Model {
-    private static final Set<Class<?>> PARAMETER_TYPES = Set.of(long.class, int.class, boolean.class, String.class);
 
     private final Class<?> type;
     private final Constructor<?> constructor;
@@ -49,25 +44,7 @@ final class SequentialClass implements Model {
             throw new UsageException(type.getSimpleName()
                     + " must override equals and hashCode, which the checker uses to compare states");
         }
-        this.methods = Arrays.stream(type.getDeclaredMethods())
-                .filter(method -> Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers()))
-                .filter(method -> !method.isSynthetic()
-                        && !List.of("equals", "hashCode", "toString").contains(method.getName()))
-                .sorted(Comparator.comparing(Method::getName))
-                .toList();
-        if (methods.isEmpty()) {
-            throw new UsageException(
-                    type.getSimpleName() + " declares no public instance methods to use as operations");
-        }
-        for (Method method : methods) {
-            method.setAccessible(true);
-            for (Class<?> argument : method.getParameterTypes()) {
-                if (!PARAMETER_TYPES.contains(argument)) {
-                    throw new UsageException(type.getSimpleName() + "." + method.getName() + " takes a "
-                            + argument.getSimpleName() + "; parameters must be long, int, boolean or String");
-                }
-            }
-        }
+        this.methods = SpecifiedOperations.of(type);
     }
 
     /** Checks whether the class inherits the method from {@link Object} without overriding it. */
