@@ -25,8 +25,11 @@ import com.fasterxml.jackson.databind.util.StdConverter;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -153,16 +156,47 @@ public final class Json {
     }
 
     /**
-     * Reads a file; empty if it is missing or corrupt.
+     * Reads a file; empty if it does not exist.
      *
-     * @throws RunStoreException if it cannot be read
+     * @throws RunStoreException if it is unreadable or damaged; the message names the file
      */
     public static <T> Optional<T> readFile(Path file, Class<T> type) {
-        if (!Files.isRegularFile(file)) {
+        if (isMissing(file)) {
             return Optional.empty();
         }
         try {
-            return read(Files.readString(file), type);
+            return Optional.of(parse(Files.readString(file), type));
+        } catch (JsonProcessingException | CharacterCodingException e) {
+            throw new RunStoreException(file + " is damaged; restore or remove it", e);
+        } catch (IOException e) {
+            throw new RunStoreException("cannot read", file, e);
+        }
+    }
+
+    /** Parses a text that must consist of exactly one value. */
+    static <T> T parse(String text, Class<T> type) throws JsonProcessingException {
+        T value = MAPPER.readerFor(type)
+                .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .readValue(text);
+        if (value == null) {
+            throw new JsonParseException(null, "expected a value, found null");
+        }
+        return value;
+    }
+
+    /**
+     * Returns whether a file is known not to exist.
+     *
+     * @throws RunStoreException if its directory is inaccessible, or if it is not a regular file
+     */
+    static boolean isMissing(Path file) {
+        try {
+            if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
+                throw new RunStoreException(file + " is not a regular file; restore or remove it");
+            }
+            return false;
+        } catch (NoSuchFileException e) {
+            return true;
         } catch (IOException e) {
             throw new RunStoreException("cannot read", file, e);
         }

@@ -1,21 +1,23 @@
 package io.schism.results.spi.store;
 
-import java.io.BufferedReader;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import java.io.BufferedInputStream;
 import java.io.BufferedWriter;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * A JSON Lines file. Each line is flushed to the operating system before {@link #append} or {@link #add} returns.
@@ -33,49 +35,100 @@ public final class JsonLines implements Closeable {
         }
     }
 
-    /** Reads all records, skipping lines truncated by a crash. Returns an empty list if the file is missing. */
+    /**
+     * Reads all records; none if the file does not exist. Skips a torn line, which is an incomplete last line without a
+     * line break, as a killed writer leaves it.
+     *
+     * @throws RunStoreException if the file is unreadable or any other line is damaged; the message names both
+     */
     public static <T> List<T> read(Path file, Class<T> type) {
-        return scan(file, type, Stream::toList);
+        return read(file, type, Integer.MAX_VALUE);
     }
 
-    /** Reads the first record that {@link #read} would return, without reading the rest of the file. */
-    public static <T> Optional<T> readFirst(Path file, Class<T> type) {
-        return scan(file, type, Stream::findFirst);
-    }
-
-    private static <T, R> R scan(Path file, Class<T> type, Function<Stream<T>, R> collect) {
-        if (!Files.isRegularFile(file)) {
-            return collect.apply(Stream.empty());
+    private static <T> List<T> read(Path file, Class<T> type, int limit) {
+        if (Json.isMissing(file)) {
+            return List.of();
         }
+        List<T> records = new ArrayList<>();
         // Not a channel, which an interrupt would close: a run that was stopped must still read its files.
-        try (FileInputStream in = new FileInputStream(file.toFile())) {
-
-            BufferedReader reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
-            return collect.apply(reader.lines().flatMap(line -> Json.read(line, type).stream()));
+        try (InputStream in = new BufferedInputStream(new FileInputStream(file.toFile()))) {
+            boolean more = true;
+            for (int number = 1; more && records.size() < limit; number++) {
+                String line = nextLine(in);
+                more = line.endsWith("\n");
+                if (!line.isBlank() && !isTorn(line)) {
+                    records.add(parse(file, number, line, type));
+                }
+            }
         } catch (IOException e) {
             throw new RunStoreException("cannot read", file, e);
-        } catch (UncheckedIOException e) {
-            throw new RunStoreException("cannot read", file, Objects.requireNonNull(e.getCause()));
+        }
+        return List.copyOf(records);
+    }
+
+    /** Reads the first record that {@link #read(Path, Class)} would return, without reading the rest of the file. */
+    public static <T> Optional<T> readFirst(Path file, Class<T> type) {
+        return read(file, type, 1).stream().findFirst();
+    }
+
+    /** Returns the next line with its line break, which only the last line lacks. */
+    private static String nextLine(InputStream in) throws IOException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        for (int next = in.read(); next >= 0; next = in.read()) {
+            line.write(next);
+            if (next == '\n') {
+                break;
+            }
+        }
+        return line.toString(StandardCharsets.UTF_8);
+    }
+
+    private static <T> T parse(Path file, int number, String line, Class<T> type) {
+        try {
+            return Json.parse(line, type);
+        } catch (JsonProcessingException e) {
+            throw new RunStoreException(
+                    file + " is damaged at line " + number + "; restore the file or remove the line", e);
         }
     }
 
-    /** Appends one line to a file that has no other writer. Starts a new line if the last one is truncated. */
+    private static boolean isTorn(String line) {
+        // After a power failure, an append that was not synced can read as zeros.
+        return !line.endsWith("\n")
+                && (line.startsWith("{") || line.startsWith("\0"))
+                && Json.read(line, Object.class).isEmpty();
+    }
+
+    /** Appends one line to a file that has no other writer. It replaces a torn line, which would become damage. */
     public static void add(Path file, Object line) {
         try {
             Files.createDirectories(Objects.requireNonNull(file.toAbsolutePath().getParent()));
-            String separator = Files.exists(file) && !endsLine(file) ? "\n" : "";
-            Files.writeString(
-                    file, separator + Json.line(line) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            if (Files.exists(file)) {
+                finishLastLine(file);
+            }
+            Files.writeString(file, Json.line(line) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new RunStoreException("cannot write", file, e);
         }
     }
 
-    private static boolean endsLine(Path file) throws IOException {
-        try (FileInputStream in = new FileInputStream(file.toFile())) {
-            long size = Files.size(file);
-            in.skipNBytes(size - 1);
-            return size == 0 || in.read() == '\n';
+    private static void finishLastLine(Path file) throws IOException {
+        try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw")) {
+            long start = content.length();
+            for (; start > 0; start--) {
+                content.seek(start - 1);
+                if (content.read() == '\n') {
+                    break;
+                }
+            }
+            byte[] last = new byte[Math.toIntExact(content.length() - start)];
+            content.seek(start);
+            content.readFully(last);
+            if (isTorn(new String(last, StandardCharsets.UTF_8))) {
+                content.setLength(start);
+            } else if (last.length > 0) {
+                content.write('\n');
+            }
         }
     }
 

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The directory of one run. During the run, the harness appends to {@code history.jsonl}, {@code faults.jsonl},
  * {@code replicas.jsonl} and {@code roles.jsonl}. All other files are replaced atomically. The directory of a crashed
- * run is readable too; missing files are treated as empty.
+ * run is readable too; missing files are treated as empty. A method that reads an unreadable or damaged file throws a
+ * {@link RunStoreException} that names it.
  */
 public final class RunDirectory {
     /** The version of the file formats, stored in {@code run.json} and {@code verdict.json}. */
@@ -277,18 +278,12 @@ public final class RunDirectory {
         AtomicFile.write(path.resolve("picture.svg"), svg);
     }
 
-    /**
-     * Returns the run's parameters; empty if {@code run.json} is missing or corrupt. Missing properties are empty or
-     * zero.
-     */
+    /** Returns the run's parameters; empty if {@code run.json} is missing. Missing properties are empty or zero. */
     public Optional<RunInfo> readInfo() {
         return Json.readFile(infoFile(), RunInfo.class);
     }
 
-    /**
-     * Returns the checkers' result; empty if {@code verdict.json} is corrupt or missing, as in a crashed or unfinished
-     * run.
-     */
+    /** Returns the checkers' result; empty if {@code verdict.json} is missing, as in a crashed or unfinished run. */
     public Optional<CheckResult> readVerdict() {
         return Json.readFile(verdictFile(), VerdictFile.class).map(VerdictFile::result);
     }

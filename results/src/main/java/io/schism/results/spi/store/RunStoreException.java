@@ -14,6 +14,10 @@ public final class RunStoreException extends RuntimeException {
         super(message);
     }
 
+    RunStoreException(String message, IOException cause) {
+        super(message, cause);
+    }
+
     /**
      * Wraps an {@link IOException}, whose own message is often just the path.
      *
@@ -25,7 +29,7 @@ public final class RunStoreException extends RuntimeException {
 
     private static String explain(IOException e) {
         if (e instanceof AccessDeniedException) {
-            return "permission denied; make it writable or give another directory with --runs";
+            return "permission denied; change its permissions or give another directory with --runs";
         }
         if (e instanceof NoSuchFileException) {
             return "no such file or directory";

@@ -31,18 +31,24 @@ public record RunSummary(
         String reason,
         Instant started) {
     private static final JsonFactory FACTORY = new JsonFactory();
+    private static final String DAMAGED_VERDICT = "verdict.json is damaged";
 
     static RunSummary of(Path root, RunDirectory run) {
         String id = root.relativize(run.path()).toString().replace('\\', '/');
-        Optional<RunInfo> info = run.readInfo();
+        Optional<RunInfo> info;
+        try {
+            info = run.readInfo();
+        } catch (RunStoreException e) {
+            return new RunSummary(id, run, null, Verdict.UNKNOWN, "run.json is damaged", lastModified(run.path()));
+        }
         Verdict verdict = null;
         String reason = "";
         if (Files.isRegularFile(run.verdictFile())) {
             verdict = Verdict.UNKNOWN; // a damaged file must not count as a pass
             try (JsonParser parser = FACTORY.createParser(run.verdictFile().toFile())) {
+                reason = DAMAGED_VERDICT;
                 parser.nextToken();
-                // "verdict" and "reason" are the first two members, so the rest of a large file is not read.
-                for (int member = 0; member < 2 && parser.nextToken() == JsonToken.FIELD_NAME; member++) {
+                while (parser.nextToken() == JsonToken.FIELD_NAME) {
                     String name = parser.currentName();
                     String value = parser.nextTextValue();
                     if (value != null && name.equals("verdict")) {
@@ -51,9 +57,11 @@ public record RunSummary(
                     if (value != null && name.equals("reason")) {
                         reason = value;
                     }
+                    parser.skipChildren();
                 }
             } catch (IOException e) {
-                reason = "verdict.json is damaged";
+                verdict = Verdict.UNKNOWN;
+                reason = DAMAGED_VERDICT;
             }
         }
         Instant started = info.map(RunInfo::started).orElseGet(() -> lastModified(run.path()));

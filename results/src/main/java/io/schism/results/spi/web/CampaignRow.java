@@ -50,11 +50,7 @@ record CampaignRow(
         try {
             DirectoryTree.entries(campaigns).stream()
                     .filter(path -> Files.isRegularFile(path.resolve(RUNS)))
-                    .forEach(path -> started.put(
-                            path,
-                            JsonLines.readFirst(path.resolve(RUNS), Run.class)
-                                    .map(Run::started)
-                                    .orElse(Instant.MAX)));
+                    .forEach(path -> started.put(path, started(path)));
         } catch (IOException e) {
             throw new RunStoreException("cannot list the campaigns in", campaigns, e);
         }
@@ -67,9 +63,28 @@ record CampaignRow(
                 .toList();
     }
 
+    private static Instant started(Path path) {
+        try {
+            return JsonLines.readFirst(path.resolve(RUNS), Run.class)
+                    .map(Run::started)
+                    .orElse(Instant.MAX);
+        } catch (RunStoreException damaged) {
+            return Instant.MAX; // its row reports the damage
+        }
+    }
+
     private static CampaignRow of(Path path) {
+        try {
+            return of(
+                    path, JsonLines.read(path.resolve(RUNS), Run.class), ResultFile.read(path.resolve("summary.json")));
+        } catch (RunStoreException e) {
+            return of(path, List.of(), ResultFile.damaged(path.resolve(RUNS)));
+        }
+    }
+
+    private static CampaignRow of(Path path, List<Run> recorded, ResultFile summary) {
         String name = String.valueOf(path.getFileName());
-        List<Run> runs = JsonLines.read(path.resolve(RUNS), Run.class).stream()
+        List<Run> runs = recorded.stream()
                 .filter(run -> !"canary".equals(run.purpose().get("kind")))
                 .toList();
         Map<String, Long> counts = runs.stream()
@@ -77,7 +92,7 @@ record CampaignRow(
                         run -> run.verdict().equals("failed") ? "unknown" : run.verdict(),
                         TreeMap::new,
                         Collectors.counting()));
-        ResultFile summary = ResultFile.read(path.resolve("summary.json"));
+
         String label = summary.text("verdict")
                 .map(id -> id.equals("accepted") ? id : summary.verdict())
                 .orElse("none");

@@ -1,26 +1,35 @@
 package io.schism.results.spi.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.schism.results.spi.store.Json;
-import java.io.IOException;
+import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
-/** The JSON file in which a tool stored its result. A file that is missing or damaged has no keys. */
+/** The JSON file in which a tool stored its result. A missing file has no keys. */
 record ResultFile(JsonNode content) {
     static ResultFile read(Path file) {
         try {
             return new ResultFile(
                     Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-                            ? Json.read(Files.readString(file), JsonNode.class).orElse(MissingNode.getInstance())
+                            ? Json.readFile(file, JsonNode.class).orElse(MissingNode.getInstance())
                             : MissingNode.getInstance());
-        } catch (IOException unreadable) {
-            return new ResultFile(MissingNode.getInstance());
+        } catch (RunStoreException e) {
+            return damaged(file);
         }
+    }
+
+    /** Returns an unknown result whose reason names the file. */
+    static ResultFile damaged(Path file) {
+        return new ResultFile(JsonNodeFactory.instance
+                .objectNode()
+                .put("verdict", "unknown")
+                .put("reason", file.getFileName() + " is damaged"));
     }
 
     Optional<String> text(String key) {

@@ -128,8 +128,8 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
 
     @Override
     public Optional<Checker> defaultChecker(CheckerOptions checkerOptions) {
-        StoredRun stored = stored().orElseThrow(() -> new UsageException(run.infoFile()
-                + " is missing or corrupt, so the run's workload is unknown; specify --model or --workload"));
+        StoredRun stored = stored().orElseThrow(() -> new UsageException(
+                run.infoFile() + " is missing, so the run's workload is unknown; specify --model or --workload"));
         RunInfo info = stored.info();
         List<Checker> checkers;
         // A run without a workload, such as one in lock-step, names its models.

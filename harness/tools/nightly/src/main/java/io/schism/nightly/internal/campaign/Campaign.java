@@ -265,6 +265,7 @@ public final class Campaign {
         progress.accept(storedPlan.describe());
         CampaignTarget.scope(targets, "").references().forEach(progress);
         EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
+        earlier.warnings().forEach(progress);
         triage.beforeComparison(() -> report(earlier, inProgressStatus(), true));
         triage.comparePending(gate);
 

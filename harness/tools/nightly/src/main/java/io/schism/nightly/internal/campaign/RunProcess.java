@@ -384,7 +384,11 @@ public final class RunProcess implements Runner {
 
     @Override
     public <T> Optional<T> printed(Class<T> type) {
-        return Json.readFile(out(), type);
+        try {
+            return Json.readFile(out(), type);
+        } catch (RunStoreException e) {
+            return Optional.empty(); // a run that failed or was killed printed nothing, or only a part
+        }
     }
 
     /** Returns the run's last error message, which may be followed by the tail of a node's log. */

@@ -101,7 +101,7 @@ final class NightlyAcceptCommand extends Subcommand {
             entries.forEach(entry -> BaselineFile.requireKnownNames(plugins(), catalog, entry));
             BaselineFile.add(baseline, entries);
             present.entries().forEach(entry -> known.putIfAbsent(entry.id(), "its entry was updated"));
-        } catch (UsageException | RunStoreException e) {
+        } catch (RunStoreException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
         for (String id : ids) {
@@ -145,11 +145,20 @@ final class NightlyAcceptCommand extends Subcommand {
                         bug.id(),
                         (bug.documented() ? "documented behavior" : "a known bug") + "; see docs/reference/bugs.md"));
         CampaignDirectory.all(runs).stream()
-                .flatMap(campaign -> campaign.runs().stream())
+                .flatMap(campaign -> readableRuns(campaign).stream())
                 .filter(CampaignRun::hasFailure)
                 .forEach(run -> run.failures()
                         .forEach(failure -> failures.putIfAbsent(
                                 Fingerprint.of(run.target(), failure), Fingerprint.describe(run.target(), failure))));
         return failures;
+    }
+
+    private List<CampaignRun> readableRuns(CampaignDirectory campaign) {
+        try {
+            return campaign.runs();
+        } catch (RunStoreException e) {
+            out().println("ignoring the campaign " + campaign.name() + ": " + e.getMessage());
+            return List.of();
+        }
     }
 }

@@ -109,8 +109,13 @@ public final class CampaignDirectory {
 
     /** Takes the day from the name if that is a date, and otherwise from the first run. */
     private Position position() {
-        Optional<Instant> began =
-                JsonLines.readFirst(runsFile(), CampaignRun.class).map(CampaignRun::started);
+        Optional<Instant> began;
+        try {
+            began = JsonLines.readFirst(runsFile(), CampaignRun.class).map(CampaignRun::started);
+        } catch (RunStoreException damaged) {
+            // It stays in the list, so that whoever reads its runs reports the damage.
+            began = Optional.of(Instant.EPOCH);
+        }
         Matcher date = DATE_NAME.matcher(name());
         return new Position(
                 date.matches()
@@ -199,7 +204,11 @@ public final class CampaignDirectory {
         }
     }
 
-    /** Returns the runs so far, oldest first. Skips lines that a crash has truncated. */
+    /**
+     * Returns the runs so far, oldest first. Skips a last line that a crash has truncated.
+     *
+     * @throws RunStoreException if {@code campaign.jsonl} is unreadable or damaged
+     */
     public List<CampaignRun> runs() {
         return JsonLines.read(runsFile(), CampaignRun.class);
     }

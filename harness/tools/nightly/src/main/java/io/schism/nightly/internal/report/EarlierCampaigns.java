@@ -3,6 +3,7 @@ package io.schism.nightly.internal.report;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.spi.store.RunStoreException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,8 +17,9 @@ import java.util.stream.Stream;
  * The runs of all campaigns before a given one, read once. Immutable.
  *
  * @param campaigns the campaigns, oldest first
+ * @param warnings one line for each campaign that is left out because it cannot be read
  */
-public record EarlierCampaigns(List<Campaign> campaigns) {
+public record EarlierCampaigns(List<Campaign> campaigns, List<String> warnings) {
     /**
      * One earlier campaign.
      *
@@ -32,14 +34,26 @@ public record EarlierCampaigns(List<Campaign> campaigns) {
 
     public EarlierCampaigns {
         campaigns = List.copyOf(campaigns);
+        warnings = List.copyOf(warnings);
+    }
+
+    public EarlierCampaigns(List<Campaign> campaigns) {
+        this(campaigns, List.of());
     }
 
     /** Reads all earlier campaigns in the same runs directory. */
     public static EarlierCampaigns before(CampaignDirectory campaign) {
         List<Campaign> campaigns = new ArrayList<>();
-        campaign.earlier().forEach(earlier -> campaigns.add(new Campaign(earlier.name(), earlier.runs())));
+        List<String> warnings = new ArrayList<>();
+        for (CampaignDirectory earlier : campaign.earlier()) {
+            try {
+                campaigns.add(new Campaign(earlier.name(), earlier.runs()));
+            } catch (RunStoreException e) {
+                warnings.add("ignoring the earlier campaign " + earlier.name() + ": " + e.getMessage());
+            }
+        }
         Collections.reverse(campaigns);
-        return new EarlierCampaigns(campaigns);
+        return new EarlierCampaigns(campaigns, warnings);
     }
 
     /** Returns all runs, oldest first. */

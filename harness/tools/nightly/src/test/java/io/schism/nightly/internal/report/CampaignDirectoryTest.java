@@ -95,8 +95,8 @@ class CampaignDirectoryTest {
         assertThat(runs.get(1).verdict()).isNull();
         assertThat(runs.get(1).status()).isEqualTo("failed");
         List<String> lines = Files.readAllLines(file);
-        assertThat(lines).hasSize(5);
-        assertThat(Json.object(lines.get(4))).isEqualTo(Json.object(FAILED));
+        assertThat(lines).hasSize(4);
+        assertThat(Json.object(lines.get(3))).isEqualTo(Json.object(FAILED));
         assertThat(campaign.runs()).hasSize(4).element(2).isEqualTo(broken);
     }
 }
