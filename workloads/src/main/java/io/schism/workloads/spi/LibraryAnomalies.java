@@ -30,7 +30,4 @@ public final class LibraryAnomalies {
      *     resumed after an error; empty if that does not explain the violation
      */
     public record Resumption(long failing, Optional<String> resumedAt) {}
-
-    /** When the appends of a violation were in flight, in nanoseconds since the start of the run. */
-    public record InFlight(long fromNanos, long toNanos) {}
 }

@@ -20,11 +20,8 @@ class JetcdBugsTest {
     /** The violation is at second 30, and the only fault lasts for a second. */
     @ParameterizedTest
     @CsvSource({
-        "0.8.7, two-holders,        lock,     keyDeleted,        true,     29, jetcd-two-lock-holders",
-        "0.8.7, two-holders,        lock,     keyDeleted,        false,    29, ''",
-        "0.8.7, two-holders,        campaign, keyDeleted,        true,     29, ''",
-        "0.8.7, two-holders,        lock,     keyDeleted,        true,     5,  ''",
-        "'',    two-holders,        lock,     keyDeleted,        true,     29, ''",
+        "0.8.7, two-holders,        lock,     keyDeleted,        true,     29, ''",
+        "'',    orphaned-lock-key,  lock,     keyDeleted,        false,    29, ''",
         "0.8.7, orphaned-lock-key,  lock,     keyDeleted,        false,    29, jetcd-orphaned-lock-key",
         "0.8.7, orphaned-lock-key,  lock,     keyDeleted,        false,    40, ''",
         "0.8.7, missed-event,       listen,   resumedAt,         created,  29, jetcd-watch-loses-backlog",

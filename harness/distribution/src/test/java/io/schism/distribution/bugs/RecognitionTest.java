@@ -11,7 +11,6 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
@@ -257,19 +256,6 @@ class RecognitionTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"13, etcd-lock-unfenced", "11, none"})
-    void confirmsTwoLockHoldersOnlyAfterTheLeaseCanHaveExpired(double acquireSecond, String expected) {
-        checker = CheckerCatalog.incremental("lock");
-        workload = "lock";
-        call(null, 0, 10, "acquire", null, 1L);
-        call(null, 1, acquireSecond, "acquire", null, 2L);
-        call(null, 1, acquireSecond + 0.5, "release", null, null);
-        call(null, 0, 15, "release", null, null);
-
-        assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
-    }
-
-    @ParameterizedTest
     @CsvSource({"etcd, unsafe-no-fsync, on, etcd-unsafe-no-fsync", "ratis, flush, unsafe, ratis-unsafe-flush"})
     void confirmsLostWritesOnlyIfThePowerFailureLostThemAll(String system, String setting, String value, String bug) {
         checker = new SetFull(true);
@@ -365,23 +351,6 @@ class RecognitionTest extends RecognitionFixture {
                         "etcd-leases-after-pause",
                         "kine-revision-reused")
                 .doesNotContain("ratis-composed-appends", "grpc-proxy-lost-backlog", "jetcd-two-lock-holders");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"12, true", "11.9, false"})
-    void measuresTheTtlOfALockFromTheRequestOfItsHolder(double acquired, boolean known) {
-        checker = CheckerCatalog.incremental("lock");
-        workload = "lock";
-        call(null, 2, 5, "acquire", null, 1L);
-        call(null, 2, 6, "release", null, null);
-        slowCall(null, 0, 10, 11, "acquire", 2L);
-        operations.add(new Operation(0, nanos(11.1), 2, Operation.Type.INVOKE, "acquire", null, null, null));
-        operations.add(new Operation(0, nanos(11.2), 2, Operation.Type.FAIL, "acquire", null, null, null));
-        slowCall(null, 1, 11.5, acquired, "acquire", 3L);
-        call(null, 1, 13, "release", null, null);
-        call(null, 0, 15, "release", null, null);
-
-        assertThat(outcome("etcd", ETCD)).isEqualTo(known ? "etcd-lock-unfenced" : "none");
     }
 
     @Test

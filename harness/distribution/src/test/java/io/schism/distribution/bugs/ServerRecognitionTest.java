@@ -22,9 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -89,26 +86,6 @@ class ServerRecognitionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "grpc, 3.7.5, 1000, grpc-proxy-lost-backlog",
-        "grpc, 3.7.5, 999, ''",
-        "none, 3.7.5, 1000, ''",
-        "grpc, 3.8.0, 1000, ''"
-    })
-    void labelsAGapOnlyBehindTheProxyAndAfterAFullBatch(String proxy, String version, int batch, String bug) {
-        assertThat(bugs("etcd", Map.of("proxy", proxy, "version", version), gapAfter(batch)))
-                .containsOnly(bug);
-    }
-
-    @Test
-    void doesNotExplainAGapByALaterBatch() {
-        String lines = gapAfter(999) + poll(2, 1, 1, 1002);
-
-        assertThat(bugs("etcd", Map.of("proxy", "grpc", "version", "3.7.5"), lines))
-                .containsOnly("");
-    }
-
-    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             txn | {"if":[["a","modified","=",2]]} | ok | {"at":1,"succeeded":false} | etcd-stale-empty-txn
             txn | {"if":[["a","modified","=",2]],"then":[["get",{"key":"a"}]]} | ok | {"at":1,"succeeded":false} | ''
@@ -120,24 +97,6 @@ class ServerRecognitionTest {
             String f, String request, String type, String response, String bug) {
         String call = "1 invoke " + f + " " + request + "\n1 " + type + " " + f + " " + response + "\n";
         assertThat(bugs("etcd", Map.of("version", "3.7.5"), CREATED + call)).containsOnly(bug);
-    }
-
-    private static String gapAfter(int batch) {
-        StringBuilder lines = new StringBuilder();
-        for (int revision = 1; revision <= batch + 3; revision++) {
-            lines.append("0 invoke put {\"key\":\"a\",\"value\":\"%d\"}\n0 ok put {\"at\":%<d}\n".formatted(revision));
-        }
-        lines.append(poll(9, 1, 1, 500)).append(poll(9, 501, 501, batch + 3));
-        lines.append(poll(1, 1, 1, batch)).append(poll(1, batch + 1, batch + 3, batch + 3));
-        return lines.toString();
-    }
-
-    private static String poll(int process, int from, int first, int last) {
-        String events = IntStream.rangeClosed(first, last)
-                .mapToObj("[\"a\",%d,\"%<d\",%<d,1]"::formatted)
-                .collect(Collectors.joining(","));
-        return "%1$d invoke changes {\"from\":%2$d}\n%1$d ok changes {\"at\":%3$d,\"changes\":[%4$s]}\n"
-                .formatted(process, from, last, events);
     }
 
     private static List<String> bugs(String system, Map<String, String> settings, String lines) {

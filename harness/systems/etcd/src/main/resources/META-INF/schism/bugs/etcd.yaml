@@ -373,26 +373,28 @@
   reason: The gRPC proxy drops the backlog of a watch after the first batch
   versions: [3.7]
   settings: {proxy: grpc}
-  match:
-    - anomaly: [missed-events, watches-diverged]
-      matcher: follows-full-batch
   workaround: leave out --set proxy=grpc
   standalone: findings/etcd-proxy-skips-watch-backlog.sh
-  reproducer: {binary: 3.7, workload: store, set: {proxy: grpc}, time-limit: 60s}
+  reproducer:
+    binary: 3.7
+    workload: store
+    set: {proxy: grpc}
+    time-limit: 60s
+    expect: {bug: grpc-proxy-lost-backlog}
   control: {set: {proxy: none}}
   reproduced: 4 of 4
 
 - id: jetcd-two-lock-holders
   reason: A lock call that jetcd 0.8.7 retries loses its key, so that two clients hold the lock
   settings: {jetcd: 0.8.7}
-  match:
-    - anomaly: [two-holders, lost-lock]
-      evidence: {keyDeleted: true}
-      after: {fault: any, within: 20s, node: any}
-      matcher: calls-lock
   workaround: build the client with retryMaxAttempts(0), and revoke the lease when lock() fails
   standalone: findings/jetcd-breaks-locks-and-watches.sh
-  reproducer: {binary: 3.7, workload: application, set: {client: jetcd}, time-limit: 60s}
+  reproducer:
+    binary: 3.7
+    workload: application
+    set: {client: jetcd}
+    time-limit: 60s
+    expect: {bug: jetcd-two-lock-holders}
   control: {set: {client: pinned}}
   reproduced: 5 of 5
 
@@ -489,10 +491,6 @@
     not help (workload lock-checked).
   issue: https://github.com/etcd-io/etcd/issues/11457
   settings: {workload: lock}
-  match:
-    - anomaly: "*"
-      cause: lost-lock
-      matcher: expired-lock
   workaround: run with --workload lock-fenced
   reproducer: {nodes: 3, workload: lock, faults: pause@follower, intensity: low, fault-interval: 4s, time-limit: 15s}
   control: {workload: lock-fenced}

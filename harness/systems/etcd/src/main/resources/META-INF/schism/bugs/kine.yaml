@@ -109,10 +109,6 @@
   corrupts: true
   match:
     - anomaly: revision-reused
-    # A checker also blames the responses from before the power failure, whose revisions were used again.
-    - anomaly: "*"
-      request: {f: "*"}
-      matcher: in-reused-revisions
   workaround: run with --set synchronous=full
   reproducer: {workload: kubernetes, faults: power, fault-interval: 4s, time-limit: 14s}
   control: {set: {synchronous: full}}

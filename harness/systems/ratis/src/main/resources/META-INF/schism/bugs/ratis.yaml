@@ -198,10 +198,12 @@
   reason: A leader that has restarted from a snapshot applies a retried write again
   versions: [3.2.2, 3.3.0]
   settings: {client: ratis}
-  match:
-    - anomaly: duplicate-write
-      matcher: elected-from-snapshot
-  reproducer: {nodes: 3, set: {client: ratis}, time-limit: 13s, plan: builtin:restart-from-snapshots}
+  reproducer:
+    nodes: 3
+    set: {client: ratis}
+    time-limit: 13s
+    plan: builtin:restart-from-snapshots
+    expect: "pipeline-order: duplicate-write"
   control: {plan: builtin:restart-from-logs}
   reproduced: 2 of 2
 
@@ -209,10 +211,11 @@
   reason: A new leader reorders the asynchronous writes of one client
   versions: [3.3.0]
   settings: {client: ratis}
-  match:
-    - anomaly: reordered-writes
-      matcher: elected-in-flight
-  reproducer: {nodes: 3, set: {client: ratis}, time-limit: 45s}
+  reproducer:
+    nodes: 3
+    set: {client: ratis}
+    time-limit: 45s
+    expect: "pipeline-order: reordered-writes"
   control: {faults: none}
   reproduced: 1 of 1
 

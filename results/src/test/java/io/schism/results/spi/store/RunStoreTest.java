@@ -87,7 +87,7 @@ class RunStoreTest {
     void neverReadsADamagedVerdictAsValid() throws IOException {
         RunDirectory run = RunStore.at(directory).create(SampleRuns.info());
         Files.writeString(run.verdictFile(), "{\"verdict\": \"val");
-assertThatThrownBy(run::readVerdict).isInstanceOf(RunStoreException.class);
+        assertThatThrownBy(run::readVerdict).isInstanceOf(RunStoreException.class);
         assertThat(RunStore.at(directory).list().get(0).verdict()).isEqualTo(Verdict.UNKNOWN);
         Files.writeString(run.verdictFile(), "{\"verdict\": \"fine\"}");
         assertThat(run.readVerdict().orElseThrow().verdict()).isEqualTo(Verdict.UNKNOWN);

@@ -124,12 +124,12 @@ public final class PipelineOrder implements IncrementalChecker {
             if (reported.add(anomaly + " " + response.key())) {
                 List<Operation> operations = new ArrayList<>(append.operations());
                 operations.addAll(read.operations());
-                Operation end = append.outcome() == Operation.Type.OK ? append.response() : response;
+
                 findings.add(
                         anomaly,
                         title + ": " + OperationLabel.of(response) + " returned a list with " + content,
                         operations.stream().distinct().toList(),
-                        new LibraryAnomalies.InFlight(append.invocation().time(), end.time()));
+                        Map.of());
             }
         }
 

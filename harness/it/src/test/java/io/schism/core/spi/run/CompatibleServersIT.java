@@ -2,7 +2,9 @@ package io.schism.core.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.cli.PublishedSchemas;
@@ -18,6 +20,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,7 +115,12 @@ class CompatibleServersIT {
     @Test
     @Tag("soak")
     void detectsTheBacklogThatTheProxySkips() {
-        assertDetects("grpc-proxy-lost-backlog", proxy(60), 3);
+        Predicate<RunOutcome> missedEvents = run -> run.result()
+                .allEvidence()
+                .map(Evidence::anomaly)
+                .anyMatch(Set.of(Anomaly.MISSED_EVENTS, Anomaly.WATCHES_DIVERGED)::contains);
+
+        assertThat(WholeRun.until(proxy(60), 3, missedEvents)).matches(missedEvents);
     }
 
     @Test

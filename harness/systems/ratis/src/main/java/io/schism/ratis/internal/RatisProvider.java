@@ -1,7 +1,5 @@
 package io.schism.ratis.internal;
 
-import io.schism.api.bugs.KnownBugs;
-import io.schism.api.bugs.Violation;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
@@ -26,14 +24,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The {@code ratis} system: the built-in key-value store based on Apache Ratis. */
 public final class RatisProvider
-        implements DatabaseProvider, Tunable, Documented, TestDefaults, Binaries, KnownBugs, LogFormat, LockStep {
+        implements DatabaseProvider, Tunable, Documented, TestDefaults, Binaries, LogFormat, LockStep {
     static final String SNAPSHOT_INSTALLED = "successfully install the entire snapshot";
 
     /** The thread and the logger, which precede each message and are often longer than it. */
@@ -150,15 +147,6 @@ public final class RatisProvider
                 .map(program ->
                         Packaging.ofJava(RatisBuild.select(program, progress).classPath()))
                 .toList();
-    }
-
-    @Override
-    public Map<String, Predicate<Violation>> matchers() {
-        return Map.of(
-                "elected-in-flight",
-                RetriedWrites::electedInFlight,
-                "elected-from-snapshot",
-                RetriedWrites::electedFromSnapshot);
     }
 
     @Override

@@ -1,17 +1,11 @@
 package io.schism.etcd.internal.bugs;
 
 import io.schism.api.bugs.Violation;
-import io.schism.checkers.Anomaly;
-import io.schism.checkers.CheckResult;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.results.Incident;
-import io.schism.results.RunRecord;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** The conditions that {@code etcd.yaml} and {@code kine.yaml} name as {@code matcher}, because data cannot express them. */
 public final class EtcdMatchers {
@@ -22,15 +16,8 @@ public final class EtcdMatchers {
             LeaseMatchers::renewedWhileExpiring,
             "lasted-requested-ttl",
             LeaseMatchers::lastedRequestedTtl,
-            "expired-lock",
-            LeaseMatchers::expiredLock,
-            "follows-full-batch",
-            StoreMatchers::followsFullBatch,
             "same-voters",
             EtcdMatchers::sameVoters,
-            "calls-lock",
-            violation -> violation.evidence().operations().stream()
-                    .anyMatch(call -> call.f().equals("lock")),
             "withheld-crash",
             crash(0x3b9434e, Set.of(0x79594a0f, 0x2b523f6d)));
 
@@ -39,16 +26,8 @@ public final class EtcdMatchers {
             StoreMatchers::racingPut,
             "txn-on-several-keys",
             StoreMatchers::txnOnSeveralKeys,
-            "in-reused-revisions",
-            EtcdMatchers::inReusedRevisions,
             "withheld-crash",
             crash(0xdeeb4598, Set.of()));
-
-    /** How long a write may stay unsynced. */
-    private static final Duration WRITEBACK = Duration.ofSeconds(30);
-
-    /** How long clients may take to write as many revisions as were lost. */
-    private static final Duration REUSE = WRITEBACK.multipliedBy(2);
 
     private EtcdMatchers() {}
 
@@ -79,18 +58,5 @@ public final class EtcdMatchers {
                 .details(Lists.class)
                 .filter(lists -> Set.copyOf(lists.responses()).size() == 1)
                 .isPresent();
-    }
-
-    /** Returns whether the run reused revisions, and the evidence has an operation from around a power failure. */
-    private static boolean inReusedRevisions(Violation violation) {
-        RunRecord run = violation.run();
-        return Stream.ofNullable(run.result())
-                        .flatMap(CheckResult::allEvidence)
-                        .anyMatch(other -> other.anomaly().equals(Anomaly.REVISION_REUSED))
-                && run.faults().stream()
-                        .filter(FaultPeriod::cutsPower)
-                        .anyMatch(fault -> violation.evidence().operations().stream()
-                                .anyMatch(operation -> fault.from() - WRITEBACK.toNanos() <= operation.time()
-                                        && operation.time() - REUSE.toNanos() <= fault.endOr(Long.MAX_VALUE)));
     }
 }

@@ -5,7 +5,6 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
 import io.schism.etcd.internal.settings.EtcdSettings;
-import io.schism.results.Cause;
 import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;
@@ -28,9 +27,6 @@ final class LeaseMatchers {
 
     /** The requests whose node responds only after it has applied every earlier entry. */
     private static final Set<String> APPLIED_LOCALLY = Set.of("grant", "put", "revoke");
-
-    /** The shortest lease TTL that any lock workload uses, in nanoseconds. */
-    private static final long LOCK_TTL = TimeUnit.SECONDS.toNanos(2);
 
     private LeaseMatchers() {}
 
@@ -161,20 +157,5 @@ final class LeaseMatchers {
         return fault.begun() == null
                 ? planned != null && planned <= to && fault.lastSeen() >= from
                 : fault.from() <= to && fault.endOr(Long.MAX_VALUE) >= from;
-    }
-
-    /** Returns whether a lock changed hands only after the lease of its holder could have expired. */
-    static boolean expiredLock(Violation violation) {
-        long held = violation.cause().map(Cause::from).orElse(0L);
-        List<RecordedCall> acquired = RecordedCall.of(violation.run().history()).stream()
-                .filter(call -> call.outcome() == Operation.Type.OK
-                        && call.invocation().f().equals("acquire"))
-                .toList();
-        long requested = acquired.stream()
-                .filter(call -> call.end() == held)
-                .mapToLong(RecordedCall::start)
-                .min()
-                .orElse(held);
-        return acquired.stream().noneMatch(call -> call.end() > held && call.end() < requested + LOCK_TTL);
     }
 }

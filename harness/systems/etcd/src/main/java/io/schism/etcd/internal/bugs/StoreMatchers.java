@@ -14,19 +14,13 @@ import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.results.RecordedCall;
-import io.schism.results.RunInfo;
-import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The conditions of known bugs of kine and the gRPC proxy that relate several keys or calls of {@code store}. */
+/** The conditions of known bugs of kine that relate several keys or calls of {@code store}. */
 final class StoreMatchers {
-    /** The most revisions that etcd sends in one response. */
-    private static final int BATCH = 1_000;
 
     private static final long RECENT = TimeUnit.SECONDS.toNanos(10);
 
@@ -129,26 +123,6 @@ final class StoreMatchers {
         } catch (IllegalArgumentException e) {
             return null;
         }
-    }
-
-    /** Returns whether a watch on a node of the evidence had just received a full batch of backlog. */
-    static boolean followsFullBatch(Violation violation) {
-        RunInfo info = violation.run().info();
-        List<Operation> shown = violation.evidence().operations();
-        long end = shown.stream().mapToLong(Operation::time).max().orElse(0);
-        Set<String> nodes = violation
-                .call()
-                .filter(call -> violation.evidence().subject().failing().isPresent())
-                .map(call -> List.of(call.invocation()))
-                .orElse(shown)
-                .stream()
-                .map(operation -> info.nodeOf(operation.process()))
-                .collect(Collectors.toSet());
-        return violation.run().history().operations().stream()
-                .filter(poll -> poll.f().equals("changes") && nodes.contains(info.nodeOf(poll.process())))
-                .filter(poll -> poll.time() <= end && violation.time() - poll.time() < RECENT)
-                .anyMatch(poll ->
-                        events(poll).mapToLong(Entry::modRevision).distinct().count() >= BATCH);
     }
 
     private static Stream<Entry> events(Operation poll) {
