@@ -26,7 +26,7 @@ final class ScriptedRuns {
             echo '{"nodes": ["n1", "n2", "n3"]}' > "$run/run.json"
             echo '{"time":0,"node":"n1","role":"leader","term":1}' > "$run/roles.jsonl"
             sed -E 's/.*[{]id: ([0-9]+),.* fault: ([a-z]+)@([a-z]+).*/\\1 \\2 \\3/' "$plan" | while read -r id fault variant; do
-                printf '{"event":"planned","id":%%s,"at":1000000000,"hold":1000000000,"fault":"%%s","variant":"%%s","seed":1}\\n' $id $fault $variant
+                printf '{"event":"planned","id":%%s,"time":0,"at":1000000000,"hold":1000000000,"fault":"%%s","variant":"%%s","seed":1}\\n' $id $fault $variant
               [ "$fault" = partition ] && node=$isolated || node=n3
               [ "$id" = "$skipped" ] && echo '{"event":"skipped","id":'$id',"time":5,"reason":"no quorum"}' && continue
               for event in begun evidence; do
