@@ -2,6 +2,8 @@ package io.schism.nemesis.input;
 
 import io.schism.checkers.UsageException;
 import java.io.StringReader;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -188,6 +190,15 @@ public final class InputValue {
             return parser.apply(text());
         } catch (NumberFormatException e) {
             throw invalid("is not a valid number");
+        }
+    }
+
+    /** Parses a path, which need not exist. */
+    public Path path() {
+        try {
+            return Path.of(text());
+        } catch (InvalidPathException e) {
+            throw invalid("is not a valid path: " + e.getReason());
         }
     }
 

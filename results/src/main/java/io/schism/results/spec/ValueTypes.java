@@ -243,6 +243,7 @@ final class ValueTypes {
 
         @Override
         public String read(InputValue input) {
+            var unused = input.path();
             return input.text();
         }
 

@@ -1,6 +1,7 @@
 package io.schism.core.spi.plugin;
 
 import io.schism.checkers.UsageException;
+import io.schism.nemesis.input.InputValue;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
 import java.io.IOException;
@@ -67,7 +68,7 @@ final class PluginClassLoader extends URLClassLoader {
         Set<Path> pluginEntries = new LinkedHashSet<>();
         Set<Path> libraries = new LinkedHashSet<>();
         for (String entry : paths.split(File.pathSeparator)) {
-            Path path = Path.of(entry).toAbsolutePath().normalize();
+            Path path = InputValue.of("--plugin", entry).path().toAbsolutePath().normalize();
             if (!Files.exists(path)) {
                 throw new UsageException(
                         "--plugin (" + entry + ") does not exist; specify a jar or a directory of classes");

@@ -31,6 +31,7 @@ final class LessonFile {
     private static final Pattern EXPERIMENT =
             Pattern.compile("Experiment(?: \\(([a-z-]+)(?:, after ([a-z-]+))?\\))?: (.+)");
     private static final Pattern TEST = Pattern.compile("([\\w-]+\\.yaml)(?: with (.+))?");
+    private static final Pattern REQUEST = Pattern.compile("\\d{1,9} (read|write) \\d{1,9} \\d{1,9}-\\d{1,9}");
     private static final int MAX_CHOICES = 4;
 
     private final Map<String, String> texts = new LinkedHashMap<>();
@@ -156,7 +157,9 @@ final class LessonFile {
             return new ClusterRun(test, arguments, event, expected);
         }
         if (what.startsWith("history ")) {
-            return new HandWritten(List.of(what.substring("history ".length()).split(", ")), expected);
+            List<String> requests = List.of(what.substring("history ".length()).split(", "));
+            require(requests.stream().allMatch(REQUEST.asMatchPredicate()), "requests like 0 write 1 0-10" + where);
+            return new HandWritten(requests, expected);
         }
         require(what.matches("[\\w-]+\\.schedule"), "NAME.yaml or NAME.schedule as the experiment" + where);
         return new Stepped(what, files.schedule(what), expected);

@@ -65,7 +65,7 @@ public final class BaselineFile {
                 throw new UsageException("--baseline (" + source + ") is not built in; use " + Baseline.KNOWN_BUGS);
             }
             if (!source.equals(Baseline.KNOWN_BUGS)) {
-                Path path = Path.of(source);
+                Path path = InputValue.of("--baseline", source).path();
                 baseline = baseline.plus(read(path).stream()
                         .map(entry -> resolve(plugins, catalog, path, entry))
                         .toList());
@@ -108,6 +108,7 @@ public final class BaselineFile {
 
     private static KnownBug withTest(Path path, KnownBug entry) {
         return entry.reproducerFile()
+                .map(file -> InputValue.of("reproducer", file).path())
                 .map(file -> entry.with(
                         "reproducer", TestFile.read(path.resolveSibling(file)).toMap()))
                 .orElse(entry);
