@@ -435,22 +435,14 @@ class RecognitionTest extends RecognitionFixture {
     }
 
     @Test
-    void aRollbackIsNamedButNeverAccepted() {
+    void namesARollbackButNotItsConsequences() {
         fault("power", "", "n1", 40, 41);
         create("old", 30, 2);
         reuseRevision(2);
-        create("other", 43, 4);
         Map<String, String> kine = Map.of("version", "0.17.8", "synchronous", "normal");
 
-        assertThat(outcome("kine", kine)).isEqualTo("kine-revision-reused");
-        assertThat(checkedRun("kine", kine)
-                        .verdict(shippedBaseline(), problem -> {})
-                        .verdict())
-                .isEqualTo(Verdict.UNKNOWN);
-
-        create("late", 200, 5);
-        call(null, 0, 201, "get", Map.of("key", "late"), Map.of("at", 5L, "count", 0L));
-        assertThat(failures("kine", kine)).contains("1 wrong-response");
+        assertThat(failures("kine", kine))
+                .containsExactly("1 revision-reused kine-revision-reused", "1 lost-write", "1 write-out-of-order");
     }
 
     /** The fault lasts from second 17 to 22. */
