@@ -74,8 +74,11 @@ public final class Fingerprint {
         // An anomaly stands for its guarantee, because one bug shows as different anomalies from run to run.
         String guarantee = Anomaly.of(expected.guarantee()).guarantee().orElse(expected.guarantee());
         String bug = expected.bug();
+        if (!bug.isEmpty() && !failure.bug().isEmpty() && !failure.bug().equals(bug)) {
+            return false;
+        }
         if (guarantee.isEmpty()) {
-            return bug.isEmpty() || failure.bug().isEmpty() || failure.bug().equals(bug);
+            return true;
         }
         // Only a recording, which describes its violation, says that no known bug explained it.
         boolean recordedAsNew = bug.isEmpty() && !expected.violation().isEmpty();

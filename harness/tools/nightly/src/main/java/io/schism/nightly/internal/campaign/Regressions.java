@@ -115,10 +115,7 @@ public final class Regressions {
     private static boolean isBugOf(TestSpec played, Failure failure, CampaignRun run) {
         boolean unexplained = failure.bug().isEmpty();
         return played.find(TestKey.EXPECT)
-                .map(expected -> Fingerprint.meets(expected, failure)
-                        && (unexplained
-                                || expected.bug().isEmpty()
-                                || expected.bug().equals(failure.bug())))
+                .map(expected -> Fingerprint.meets(expected, failure))
                 .orElse(unexplained
                         || run.failures().stream()
                                 .noneMatch(other -> other.bug().isEmpty()));
