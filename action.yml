@@ -39,7 +39,7 @@ inputs:
     default: schism
 outputs:
   verdict:
-    description: valid, accepted (only upstream bugs), invalid or unknown; error if Schism could not run the campaign.
+    description: valid, accepted (only old failures), invalid or unknown; error if Schism could not run the campaign.
     value: ${{ steps.campaign.outputs.verdict }}
   directory:
     description: The campaign's directory, with campaign.html, junit.xml and summary.json.

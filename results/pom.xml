@@ -57,9 +57,11 @@
             <configuration>
               <targetClasses>
                 <param>io.schism.results.Assessment*</param>
+                <param>io.schism.results.RunVerdict</param>
               </targetClasses>
               <targetTests>
                 <param>io.schism.results.AssessmentTest</param>
+                <param>io.schism.results.RunVerdictTest</param>
               </targetTests>
             </configuration>
           </plugin>

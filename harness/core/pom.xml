@@ -100,7 +100,7 @@
             <configuration>
               <targetClasses>
                 <param>io.schism.core.spi.verdict.Baseline*</param>
-                <param>io.schism.core.spi.verdict.RunVerdict</param>
+                <param>io.schism.core.spi.verdict.StatusRule</param>
               </targetClasses>
               <targetTests>
                 <param>io.schism.core.spi.verdict.*Test</param>

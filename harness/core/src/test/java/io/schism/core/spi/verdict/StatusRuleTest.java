@@ -93,6 +93,11 @@ class StatusRuleTest {
                 .containsExactly(new double[] {percentNew, percentOld}, within(0.05));
     }
 
+    @Test
+    void rareNewFailureCanPassForOneThatTheReferenceIsKnownToHave() {
+        assertThat(probability(Status.OLD, 0.3, 0, true, 1)).isCloseTo(0.38, within(0.005));
+    }
+
     /** Returns the probability of a status, if the builds take turns and the rule is asked after each round. */
     private static double probability(Status sought, double build, double reference, boolean seen, int ordinal) {
         Map<Comparison.Sampled, Double> open =

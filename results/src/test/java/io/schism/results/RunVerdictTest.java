@@ -1,21 +1,16 @@
-package io.schism.core.spi.verdict;
+package io.schism.results;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.results.Assessment;
-import io.schism.results.Decision;
-import io.schism.results.Failure;
-import io.schism.results.RunVerdict;
-import io.schism.results.Status;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RunVerdictTest {
-    private static final String ETCD = "etcd 3.7.5, local";
+
     private static final Failure LEASE =
             new Failure("replay", Anomaly.LEASE_EXPIRED_EARLY, "lease-bug", 3, "Lease expired.");
     private static final Failure LOST = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
@@ -66,6 +61,20 @@ class RunVerdictTest {
     }
 
     @Test
+    void undecidedFailureIsUnknownUnlessAnotherIsNew() {
+        Decision old = new Decision("a", Status.OLD, "known", List.of(LEASE), false);
+        Decision undecided = new Decision("b", Status.UNDECIDED, "1 of 2", List.of(LEASE), false);
+
+        assertThat(gated(List.of(old), VIOLATED).status()).isEqualTo("accepted");
+        RunVerdict open = gated(List.of(old, undecided), VIOLATED);
+        assertResults(open, "unknown", "unknown", "valid", "unknown");
+        assertThat(open.reason()).isEqualTo("undecided whether " + LEASE.name() + " is old or new: 1 of 2");
+        RunVerdict failed = gated(List.of(undecided, decision(LOST, false)), VIOLATED);
+        assertThat(failed.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(failed.reason()).isEqualTo(LOST.message());
+    }
+
+    @Test
     void acceptsLimitsAndViolationsSeparately() {
         assertResults(
                 gated(List.of(decision(LEASE, true), decision(P99, false)), VIOLATED, SLOW),
@@ -95,7 +104,11 @@ class RunVerdictTest {
 
     private static Decision decision(Failure failure, boolean accepted) {
         return new Decision(
-                Fingerprint.of(ETCD, failure), accepted ? Status.ACCEPTED : Status.NEW, "", List.of(failure), false);
+                failure.bug().isEmpty() ? failure.kind() : failure.bug(),
+                accepted ? Status.ACCEPTED : Status.NEW,
+                "",
+                List.of(failure),
+                false);
     }
 
     private static RunVerdict gated(List<Decision> decisions, CheckResult... parts) {
