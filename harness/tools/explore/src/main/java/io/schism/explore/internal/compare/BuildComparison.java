@@ -122,7 +122,10 @@ public final class BuildComparison {
         if (isOpen() && nextIndex % EPISODES_PER_SPOT_CHECK == 0) {
             spotCheck();
         }
-        while (isOpen() && any(Suspect::awaitsReference)) {
+        // Searching on would pile up more suspects than the time after the search can resolve.
+        while (isOpen()
+                && (any(Suspect::awaitsReference)
+                        || (limits.shrinking().getAsBoolean() && any(Suspect::awaitsShrinking)))) {
             searchReference();
         }
         return takeNew(false);

@@ -119,6 +119,11 @@ final class Suspect {
         return !seenOnReference() && (schedule.showsRise() || nearby.showsRise());
     }
 
+    /** Returns whether the reference has neither shown the symptom nor played a shrunk schedule of it. */
+    boolean awaitsShrinking() {
+        return !seenOnReference() && examinations == 0;
+    }
+
     /** Returns whether comparing the latest schedule could show that it is a new bug. */
     boolean hasScheduleToCompare() {
         return unexamined.isPresent() && !schedule.showsRise() && !(symptom.identifiesDefect() && seenOnReference());

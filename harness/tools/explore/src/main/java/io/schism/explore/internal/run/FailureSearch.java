@@ -100,7 +100,7 @@ final class FailureSearch {
             search.checkLogs();
         }
         Deadline budget = running.within(options.timeLimit().plus(options.shrinkLimit()));
-        Deadline shrinking = running.within(options.timeLimit().plus(shrinkShare(2)));
+        Deadline shrinking = running.within(options.timeLimit().plus(shrinkShare(3)));
         Catalog catalog = new Catalog(target.system(), pool, reference);
         BuildComparison comparison = new BuildComparison(
                 pool,
