@@ -7,6 +7,7 @@ import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
@@ -30,9 +31,14 @@ public record Violation(RunRecord run, Evidence evidence, Supplier<Optional<Caus
         return causes.get();
     }
 
-    /** Returns when the violation happened, in nanoseconds since the start of the run; 0 if that is unknown. */
-    public long time() {
-        return evidence.time().orElse(0);
+    /** Returns when the violation happened, in nanoseconds since the start of the run; empty if that is unknown. */
+    public OptionalLong time() {
+        return evidence.time();
+    }
+
+    /** Returns whether the violation is known to have happened within a distance of a time, both in nanoseconds. */
+    public boolean isNear(long time, long distance) {
+        return time().stream().anyMatch(own -> Math.abs(own - time) <= distance);
     }
 
     /** Returns the call whose response showed the violation; empty if no call did. */
@@ -41,7 +47,7 @@ public record Violation(RunRecord run, Evidence evidence, Supplier<Optional<Caus
         return RecordedCall.of(evidence.operations(), run.history()).stream()
                 .filter(call -> call.completion() != null
                         && (failing.isEmpty()
-                                ? call.end() == time()
+                                ? time().equals(OptionalLong.of(call.end()))
                                 : call.completion().index() == failing.get()))
                 .findFirst();
     }

@@ -169,8 +169,7 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
                         : suspects(match, violation);
 
         // A wrong state that polling found has no time. Only a bug that cannot make a run valid may claim it.
-        return (violation.evidence().time().isPresent() || bug.corrupts())
-                && windows.explain(violation.evidence(), nodes);
+        return (violation.time().isPresent() || bug.corrupts()) && windows.explain(violation.evidence(), nodes);
     }
 
     private static boolean hasLogged(Logged logged, List<String> nodes, Violation violation) {
@@ -189,8 +188,7 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
                                 .map(RoleChange::time)
                                 .stream();
                 };
-        return times.anyMatch(
-                time -> Math.abs(violation.time() - time) <= logged.within().toNanos());
+        return times.anyMatch(time -> violation.isNear(time, logged.within().toNanos()));
     }
 
     private static List<String> suspects(BugMatch match, Violation violation) {

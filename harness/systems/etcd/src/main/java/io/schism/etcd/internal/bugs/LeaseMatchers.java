@@ -83,7 +83,7 @@ final class LeaseMatchers {
             LeaseRenewal renewal = renewals.get(i);
             return renewal.sent() < previous.acknowledged() + previous.ttl()
                     && renewal.acknowledged() > previous.earliestExpiry()
-                    && renewal.earliestExpiry() > violation.time()
+                    && violation.time().stream().anyMatch(expired -> renewal.earliestExpiry() > expired)
                     && waitedForDisk(violation.run(), renewal);
         });
     }
@@ -118,18 +118,19 @@ final class LeaseMatchers {
                         .stream()
                         .filter(call -> LeaseRenewal.renews(call.invocation()) && call.outcome() == Operation.Type.OK)
                         .toList();
-        return renewals.stream()
-                .filter(call -> call.invocation().f().equals("grant"))
-                .anyMatch(grant -> {
-                    long requested = ttl(grant.invocation());
-                    long expired = violation.time();
-                    return requested > 0
-                            && renewals.stream().anyMatch(call -> ttl(call.completion()) > requested)
-                            && renewals.stream()
-                                    .filter(call -> call.start() + ttl(call.completion()) > expired)
-                                    .allMatch(call -> call.start() + requested <= expired)
-                            && timeoutsMayDiffer(violation.run(), grant.start(), expired);
-                });
+        return violation.time().isPresent()
+                && renewals.stream()
+                        .filter(call -> call.invocation().f().equals("grant"))
+                        .anyMatch(grant -> {
+                            long requested = ttl(grant.invocation());
+                            long expired = violation.time().orElseThrow();
+                            return requested > 0
+                                    && renewals.stream().anyMatch(call -> ttl(call.completion()) > requested)
+                                    && renewals.stream()
+                                            .filter(call -> call.start() + ttl(call.completion()) > expired)
+                                            .allMatch(call -> call.start() + requested <= expired)
+                                    && timeoutsMayDiffer(violation.run(), grant.start(), expired);
+                        });
     }
 
     private static long ttl(@Nullable Operation operation) {

@@ -67,7 +67,7 @@ final class StoreMatchers {
         Stream<@Nullable StoreRequest> requests = request instanceof Changes
                 ? violation.run().history().operations().stream()
                         .filter(each -> each.ofClient() && each.type() == Operation.Type.INFO)
-                        .filter(each -> Math.abs(violation.time() - each.time()) < RECENT)
+                        .filter(each -> violation.isNear(each.time(), RECENT))
                         .map(StoreMatchers::request)
                         .filter(candidate -> candidate instanceof Txn txn && fitsChange(txn, violation))
                 : Stream.of(request);
