@@ -1,3 +1,9 @@
+- id: toy-unsynced-log
+  reason: A power failure loses acknowledged writes
+  match:
+    - anomaly: G-single-item-realtime
+      after: {fault: power, within: 10s, node: any, measured: {lostFiles: "*log"}}
+
 - id: toy-amnesia
   reason: A restart loses all writes
   match:

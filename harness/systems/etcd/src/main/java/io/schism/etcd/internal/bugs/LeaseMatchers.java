@@ -49,8 +49,13 @@ final class LeaseMatchers {
                                 .filter(call -> call.start() > revoke.end() && call.end() < renewal.start()))
                 .anyMatch(call -> call.outcome() == Operation.Type.OK
                         && APPLIED_LOCALLY.contains(call.invocation().f())
-                        && run.info().nodeOf(call.invocation().process()).equals(leader));
-        return !leader.isEmpty() && !applied && renewal.start() <= appliedBy(run, leader, revoke.end());
+                        && leader.equals(
+                                run.info().inLockStep()
+                                        ? call.invocation().node()
+                                        : run.info().nodeOf(call.invocation().process())));
+        // In lock-step, the leader can lag for any number of steps.
+        boolean mayLag = run.info().inLockStep() || renewal.start() <= appliedBy(run, leader, revoke.end());
+        return !leader.isEmpty() && !applied && mayLag;
     }
 
     private static Optional<RecordedCall> last(List<RecordedCall> calls, String f) {

@@ -229,6 +229,7 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
             LockStepOutput output = new LockStepOutput(new PrintWriter(text));
             output.headline(result.outcome(), "", result.story());
             if (result.story().isPresent()) {
+                result.bug().ifPresent(bug -> output.row("known", bug.id() + ": " + bug.reason()));
                 result.divergence().ifPresent(divergence -> output.row("differs", divergence.description()));
             } else if (result.episode().isPresent()) {
                 CheckResult protocol = result.episode().get().result().parts().get(0);

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -80,7 +81,7 @@ public final class Catalog {
         String bug = Stream.of(description, tested.servers(settings).description())
                 .map(build -> build.getOrDefault(VERSION, ""))
                 .distinct()
-                .map(version -> recordOf(episode, description, version))
+                .map(version -> recordOf(system, episode, description, version))
                 .flatMap(run -> BugLookup.explaining(system, run, evidence).stream())
                 .map(KnownBug::id)
                 .findFirst()
@@ -88,7 +89,16 @@ public final class Catalog {
         return new Symptom(evidence.anomaly(), bug);
     }
 
-    private RunRecord recordOf(Episode episode, Map<String, String> description, String version) {
+    /** Returns the known bug of a build that matches a violation, given the description of that build. */
+    public static Optional<KnownBug> bugBehind(DatabaseProvider system, Hit hit, Map<String, String> description) {
+        RunRecord run = recordOf(system, hit.episode(), description, description.getOrDefault(VERSION, ""));
+        return hit.episode()
+                .evidenceOf(hit.occurrence())
+                .flatMap(evidence -> BugLookup.explaining(system, run, evidence));
+    }
+
+    private static RunRecord recordOf(
+            DatabaseProvider system, Episode episode, Map<String, String> description, String version) {
         Map<String, String> versions = new HashMap<>(description);
         versions.put(VERSION, version);
         RunInfo info = new RunInfo(
@@ -104,7 +114,8 @@ public final class Catalog {
                 List.of(),
                 Map.of(),
                 versions);
-        return new RunRecord(info, episode.history(), List.of(), episode.result(), List.of(), episode.roles());
+        return new RunRecord(
+                info, episode.history(), episode.powerFailures(), episode.result(), List.of(), episode.roles());
     }
 
     /** Returns the ids of the bugs that are listed for the version of the reference. */

@@ -61,7 +61,7 @@ final class Suspect {
         boolean seen = seenOnReference();
         boolean absent = !seen && (last || mutations >= MUTATIONS_BEFORE_NEW);
         if (schedule.showsRise() && (absent || !symptom.identifiesDefect())) {
-            return schedule.toComparison(seen);
+            return schedule.toComparison(false);
         } else if (nearby.showsRise() && absent) {
             return nearby.toComparison(false);
         }

@@ -5,6 +5,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -44,6 +45,7 @@ import java.util.stream.LongStream;
  * @param shutdowns how often an added node shut itself down although its removal was not requested, which is no crash
  * @param unsettled how many checks of progress or lease expiry reached no verdict, for lack of a stable leader
  * @param milestones the events that tell its story
+ * @param powerFailures what each power failure discarded, in the form that known bugs are matched against
  * @param checker has checked the history
  * @param output what each node logged
  * @param protocol the check of the rules of Raft, which is also a part of the result
@@ -59,6 +61,7 @@ public record Episode(
         int shutdowns,
         int unsettled,
         List<Milestone> milestones,
+        List<FaultPeriod> powerFailures,
         History history,
         Checker checker,
         List<RaftEvent> trace,

@@ -50,6 +50,7 @@ final class EpisodeCheck {
                 log.shutdowns,
                 log.unsettled,
                 log.milestones,
+                log.powerFailures,
                 history,
                 ofStore.map(StoreHistory::checker).orElse(Episode.HISTORY_CHECKER),
                 log.trace,

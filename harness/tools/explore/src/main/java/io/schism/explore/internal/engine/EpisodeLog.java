@@ -1,7 +1,9 @@
 package io.schism.explore.internal.engine;
 
+import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.LockStep.Message;
 import io.schism.checkers.SystemFailure;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
@@ -9,6 +11,8 @@ import io.schism.explore.internal.process.Preemption;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.Verification;
+import io.schism.nemesis.control.DiskControl.Loss;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Incident;
 import io.schism.results.RoleChange;
@@ -35,6 +39,7 @@ final class EpisodeLog {
     final List<RaftEvent> trace = new ArrayList<>();
     final List<RoleChange> roles = new ArrayList<>();
     final List<Episode.Milestone> milestones = new ArrayList<>();
+    final List<FaultPeriod> powerFailures = new ArrayList<>();
 
     /** See {@link Episode#shutdowns}. */
     int shutdowns;
@@ -185,5 +190,33 @@ final class EpisodeLog {
     Incident.Failed failure(SystemFailure kind, String signature, Node node, String message, List<String> output) {
         return new Incident.Failed(
                 now(), kind, signature, List.of(node.name()), message, Incident.NodeFacts.NONE, output);
+    }
+
+    /** Records that a node has lost power, and what that discarded. */
+    void powerLost(Node node, Loss loss) {
+        loss.undone().forEach(change -> milestone(node + " lost the " + CrashReport.printable(change)));
+        long time = now();
+        trace.add(new RaftEvent.PowerLost(time, node.name()));
+        List<String> nodes = List.of(node.name());
+        Map<String, Object> measures =
+                Map.of(Verification.LOST_FILES, List.copyOf(loss.files().keySet()), Verification.UNDONE, loss.undone());
+        String family = FaultPeriod.Family.POWER.id();
+        powerFailures.add(new FaultPeriod(
+                step,
+                family,
+                "",
+                family + " " + node,
+                nodes,
+                null,
+                time,
+                time,
+                true,
+                "",
+                "",
+                null,
+                nodes,
+                List.of(),
+                measures,
+                time));
     }
 }

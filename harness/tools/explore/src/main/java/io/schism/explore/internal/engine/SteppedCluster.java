@@ -237,12 +237,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         if (keptPages > 0) {
             workspace.disks().writeBackPages(node.name(), keptPages);
         }
-        workspace
-                .disks()
-                .loseUnsynced(node.name(), undoneShare)
-                .undone()
-                .forEach(change -> log.milestone(node.name() + " lost the " + CrashReport.printable(change)));
-        log.trace.add(new RaftEvent.PowerLost(log.now(), node.name().name()));
+        log.powerLost(node.name(), workspace.disks().loseUnsynced(node.name(), undoneShare));
     }
 
     void advance(SteppedNode node, Duration time) throws IOException {

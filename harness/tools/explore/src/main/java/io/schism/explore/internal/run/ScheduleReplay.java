@@ -1,11 +1,13 @@
 package io.schism.explore.internal.run;
 
+import io.schism.api.bugs.KnownBugs;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.compare.Catalog;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -16,6 +18,7 @@ import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.spec.KnownBug;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,13 +50,15 @@ public final class ScheduleReplay {
      * @param episode empty if the harness failed
      * @param divergence where that episode differed
      * @param story the failure that the schedule shows, or else the earliest one, unless the baseline accepts it
+     * @param bug the known bug that matches that failure; empty for a custom build, in which a new bug can look the same
      */
     public record Result(
             RunOutcome outcome,
 
             Optional<Episode> episode,
             Optional<Divergence> divergence,
-            Optional<FailureStory> story) {}
+            Optional<FailureStory> story,
+            Optional<KnownBug> bug) {}
 
     private record Played(Episode episode, Optional<Divergence> divergence) {}
 
@@ -151,13 +156,12 @@ public final class ScheduleReplay {
         }
         RunOutcome outcome =
                 run.conclude(episode, result, List.of(TIME_NOTE), LockStepRun.reproduced(episode, schedule.old()));
-        return new Result(
-                outcome,
-                episode,
-                divergence,
-                episode.flatMap(shown ->
-                                failureToDescribe(shown, outcome.verdict().rejected()))
-                        .map(FailureStory::of));
+        Optional<Hit> failure = episode.flatMap(
+                shown -> failureToDescribe(shown, outcome.verdict().rejected()));
+        Map<String, String> build = outcome.record().info().versions();
+        Optional<KnownBug> bug = failure.filter(hit -> KnownBugs.RELEASE.equals(build.get(KnownBugs.BUILD)))
+                .flatMap(hit -> Catalog.bugBehind(target.system(), hit, build));
+        return new Result(outcome, episode, divergence, failure.map(FailureStory::of), bug);
     }
 
     private Optional<Hit> failureToDescribe(Episode episode, List<Decision> rejected) {

@@ -18,6 +18,7 @@ import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.results.Comparison;
 import io.schism.results.Harm;
 import io.schism.results.Trials;
+import io.schism.results.spec.KnownBug;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +31,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BuildComparisonTest {
     private static final String LOST_WRITE = "tick write crash read";
@@ -282,6 +285,21 @@ class BuildComparisonTest {
                         FailureGroup::episodes,
                         group -> group.otherAnomalies().size())
                 .containsExactly(tuple(Harm.WRONG_RESULT, 1L, 0), tuple(Harm.LOGGED_ERROR, 2L, 1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nosync, toy-unsynced-log", "amnesia, toy-amnesia"})
+    void matchesKnownBugsAgainstWhatAPowerFailureDiscarded(String flaw, String bug) throws IOException {
+        system = "listed-store";
+        try (EpisodePool pool = new EpisodePool(store(flaw), Optional.empty(), 1)) {
+            pool.open(Optional.of(pool.servers(Map.of())));
+            Episode episode = pool.runFresh(new ClusterShape(1, 0, true, Map.of()), script("write power read"));
+
+            assertThat(Catalog.bugBehind(
+                            store(flaw), Hit.of(episode, episode.violations().get(0)), Map.of()))
+                    .map(KnownBug::id)
+                    .contains(bug);
+        }
     }
 
     @Test
