@@ -63,7 +63,12 @@ public final class InconclusiveTrials {
         // If the reference has completed these very steps, what it does in others is no excuse.
         boolean followed =
                 replay.script().appliedThrough(length) && replay.episode().parkedLike(episode, length);
-        return Optional.of(sample(episode, !followed && onReference.contains(causeOf(episode)), budget));
+        Sample none = Sample.empty(++ordinals);
+        return Optional.of(sample(
+                episode,
+                followed ? none.plus(true, false) : none,
+                !followed && onReference.contains(causeOf(episode)),
+                budget));
     }
 
     private boolean recurs(Episode episode) throws IOException {
@@ -77,8 +82,9 @@ public final class InconclusiveTrials {
         return false;
     }
 
-    private Comparison sample(Episode episode, boolean seenOnReference, Deadline budget) throws IOException {
-        Sample sample = Sample.empty(++ordinals);
+    private Comparison sample(Episode episode, Sample first, boolean seenOnReference, Deadline budget)
+            throws IOException {
+        Sample sample = first;
         for (int seed = 1;
                 seed <= MAX_SEEDS && StatusRule.of(sample.toComparison(seenOnReference)) == Status.UNDECIDED;
                 seed++) {
