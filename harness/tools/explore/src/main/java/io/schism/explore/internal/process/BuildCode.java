@@ -63,7 +63,7 @@ final class BuildCode {
     Optional<Instruction> instructionAt(String className, String site) {
         return methodsOf(className).values().stream()
                 .flatMap(List::stream)
-                .filter(instruction -> site.equals(instruction.site))
+                .filter(instruction -> instruction.sites.contains(site))
                 .findFirst();
     }
 
@@ -104,8 +104,42 @@ final class BuildCode {
         }
 
         private void add(Kind kind, String owner, String name, String descriptor) {
-            body.add(new Instruction(method, line, kind, new Member(owner, name, descriptor), site));
-            site = null;
+            Instruction instruction = new Instruction(method, line, kind, new Member(owner, name, descriptor));
+            if (site != null) {
+                instruction.sites.add(site);
+                site = null;
+            }
+            body.add(instruction);
+        }
+
+        /**
+         * Merges the calls that close the resource of a try statement, because compilers differ in how many copies they make.
+         * The copies are on one line, apart from that which precedes {@code addSuppressed}.
+         */
+        @Override
+        public void visitEnd() {
+            List<Instruction> merged = new ArrayList<>();
+            Map<Member, Instruction> lastClose = new HashMap<>();
+            for (int i = 0; i < body.size(); i++) {
+                Instruction instruction = body.get(i);
+                Instruction earlier = lastClose.get(instruction.target);
+                if (earlier != null && (earlier.line == instruction.line || calls(i + 1, "addSuppressed"))) {
+                    earlier.sites.addAll(instruction.sites);
+                } else if (!calls(i, "addSuppressed")) {
+                    merged.add(instruction);
+                    if (calls(i, "close")) {
+                        lastClose.put(instruction.target, instruction);
+                    }
+                }
+            }
+            body.clear();
+            body.addAll(merged);
+        }
+
+        private boolean calls(int index, String name) {
+            return index < body.size()
+                    && body.get(index).kind == Kind.CALL
+                    && body.get(index).target.name().equals(name);
         }
 
         @Override

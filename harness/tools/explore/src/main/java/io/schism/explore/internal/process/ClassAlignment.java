@@ -87,7 +87,7 @@ final class ClassAlignment {
         private final BuildCode otherCode;
         private final Set<Member> paired = new HashSet<>();
         private final Map<Instruction, Set<Instruction>> partners = new HashMap<>();
-        private final Map<Instruction, String> nearestSites = new HashMap<>();
+        private final Map<Instruction, List<String>> nearestSites = new HashMap<>();
         private final Map<StackTraceElement, Set<Instruction>> calls = new HashMap<>();
 
         /** The instructions in whose place the other build makes no call. */
@@ -104,9 +104,9 @@ final class ClassAlignment {
             return partners.getOrDefault(instruction, Set.of());
         }
 
-        /** Returns the other build's name of the first common site from an instruction on, or else of the last one. */
-        Optional<String> nearestSite(Instruction instruction) {
-            return Optional.ofNullable(nearestSites.get(instruction));
+        /** Returns the other build's names of the first common site from an instruction on, or else of the last one. */
+        List<String> nearestSite(Instruction instruction) {
+            return nearestSites.getOrDefault(instruction, List.of());
         }
 
         /** Returns whether a call leads to work that the other build does not do here. */
@@ -197,10 +197,12 @@ final class ClassAlignment {
 
         /** Adds a method, whose instructions match those of the other build at the given indexes. */
         private void add(List<Instruction> own, List<Instruction> other, NavigableMap<Integer, Integer> matches) {
-            NavigableMap<Integer, String> sites = new TreeMap<>();
+            NavigableMap<Integer, List<String>> sites = new TreeMap<>();
             matches.forEach((i, j) -> {
                 partners.computeIfAbsent(own.get(i), first -> new HashSet<>()).add(other.get(j));
-                Optional.ofNullable(other.get(j).site).ifPresent(site -> sites.put(i, site));
+                if (!other.get(j).sites.isEmpty()) {
+                    sites.put(i, other.get(j).sites);
+                }
             });
             for (int i = 0; i < own.size(); i++) {
                 Instruction instruction = own.get(i);

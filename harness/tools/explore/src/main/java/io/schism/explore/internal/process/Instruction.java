@@ -1,6 +1,7 @@
 package io.schism.explore.internal.process;
 
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * An instruction that helps to recognize a place in a method: a call, a field access, an allocation, a string or a
@@ -21,8 +22,8 @@ final class Instruction {
     /** What it refers to. The parts that its kind lacks are empty. */
     final Member target;
 
-    /** The site that precedes it. */
-    final @Nullable String site;
+    /** The site that precedes it, if any; several if the compiler has made copies of it. */
+    final List<String> sites = new ArrayList<>();
 
     enum Kind {
         CALL,
@@ -38,13 +39,12 @@ final class Instruction {
     /** A method or a field of the class with an internal name. */
     record Member(String owner, String name, String descriptor) {}
 
-    Instruction(Member within, int line, Kind kind, Member target, @Nullable String site) {
+    Instruction(Member within, int line, Kind kind, Member target) {
         className = within.owner();
         method = within.name();
         this.line = line;
         this.kind = kind;
         this.target = target;
-        this.site = site;
     }
 
     /** Returns a value that is equal for the instructions of one line of one method. */

@@ -26,9 +26,6 @@ public final class SiteAlignment {
     /** How many callers must agree for two threads to be at the same place. More distant edits are tolerated. */
     private static final int COMPARED_CALLERS = 3;
 
-    /** The name of no site. */
-    private static final String NOWHERE = "";
-
     private final BuildCode source;
     private final BuildCode target;
     private final Map<String, ClassAlignment> classes = new HashMap<>();
@@ -59,8 +56,8 @@ public final class SiteAlignment {
     public synchronized Trap translate(String site, int skip) {
         return trap(
                 source.instructionAt(site)
-                        .map(found -> counterpartOf(found).orElse(NOWHERE))
-                        .orElse(site),
+                        .map(found -> counterpartsOf(found, site))
+                        .orElse(List.of(site)),
                 skip);
     }
 
@@ -76,44 +73,56 @@ public final class SiteAlignment {
         long added = stop.skipped().stream()
                 .filter(earlier -> callersInSource(earlier).anyMatch(Caller::isAdded))
                 .count();
-        return trap(instructionAt(arrival).map(this::nearestSite).orElse(NOWHERE), stop.skip() - (int) added);
+        List<String> counterparts = counterpartsOf(arrival);
+        return trap(
+                counterparts.isEmpty()
+                        ? instructionAt(arrival).map(this::nearestSite).orElse(List.of())
+                        : counterparts,
+                stop.skip() - (int) added);
     }
 
     /** Returns whether two threads are at the same instruction, and got there through the same calls. */
     public synchronized boolean isSamePlace(Arrival inSource, Arrival inTarget) {
-        Optional<String> expectedSite = instructionAt(inSource).flatMap(this::counterpartOf);
+
         List<Caller> expected = innermost(callersInSource(inSource));
         List<Caller> actual = innermost(callersInTarget(inTarget));
-        return expectedSite.equals(Optional.of(inTarget.site()))
+        return counterpartsOf(inSource).contains(inTarget.site())
                 && callersInSource(inSource).noneMatch(Caller::isAdded)
                 && expected.size() == actual.size()
                 && IntStream.range(0, expected.size())
                         .allMatch(i -> expected.get(i).matches(actual.get(i)));
     }
 
-    private Trap trap(String site, int skip) {
-        return new Trap(site, skip, this::isCommon);
+    private Trap trap(List<String> sites, int skip) {
+        return new Trap(sites, skip, this::isCommon);
     }
 
     private synchronized boolean isCommon(Arrival inTarget) {
         return callersInTarget(inTarget).noneMatch(Caller::isAdded);
     }
 
-    /** Returns the target's name of a site, if exactly one site of each build corresponds to the other. */
-    private Optional<String> counterpartOf(Instruction instruction) {
-        ClassAlignment alignment = alignmentOf(instruction.className);
-        Set<Instruction> partners = alignment.source.partnersOf(instruction);
-        return partners.stream()
-                .filter(partner -> partners.size() == 1
-                        && alignment.target.partnersOf(partner).size() == 1)
-                .flatMap(partner -> Stream.ofNullable(partner.site))
-                .findFirst();
+    private List<String> counterpartsOf(Arrival arrival) {
+        return instructionAt(arrival)
+                .map(found -> counterpartsOf(found, arrival.site()))
+                .orElse(List.of());
     }
 
-    private String nearestSite(Instruction instruction) {
-        return counterpartOf(instruction)
-                .or(() -> alignmentOf(instruction.className).source.nearestSite(instruction))
-                .orElse(NOWHERE);
+    /** Returns the target's names of a site; none unless its instruction corresponds to exactly one, and vice versa. */
+    private List<String> counterpartsOf(Instruction instruction, String site) {
+        ClassAlignment alignment = alignmentOf(instruction.className);
+        Set<Instruction> partners = alignment.source.partnersOf(instruction);
+        List<String> copies = partners.stream()
+                .filter(partner -> partners.size() == 1
+                        && alignment.target.partnersOf(partner).size() == 1)
+                .flatMap(partner -> partner.sites.stream())
+                .toList();
+        return copies.size() == instruction.sites.size()
+                ? List.of(copies.get(instruction.sites.indexOf(site)))
+                : copies;
+    }
+
+    private List<String> nearestSite(Instruction instruction) {
+        return alignmentOf(instruction.className).source.nearestSite(instruction);
     }
 
     private Optional<Instruction> instructionAt(Arrival arrival) {

@@ -23,11 +23,12 @@ class SiteAlignmentTest {
 
     private static final String TEMPLATE = """
             package lib;
-            public class Server implements Runnable {
+            public class Server implements Runnable, AutoCloseable {
                 final Object outer = new Object();
                 volatile int term;
                 int term() { return term; }
                 void log(Object value) {}
+                public void close() {}
                 void submit(Runnable task) { task.run(); }
                 void say(String word, int value) { System.out.print(word); }
                 public void run() {
@@ -65,6 +66,11 @@ class SiteAlignmentTest {
     /** The code before and after an edit, and a site of the latter between A and B. */
     static Stream<Arguments> edits() {
         return Stream.of(
+                // Newer compilers make fewer copies of the call that closes a resource.
+                Arguments.of(
+                        A + "if (outer == null) close(); else if (outer != this) close(); else close();\n" + B,
+                        "try (Server resource = this) {\n" + A + "}\n" + B,
+                        new Trap("Server.run:close", 0)),
                 Arguments.of(A + B + C, LOG + A + B + C, new Trap("Server.run:term#3", 0)),
                 Arguments.of(A + B + C, LOG + A + B + C, new Trap("Server.term:term", 2)),
                 Arguments.of(A + B + C, A + method("extracted", B + C), new Trap("Server.extracted:term", 0)),
@@ -159,7 +165,7 @@ class SiteAlignmentTest {
                             .run());
             process.awaitIdle();
             List<Stop> stops = process.preemption().takeStops();
-            assertThat(stops).as("stops at %s", trap.site()).hasSize(1);
+            assertThat(stops).as("stops at %s", trap.sites()).hasSize(1);
             return new Parked(stops.get(0), Files.readString(log));
         } finally {
             process.dispose();
