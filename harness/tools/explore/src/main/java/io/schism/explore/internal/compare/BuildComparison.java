@@ -215,6 +215,8 @@ public final class BuildComparison {
         Optional<Suspect> next = suspects.values().stream()
                 .filter(suspect -> !suspect.seenOnReference())
                 .min(Comparator.comparing((Suspect suspect) -> !suspect.awaitsReference())
+                        .thenComparing(suspect -> !(suspect.awaitsShrinking()
+                                && limits.shrinking().getAsBoolean()))
                         .thenComparingInt(Suspect::mutations));
         if (next.isEmpty()) {
             return;

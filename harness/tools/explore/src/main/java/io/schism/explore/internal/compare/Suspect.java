@@ -12,9 +12,6 @@ final class Suspect {
     /** How many mutations the reference gets to show a symptom, before its absence there counts. */
     private static final int MUTATIONS_BEFORE_NEW = 48;
 
-    /** After this many mutations in vain, the example is shrunk further. */
-    private static final int MUTATIONS_PER_SHRINK = 24;
-
     private final Symptom symptom;
     private final ReferenceFailures onReference;
     private final FailureGroup group;
@@ -25,6 +22,9 @@ final class Suspect {
 
     /** The latest violation whose schedule has not been compared. */
     private Optional<Hit> unexamined = Optional.empty();
+
+    /** Whether the example may shrink further. A short schedule is far more likely to fail on the reference too. */
+    private boolean shrinkable = true;
 
     private int examinations;
     private int mutations;
@@ -84,6 +84,7 @@ final class Suspect {
     }
 
     void addSchedule(ScheduleTrials.Result result) {
+        shrinkable = result.shrunk().step() < example.step();
         if (result.reproduced()) {
             onReference.add(symptom);
         } else if (result.sample().showsRise() || result.shrunk().step() <= example.step()) {
@@ -119,9 +120,9 @@ final class Suspect {
         return !seenOnReference() && (schedule.showsRise() || nearby.showsRise());
     }
 
-    /** Returns whether the reference has neither shown the symptom nor played a shrunk schedule of it. */
+    /** Returns whether the reference has not shown the symptom, and may do so in a schedule that is yet to be shrunk. */
     boolean awaitsShrinking() {
-        return !seenOnReference() && examinations == 0;
+        return !seenOnReference() && (shrinkable || unexamined.isPresent());
     }
 
     /** Returns whether comparing the latest schedule could show that it is a new bug. */
@@ -131,7 +132,7 @@ final class Suspect {
 
     /** Returns whether the search of the reference should go on with shrinking rather than with a mutation. */
     boolean needsShrinking() {
-        return !awaitsReference() && mutations >= Mutation.UNCHANGED + examinations * MUTATIONS_PER_SHRINK;
+        return !awaitsReference() && mutations >= Mutation.UNCHANGED && awaitsShrinking();
     }
 
     /** Returns the violation whose schedule is compared next. */
