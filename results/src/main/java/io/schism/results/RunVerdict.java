@@ -73,16 +73,19 @@ public record RunVerdict(
                         "undecided whether " + decision.failure().name() + " is old or new: " + decision.reason());
     }
 
-    /** Nothing proves that the anomalies after a divergence follow from it, so its entry cannot make them pass. */
+    /** Nothing proves that the anomalies after a divergence follow from it, so neither its entry nor its trials cover them. */
     private Optional<String> uncheckedConsequences() {
         if (!onlyAccepted()) {
             return Optional.empty();
         }
         return decisions.stream()
-                .filter(decision -> decision.status() == Status.ACCEPTED && decision.hasConsequences())
+                .filter(Decision::hasConsequences)
+                .filter(decision -> decision.status() == Status.ACCEPTED
+                        || decision.failure().comparison() instanceof Comparison.Sampled)
                 .findFirst()
-                .map(decision -> "the anomalies that followed the accepted "
-                        + decision.failure().anomaly() + " are unchecked, and may hide another bug");
+                .map(decision ->
+                        "the anomalies that followed the " + decision.status().id() + " "
+                                + decision.failure().anomaly() + " are unchecked, and may hide another bug");
     }
 
     /** Returns the three results, in which accepted failures do not count. */

@@ -47,6 +47,7 @@ public final class Campaign {
     private final Runner process;
     private final RunExecutor executor;
     private final Triage triage;
+    private final CampaignShrinker shrinker;
 
     /** The targets of the plan, without the explorations that have turned out to be impossible. */
     private List<CampaignTarget> targets;
@@ -145,7 +146,8 @@ public final class Campaign {
         this.disk = new DiskBudget(this.campaignDirectory, keep, progress);
         this.progress = progress;
         this.process = runners.apply(this.campaignDirectory.path());
-        this.triage = new Triage(plugins, schism, runners, targets, this.campaignDirectory, time, progress);
+        this.triage = new Triage(plugins, schism, runners, targets, this.campaignDirectory, time, disk, progress);
+        this.shrinker = new CampaignShrinker(plugins, schism, targets, this.campaignDirectory, time, progress);
         this.executor =
                 new RunExecutor(this.matrix, targets, triage, this.campaignDirectory, process, time, disk, progress);
     }
@@ -283,7 +285,7 @@ public final class Campaign {
             }
         });
         CampaignReport report = report(earlier, inProgressStatus(), true);
-        triage.shrinkNewFailures(report);
+        shrinker.shrinkNewFailures(report);
         // Every shard and every resumed campaign walks through the whole plan, and skips the runs that belong to
         // another shard or are already complete.
         while (plan.number() < planOptions.maxRuns() && time.hasTimeForRun(Duration.ZERO)) {
@@ -303,15 +305,15 @@ public final class Campaign {
                 report = report(earlier, inProgressStatus(), true);
                 disk.enforce();
             }
-            if (triage.onlyReserveIsLeft() && triage.continueUndecided(gate)) {
+            if (shrinker.onlyReserveIsLeft() && triage.continueUndecided(gate)) {
                 report = report(earlier, inProgressStatus(), true);
             }
-            triage.shrinkNewFailures(report);
+            shrinker.shrinkNewFailures(report);
         }
         if (triage.continueUndecided(gate)) {
             report = report(earlier, inProgressStatus(), true);
         }
-        triage.shrinkRemainingFailures(report);
+        shrinker.shrinkRemainingFailures(report);
         executor.removeLeakedContainers();
         disk.releaseData(gate);
         return report(earlier, missing(), time.stopped());
@@ -397,6 +399,7 @@ public final class Campaign {
     public void stop() {
         time.stop();
         triage.stop();
+        shrinker.stop();
         process.stop();
     }
 

@@ -76,6 +76,15 @@ final class DiskBudget {
         }
     }
 
+    /** Deletes all but the summary of a run, or says why it cannot. */
+    void reduceToSummary(Path run) {
+        try {
+            var unused = prune(run);
+        } catch (IOException | UncheckedIOException e) {
+            progress.accept("cannot free disk space in " + run + ": " + e.getMessage());
+        }
+    }
+
     /** Deletes a directory, or says why it cannot. */
     void remove(Path directory) {
         try {

@@ -46,17 +46,26 @@ record FinishedRun(
      * @throws PinnedBuilds.ReplacedException if it has not used these builds
      */
     CampaignRun read(CampaignDirectory campaign, Plugins plugins, PinnedBuilds builds) {
+        List<Failure> failures = List.of();
         try {
             Optional<RunDirectory> stored =
                     Optional.ofNullable(outcome.directory()).map(RunStore::open);
-            return read(stored, stored.flatMap(this::incomplete), campaign, plugins, builds);
+            failures = stored.map(FinishedRun::ownFailures).orElse(List.of());
+            return read(stored, failures, stored.flatMap(this::incomplete), campaign, plugins, builds);
         } catch (RunStoreException damaged) {
-            return read(Optional.empty(), Optional.of(String.valueOf(damaged.getMessage())), campaign, plugins, builds);
+            return read(
+                    Optional.empty(),
+                    failures,
+                    Optional.of(String.valueOf(damaged.getMessage())),
+                    campaign,
+                    plugins,
+                    builds);
         }
     }
 
     private CampaignRun read(
             Optional<RunDirectory> stored,
+            List<Failure> failures,
             Optional<String> incomplete,
             CampaignDirectory campaign,
             Plugins plugins,
@@ -69,7 +78,7 @@ record FinishedRun(
         Map<String, Double> metrics = new HashMap<>(
                 CampaignRun.metrics(stored.flatMap(RunDirectory::readVerdict).orElse(null)));
         search.ifPresent(found -> metrics.put(CampaignRun.EPISODES, (double) found.episodes()));
-        List<Failure> failures = stored.map(FinishedRun::ownFailures).orElse(List.of());
+
         CampaignRun run = new CampaignRun(
                 purpose,
                 planned.target(),

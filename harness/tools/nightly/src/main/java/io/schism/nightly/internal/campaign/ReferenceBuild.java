@@ -25,7 +25,7 @@ final class ReferenceBuild {
     private final CampaignTarget target;
     private final Baseline knownBugs;
     private final BugCatalog catalog;
-    private final List<TrialRun> replays = new ArrayList<>();
+    private final List<ReplayedRun> replays = new ArrayList<>();
 
     /**
      * A failure of the tested build that is looked for in replays.
@@ -61,7 +61,7 @@ final class ReferenceBuild {
     }
 
     /** Remembers a replay on the reference, which counts for every later failure. */
-    void add(TrialRun replay) {
+    void add(ReplayedRun replay) {
         replays.add(replay);
     }
 

@@ -14,6 +14,8 @@ import io.schism.results.Status;
 import io.schism.results.Trials;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import java.time.Duration;
@@ -45,13 +47,13 @@ final class ReferenceTrials {
     /** What the trials need of their campaign. */
     interface Context {
         /** Plays a test on one of the builds. */
-        TrialRun play(TestSpec test, PinnedBuilds.Build build);
+        ReplayedRun play(TestSpec test, PinnedBuilds.Build build);
 
         /** Returns the {@linkplain Comparison.Sampled#ordinal ordinal} of a further comparison. */
         int nextOrdinal();
 
         /** Returns the failures of a replay that neither the baseline nor a known bug of the reference covers. */
-        List<Decision> uncovered(TrialRun replay);
+        List<Decision> uncovered(ReplayedRun replay);
 
         /** Returns the runs of the campaign so far. */
         List<CampaignRun> runs();
@@ -60,16 +62,21 @@ final class ReferenceTrials {
         void progress(String line);
     }
 
+    /** Which faults the trials play. It is stored, because trials of different faults must not be added up. */
+    private record Choice(boolean excerpt) {
+        static final String FILE = "choice.json";
+    }
+
     /** One failure and its trials so far. */
     private static final class Suspect {
         final Sought sought;
         final List<Failure> failures;
         Comparison.Sampled evidence;
 
-        Suspect(Sought sought, List<Failure> failures, int ordinal) {
+        Suspect(Sought sought, List<Failure> failures, Comparison.Sampled evidence) {
             this.sought = sought;
             this.failures = failures;
-            this.evidence = new Comparison.Sampled(Trials.NONE, Trials.NONE, false, ordinal);
+            this.evidence = evidence;
         }
 
         /** Returns whether the reference has the failure, or the tested build repeats it in a third of its trials. */
@@ -90,7 +97,7 @@ final class ReferenceTrials {
     private final Context context;
     private final List<Suspect> suspects = new ArrayList<>();
 
-    private Optional<RunReproducer> plan = Optional.empty();
+    private Optional<RunReproducer> plan;
     private int replays;
     private int inconclusiveInARow;
 
@@ -98,7 +105,7 @@ final class ReferenceTrials {
      * Prepares the trials of a run.
      *
      * @param incident the last of its undecided failures, whose faults include those of the others
-     * @param options the options of a replay on the tested build
+     * @param options the options of a replay on the tested build, with the directory of these trials
      * @throws UsageException if the recording is damaged or could name a program
      */
     ReferenceTrials(
@@ -113,11 +120,18 @@ final class ReferenceTrials {
         this.reference = reference;
         this.options = options;
         this.context = context;
+        this.plan =
+                Json.readFile(options.runs().resolve(Choice.FILE), Choice.class).map(this::reproducer);
     }
 
-    /** Adds a failure of a stored run, for which all further replays count. */
+    /** Adds a failure of a stored run, for which all further replays count. It keeps its trials from before an interruption. */
     void add(Decision decision, RunDirectory source) {
-        suspects.add(new Suspect(reference.seek(decision, source), decision.failures(), context.nextOrdinal()));
+        Comparison.Sampled soFar = plan.isPresent()
+                        && decision.failure().comparison() instanceof Comparison.Sampled stored
+                        && stored.played() > 0
+                ? stored
+                : newComparison();
+        suspects.add(new Suspect(reference.seek(decision, source), decision.failures(), soFar));
     }
 
     /** Returns the number of replays so far. */
@@ -161,6 +175,15 @@ final class ReferenceTrials {
                 && (replays < INITIAL_REPLAYS || undecided().stream().anyMatch(Suspect::isConverging));
     }
 
+    /** Returns whether the tested build has had a failure in most of its trials, and the reference in none. */
+    boolean suggestsRegression() {
+        return undecided().stream()
+                .map(suspect -> suspect.evidence)
+                .anyMatch(
+                        evidence -> evidence.build().failed() > evidence.build().passed()
+                                && evidence.reference().failed() == 0);
+    }
+
     /**
      * Plays the next replay. Call this only if the trials {@linkplain #canContinue can continue}.
      *
@@ -174,7 +197,7 @@ final class ReferenceTrials {
         }
         List<Suspect> open = undecided();
         boolean onReference = open.stream().anyMatch(ReferenceTrials::needsReference);
-        TrialRun replay = onReference ? playOnReference(plan.get()) : playOnBuild(plan.get());
+        ReplayedRun replay = onReference ? playOnReference(plan.get()) : playOnBuild(plan.get());
         inconclusiveInARow++;
         for (Suspect suspect : open) {
             count(suspect, replay, onReference);
@@ -194,16 +217,19 @@ final class ReferenceTrials {
 
     /** Selects a short excerpt if it shows every failure. A probe is no trial, because selecting by it biases the rate. */
     private void probeExcerpt() {
-        Selection whole = Selection.of(incident.faultsBeforeViolation());
-        RunReproducer excerpt = incident.part(excerpt(whole));
-        TrialRun replay = playOnBuild(excerpt);
-        if (suspects.stream().allMatch(suspect -> shows(replay, suspect))) {
-            plan = Optional.of(excerpt);
-        } else if (replays == EXCERPT_PROBES) {
-            plan = Optional.of(incident.part(whole));
+        ReplayedRun replay = playOnBuild(reproducer(new Choice(true)));
+        Choice choice = new Choice(suspects.stream().allMatch(suspect -> shows(replay, suspect)));
+        if (choice.excerpt || replays == EXCERPT_PROBES) {
+            AtomicFile.write(options.runs().resolve(Choice.FILE), Json.line(choice));
+            plan = Optional.of(reproducer(choice));
         }
         report("this build, last faults only", replay, suspects);
         addFurtherFailures(replay);
+    }
+
+    private RunReproducer reproducer(Choice choice) {
+        Selection whole = Selection.of(incident.faultsBeforeViolation());
+        return incident.part(choice.excerpt ? excerpt(whole) : whole);
     }
 
     /** Returns the last faults before the violation. */
@@ -214,18 +240,18 @@ final class ReferenceTrials {
         return incident.part(recent).timeLimit().compareTo(SHORT_EXCERPT) < 0 ? recent.withRounds(2) : recent;
     }
 
-    private TrialRun playOnBuild(RunReproducer recorded) {
+    private ReplayedRun playOnBuild(RunReproducer recorded) {
         CampaignTarget target = reference.target();
         return context.play(
                 new RunReplay(recorded, options).test(target.options().find(TestKey.BINARY)),
                 target.builds().tested());
     }
 
-    private TrialRun playOnReference(RunReproducer recorded) {
+    private ReplayedRun playOnReference(RunReproducer recorded) {
         CampaignTarget target = reference.target();
         TestSpec test = new RunReplay(recorded, options)
                 .test(Optional.of(target.builds().against()));
-        TrialRun replay = context.play(
+        ReplayedRun replay = context.play(
                 ReferenceBuild.without(options.settings().keySet(), test),
                 target.builds().reference());
         reference.add(replay);
@@ -233,12 +259,9 @@ final class ReferenceTrials {
     }
 
     /** A replay that differs from the recording still counts, because both builds have the same chance of that. */
-    private void count(Suspect suspect, TrialRun replay, boolean onReference) {
+    private void count(Suspect suspect, ReplayedRun replay, boolean onReference) {
         boolean failed = shows(replay, suspect);
-        String guarantee = Fingerprint.guarantee(suspect.sought.failure());
-        boolean similar = replay.has(
-                found -> found.bug().isEmpty() && Fingerprint.guarantee(found).equals(guarantee));
-        if (failed || (replay.incomplete().isEmpty() && !similar)) {
+        if (failed || replay.incomplete().isEmpty()) {
             Comparison.Sampled before = suspect.evidence;
             suspect.evidence = new Comparison.Sampled(
                     onReference ? before.build() : before.build().plus(failed),
@@ -250,21 +273,33 @@ final class ReferenceTrials {
     }
 
     /** A failure that only a replay on the tested build has shown counts like one of the run itself. */
-    private void addFurtherFailures(TrialRun replay) {
+    private void addFurtherFailures(ReplayedRun replay) {
         for (Decision further : context.uncovered(replay)) {
-            if (!run.fingerprints().contains(further.id())
+            if (!decidedByTrials(further.id())
                     && suspects.stream().noneMatch(known -> known.sought.id().equals(further.id()))) {
                 RunDirectory source = RunStore.open(replay.directory().orElseThrow());
                 Failure first = further.failures().get(0);
-                Failure labeled = first.withMessage(
-                        first.message() + " (in the replay " + source.path().getFileName() + ")");
-                suspects.add(new Suspect(reference.seek(further, source), List.of(labeled), context.nextOrdinal()));
+                String place = " (in the replay " + source.path().getFileName() + ")";
+                List<Failure> labeled = further.failures().stream()
+                        .map(failure -> failure.withMessage(failure.message() + place))
+                        .toList();
+                suspects.add(new Suspect(reference.seek(further, source), labeled, newComparison()));
                 context.progress("also " + further.id() + ": " + first.message());
             }
         }
     }
 
-    private void report(String build, TrialRun replay, List<Suspect> sought) {
+    private boolean decidedByTrials(String id) {
+        return run.failures().stream()
+                .anyMatch(failure -> failure.comparison() instanceof Comparison.Sampled
+                        && Fingerprint.of(run.target(), failure).equals(id));
+    }
+
+    private Comparison.Sampled newComparison() {
+        return new Comparison.Sampled(Trials.NONE, Trials.NONE, false, context.nextOrdinal());
+    }
+
+    private void report(String build, ReplayedRun replay, List<Suspect> sought) {
         List<String> shown = sought.stream()
                 .filter(each -> shows(replay, each))
                 .map(each -> each.sought.id())
@@ -275,7 +310,7 @@ final class ReferenceTrials {
         context.progress(build + ": " + (shown.isEmpty() ? otherwise : "failed with " + String.join(", ", shown)));
     }
 
-    private boolean shows(TrialRun replay, Suspect suspect) {
+    private boolean shows(ReplayedRun replay, Suspect suspect) {
         return replay.has(found -> reference.isSame(suspect.sought, found));
     }
 

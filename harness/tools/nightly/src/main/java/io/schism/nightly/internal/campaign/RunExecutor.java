@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -108,10 +109,12 @@ final class RunExecutor {
         triage.comparePending(gate);
         if (time.hasTimeForRun(Duration.ZERO) && !completed(gate).contains(purpose)) {
             progress.accept("        retrying once");
-            executeAndRecord(purpose, planned, gate)
-                    .filter(gate::retries)
-                    .ifPresent(retry -> triage.compareInconclusive(retry, gate));
+            Optional<CampaignRun> retry = executeAndRecord(purpose, planned, gate);
             triage.comparePending(gate);
+            // The comparison may have updated the record.
+            campaignDirectory.runs().stream()
+                    .filter(run -> retry.filter(run::isSameAttempt).isPresent() && gate.retries(run))
+                    .forEach(run -> triage.compareInconclusive(run, gate));
         }
         return true;
     }
@@ -273,10 +276,8 @@ final class RunExecutor {
         if (planned.exploration()) {
             return run; // a search has compared its own failures
         }
-        // The canary runs on the first target or on a release, so its crash is old if no target is changed.
-        CampaignRun presumed = target.or(() -> targets.stream()
-                        .findFirst()
-                        .filter(first -> targets.stream().allMatch(CampaignTarget::unchanged)))
+        // The crash of a canary is old if it is a known bug of the reference, or if no target is changed.
+        CampaignRun presumed = target.or(() -> targets.stream().min(Comparator.comparing(CampaignTarget::unchanged)))
                 .map(found -> triage.presume(run, found, gate))
                 .orElse(run);
         return run.regression()

@@ -187,7 +187,12 @@ final class RunReplay implements Replayer.Recording {
                     stored);
         }
         if (doubt.isPresent()) {
-            return trial(Finding.INCONCLUSIVE, Verdict.UNKNOWN, doubt.get(), differences, stored);
+            return trial(
+                    found.isPresent() ? Finding.FAILED : Finding.INCONCLUSIVE,
+                    Verdict.UNKNOWN,
+                    doubt.get(),
+                    differences,
+                    stored);
         }
         // A baseline that accepts the failure decides the verdict, but does not fix the bug.
         return trial(

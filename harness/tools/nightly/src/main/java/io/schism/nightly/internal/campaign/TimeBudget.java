@@ -101,6 +101,11 @@ final class TimeBudget {
         return !stopped && spent().compareTo(budget.plusSeconds(overtime)) < 0;
     }
 
+    /** Returns whether a trial of a likely regression may start, which is worth the longest overtime. */
+    boolean allowsTrialOfRegression() {
+        return !stopped && spent().compareTo(budget.plus(MAX_OVERTIME)) < 0;
+    }
+
     /** Returns the time to allow for the next run, based on the longest of the recent runs that did not hang or die. */
     Duration neededForRun() {
         List<CampaignRun> runs = campaignDirectory.runs();

@@ -12,7 +12,6 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.Purpose;
@@ -34,36 +33,27 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Compares the real-time failures of a campaign with their reference builds, and shrinks the new ones within a share of
- * its budget. Only {@link #stop} is thread-safe.
+ * Compares the real-time failures of a campaign with their reference builds. Only {@link #stop} is thread-safe.
  */
 final class Triage {
-    /** Once there is a new kind of failure, {@code budget / SHRINK_BUDGET_DIVISOR} is reserved for shrinking. */
-    private static final int SHRINK_BUDGET_DIVISOR = 4;
-    /** The minimum time needed to reproduce a failure with a smaller plan. */
-    private static final Duration MIN_SHRINK_TIME = Duration.ofSeconds(30);
-
-    /** The time that a trial may take besides its load. */
-    private static final Duration TRIAL_OVERHEAD = Duration.ofSeconds(15);
-
     /** The runs of the reference that it takes to show that a test is inconclusive there too. */
     private static final int INCONCLUSIVE_TRIALS = 2;
 
     /** The reproducers of entries may take {@code budget / CANARY_BUDGET_DIVISOR}. */
     private static final int CANARY_BUDGET_DIVISOR = 5;
+
+    /** The directory, within that of a run, of its replays. */
+    private static final String TRIALS = "trials";
 
     private final Plugins plugins;
     private final BugCatalog catalog;
@@ -73,9 +63,8 @@ final class Triage {
     private final List<CampaignTarget> targets;
     private final CampaignDirectory campaignDirectory;
     private final TimeBudget time;
+    private final DiskBudget disk;
     private final Consumer<String> progress;
-    /** The fingerprints of the failures that this process has tried to shrink. */
-    private final Set<String> shrunk = new HashSet<>();
 
     private final Map<String, ReferenceBuild> references = new HashMap<>();
     private final List<CampaignRun> examined = new ArrayList<>();
@@ -94,12 +83,14 @@ final class Triage {
             List<CampaignTarget> targets,
             CampaignDirectory campaignDirectory,
             TimeBudget time,
+            DiskBudget disk,
             Consumer<String> progress) {
         this.plugins = plugins;
         this.schism = List.copyOf(schism);
         this.campaignDirectory = campaignDirectory;
         this.targets = List.copyOf(targets);
         this.time = time;
+        this.disk = disk;
         this.runners = runners;
         this.comparisons = campaignDirectory.runs().stream()
                 .flatMap(run -> run.failures().stream())
@@ -121,7 +112,7 @@ final class Triage {
         beforeComparison = action;
     }
 
-    /** Stops the current search, if there is one. */
+    /** Stops the current replay, if there is one. */
     void stop() {
         stopTrials.run();
         canaries.stop();
@@ -145,22 +136,20 @@ final class Triage {
         return references.computeIfAbsent(target.name(), name -> new ReferenceBuild(target, catalog));
     }
 
-    /** Returns a real-time run with what is known without trials about the violations that the gate rejects. */
+    /** Returns a real-time run with what is known without trials about its violations. */
     CampaignRun presume(CampaignRun run, CampaignTarget target, Gate gate) {
         List<String> known = new Gate(referenceOf(target).knownBugs(), gate.today(), 0)
                 .decide(run).stream().filter(Decision::passes).map(Decision::id).toList();
         CampaignRun presumed = run;
         for (Decision decision : gate.decide(run)) {
-            if (decision.passes()
-                    || decision.failure().exceedsLimit()
-                    || !target.builds().hasReference()) {
+            if (decision.failure().exceedsLimit() || !target.builds().hasReference()) {
                 continue;
             }
             if (known.contains(decision.id())) {
                 presumed = presumed.withComparison(decision.failures(), new Comparison.KnownInReference());
             } else if (target.unchanged()) {
                 presumed = presumed.withComparison(decision.failures(), new Comparison.SameBuild());
-            } else if (!run.canary()) {
+            } else if (!run.canary() && !decision.passes()) {
                 presumed = presumed.withComparison(
                         decision.failures(),
                         earlierComparison(run, decision.id(), gate).orElse(Comparison.Sampled.PENDING));
@@ -196,7 +185,13 @@ final class Triage {
                 examined.add(recorded);
                 CampaignRun run = verifyEntries(recorded, gate);
                 startTrials(run, gate)
-                        .ifPresent(started -> play(started, () -> started.isPromising() && time.allowsTrial(), gate));
+                        .ifPresent(started -> play(
+                                started,
+                                () -> started.isPromising()
+                                        && (started.suggestsRegression()
+                                                ? time.allowsTrialOfRegression()
+                                                : time.allowsTrial()),
+                                gate));
             }
         }
     }
@@ -238,16 +233,16 @@ final class Triage {
                 .with(TestKey.BINARY, target.builds().against());
         Trials onReference = Trials.NONE;
         try {
-            Set<String> checkers = TrialRun.of(RunStore.open(directory)).undecidedCheckers();
-            while (!checkers.isEmpty()
+            Set<String> obstacles = ReplayedRun.of(RunStore.open(directory)).obstacles();
+            while (!obstacles.isEmpty()
                     && onReference.passed() == 0
                     && onReference.played() < INCONCLUSIVE_TRIALS
                     && time.allowsTrial()) {
-                TrialRun replay = new Replays(target, directory, gate)
+                ReplayedRun replay = new Replays(target, directory, gate)
                         .play(test, target.builds().reference());
                 referenceOf(target).add(replay);
-                onReference = onReference.plus(
-                        !time.stopped() && replay.undecidedCheckers().containsAll(checkers));
+                onReference =
+                        onReference.plus(!time.stopped() && replay.obstacles().containsAll(obstacles));
                 progress.accept("        on the reference, it is "
                         + replay.incomplete()
                                 .map(reason -> "inconclusive: " + reason)
@@ -339,14 +334,23 @@ final class Triage {
         progress.accept("        replaying it on both builds, to decide "
                 + undecided.stream().map(Decision::id).collect(Collectors.joining(", ")));
         try {
-            Subject subject = open(run, undecided.get(undecided.size() - 1).id());
+            FailingRun subject = FailingRun.open(
+                    plugins,
+                    targets,
+                    campaignDirectory,
+                    run,
+                    undecided.get(undecided.size() - 1).id());
             ReferenceTrials started = new ReferenceTrials(
                     run,
-                    subject.incident,
-                    referenceOf(subject.target),
-                    new Replayer.Options(plugins, schism, subject.overrides(), subject.directory),
-                    new Replays(subject.target, subject.directory, gate));
-            undecided.forEach(decision -> started.add(decision, RunStore.open(subject.directory)));
+                    subject.incident(),
+                    referenceOf(subject.target()),
+                    new Replayer.Options(
+                            plugins,
+                            schism,
+                            subject.overrides(),
+                            subject.directory().resolve(TRIALS)),
+                    new Replays(subject.target(), subject.directory(), gate));
+            undecided.forEach(decision -> started.add(decision, RunStore.open(subject.directory())));
             trials.add(started);
             return Optional.of(started);
         } catch (RunStoreException | UsageException e) {
@@ -391,17 +395,21 @@ final class Triage {
 
         Replays(CampaignTarget target, Path run, Gate gate) {
             this.target = target;
-            this.runner = runners.apply(run.resolve("trials"));
+            this.runner = runners.apply(run.resolve(TRIALS));
             this.covered = gate.baseline().plus(referenceOf(target).knownBugs().entries());
             this.today = gate.today();
         }
 
         @Override
-        public TrialRun play(TestSpec test, PinnedBuilds.Build build) {
+        public ReplayedRun play(TestSpec test, PinnedBuilds.Build build) {
             List<String> command = new ArrayList<>(List.of(CampaignRun.TEST));
             command.addAll(BaselineFile.export(covered, campaignDirectory));
             stopTrials = runner::stop;
-            return TrialRun.play(runner, command, test, build);
+            ReplayedRun replay = ReplayedRun.play(runner, command, test, build);
+            if (replay.incomplete().isEmpty() && uncovered(replay).isEmpty()) {
+                replay.directory().ifPresent(disk::reduceToSummary);
+            }
+            return replay;
         }
 
         @Override
@@ -410,7 +418,7 @@ final class Triage {
         }
 
         @Override
-        public List<Decision> uncovered(TrialRun replay) {
+        public List<Decision> uncovered(ReplayedRun replay) {
             List<FaultPeriod> faults = replay.directory()
                     .map(RunStore::open)
                     .map(RunDirectory::readFaults)
@@ -429,99 +437,6 @@ final class Triage {
         @Override
         public void progress(String line) {
             progress.accept("          " + line);
-        }
-    }
-
-    /** A failing run that is to be played again. */
-    private record Subject(CampaignRun run, CampaignTarget target, Path directory, RecordedIncident incident) {
-        /** The run's files may come from another machine, so only the matrix names programs and hosts. */
-        TestSpec overrides() {
-            Map<String, String> settings = new TreeMap<>(target.options().get(TestKey.SET));
-            if (run.regression()) {
-                // The settings of its file took precedence over the others.
-                settings.keySet().retainAll(run.test().get(TestKey.SET).keySet());
-            }
-            return target.replayOverrides().without(TestKey.BINARY, TestKey.SET).withSettings(settings);
-        }
-    }
-
-    private Subject open(CampaignRun run, String id) {
-        Optional<CampaignTarget> offered = run.regression()
-                ? CampaignTarget.named(run.target(), targets)
-                : Rerun.of(run).flatMap(rerun -> rerun.targetAmong(targets));
-        CampaignTarget target = offered.orElseThrow(() -> new UsageException("it is not a run of this matrix"));
-        Path directory = campaignDirectory
-                .path()
-                .resolve(run.trustedDirectory()
-                        .orElseThrow(() -> new UsageException("it is outside the campaign's runs")));
-        RecordedIncident incident = new RecordedIncident(plugins, RunStore.open(directory), Optional.of(id));
-        if (!target.options().find(TestKey.SYSTEM).equals(Optional.of(incident.system()))) {
-            throw new UsageException("its run.json is of another system");
-        }
-        return new Subject(run, target, directory, incident);
-    }
-
-    /**
-     * Shrinks each new kind of failure once, when only the time reserved for shrinking remains. Time that shrinking
-     * does not use goes to more runs.
-     */
-    void shrinkNewFailures(CampaignReport report) {
-        if (onlyReserveIsLeft()) {
-            shrinkWithin(time::left, report);
-        }
-    }
-
-    /** Shrinks the new failures of a campaign whose plan has ended before its budget, within the reserved time. */
-    void shrinkRemainingFailures(CampaignReport report) {
-        Duration unused = time.left().compareTo(reserve()) > 0 ? time.left().minus(reserve()) : Duration.ZERO;
-        shrinkWithin(() -> time.left().minus(unused), report);
-    }
-
-    /** Returns whether the last part of the budget has begun, in which undecided and new failures come first. */
-    boolean onlyReserveIsLeft() {
-        return !time.hasTimeForRun(reserve());
-    }
-
-    private Duration reserve() {
-        return time.total().dividedBy(SHRINK_BUDGET_DIVISOR);
-    }
-
-    private void shrinkWithin(Supplier<Duration> left, CampaignReport report) {
-        List<Map.Entry<String, CampaignRun>> kinds = report.toShrink().entrySet().stream()
-                .filter(kind -> !shrunk.contains(kind.getKey()))
-                .toList();
-        for (int i = 0; i < kinds.size() && !time.stopped(); i++) {
-            shrunk.add(kinds.get(i).getKey());
-            // A search finishes the trial in which its time ends.
-            shrink(
-                    kinds.get(i).getKey(),
-                    kinds.get(i).getValue(),
-                    left.get().minus(TRIAL_OVERHEAD).dividedBy(kinds.size() - i));
-        }
-    }
-
-    /** Searches for the smallest run that fails in the same way. */
-    private void shrink(String id, CampaignRun run, Duration share) {
-        if (share.compareTo(MIN_SHRINK_TIME) < 0) {
-            progress.accept("not enough time left to shrink " + run.directory() + "; run schism shrink on it later");
-            return;
-        }
-        try {
-            Subject subject = open(run, id);
-
-            RunShrinker shrink = new RunShrinker(
-                    subject.incident,
-                    subject.directory,
-                    new Replayer.Options(plugins, schism, subject.overrides(), RunShrinker.trialsIn(subject.directory)),
-                    subject.target.options().find(TestKey.BINARY),
-                    share,
-                    line -> progress.accept("        " + line));
-            stopTrials = shrink::stop;
-            if (!time.stopped()) {
-                shrink.run().lines().forEach(line -> progress.accept("        " + line));
-            }
-        } catch (EnvironmentException | RunStoreException | UsageException e) {
-            progress.accept("cannot shrink " + run.directory() + ": " + e.getMessage());
         }
     }
 }

@@ -235,9 +235,15 @@ public record CampaignRun(
         return copy(target, directory, failures, incomplete, explanation.with(explanation.search, evidence));
     }
 
-    /** Returns whether the same test has been shown to be inconclusive on the reference too. */
+    /**
+     * Returns whether the reference shares what left this run inconclusive: an old failure ended the run, or the same test
+     * was inconclusive there too.
+     */
     boolean inconclusiveOnReference() {
-        return explanation.inconclusiveness != null && StatusRule.of(explanation.inconclusiveness) == Status.OLD;
+        return failures.stream()
+                        .anyMatch(failure -> StatusRule.of(failure.comparison()) == Status.OLD
+                                && (failedFast || failure.systemFailure().isPresent()))
+                || (explanation.inconclusiveness != null && StatusRule.of(explanation.inconclusiveness) == Status.OLD);
     }
 
     /** Returns a copy in which some failures have another comparison. Those that the run lacks are added. */

@@ -2,14 +2,11 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.results.Comparison;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.RunVerdict;
-import io.schism.results.Status;
 import java.time.LocalDate;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The rules by which a campaign passes or fails. Immutable.
@@ -46,22 +43,7 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
     public CampaignRun assess(CampaignRun run) {
         return run.canary() || run.inconclusive()
                 ? run
-                : verdict(run)
-                        .doubt()
-                        .or(() -> uncomparedConsequences(run))
-                        .map(run::inconclusiveBecause)
-                        .orElse(run);
-    }
-
-    /** Trials compare only the failure that others are presumed to follow from. */
-    private Optional<String> uncomparedConsequences(CampaignRun run) {
-        return decide(run).stream()
-                .filter(decision -> decision.status() == Status.OLD
-                        && decision.hasConsequences()
-                        && decision.failure().comparison() instanceof Comparison.Sampled)
-                .findFirst()
-                .map(decision -> "the anomalies that followed the old "
-                        + decision.failure().anomaly() + " are unchecked, and may hide another bug");
+                : verdict(run).doubt().map(run::inconclusiveBecause).orElse(run);
     }
 
     /** Returns whether the run has a failure that is new or undecided. */

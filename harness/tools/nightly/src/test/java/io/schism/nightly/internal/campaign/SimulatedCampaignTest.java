@@ -9,6 +9,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.campaign.SimulatedCampaign.Kind;
 import io.schism.nightly.internal.report.CampaignReport;
+import io.schism.results.Cause;
 import io.schism.results.Failure;
 import io.schism.results.spec.Expectation;
 import io.schism.results.spec.KnownBug;
@@ -190,6 +191,33 @@ class SimulatedCampaignTest {
 
         assertStatus("invalid", campaign.run(call -> when(call.kind() != Kind.ON_REFERENCE, LOST)));
         assertThat(campaign.count(Kind.PLANNED)).isEqualTo(1);
+        assertThat(campaign.count(Kind.ON_REFERENCE)).as("no trial is lost").isEqualTo(5);
+    }
+
+    @Test
+    void likelyRegressionInTheLastRunIsDecidedInOvertime() {
+        campaign.budget = Duration.ofMinutes(4);
+
+        assertStatus("invalid", campaign.run(call -> when(call.kind() != Kind.ON_REFERENCE, LOST)));
+    }
+
+    @Test
+    void oldFailureDoesNotHideANewOneWithTheSameGuarantee() {
+        Failure other = LOST.withCause(Cause.Rule.POWER_LOSS);
+
+        assertStatus(
+                "invalid",
+                campaign.run(call -> call.kind() == Kind.ON_REFERENCE ? List.of(LOST) : List.of(LOST, other)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, accepted", "2, unknown"})
+    void fewRunsThatAnOldCrashLeftInconclusiveAreTolerated(int runs, String status) {
+        campaign.plannedRuns = 5;
+
+        assertStatus(
+                status,
+                campaign.run(call -> campaign.count(Kind.PLANNED) <= runs ? List.of(CRASH, INCONCLUSIVE) : List.of()));
     }
 
     @ParameterizedTest

@@ -24,21 +24,21 @@ import java.util.stream.Collectors;
  * @param failures its failures
  * @param excused the broken rules of Raft that were excused as known bugs of a release
  * @param incomplete why the absence of a failure proves nothing; empty if the whole run was checked
- * @param undecidedCheckers the checkers that could not decide
+ * @param obstacles why each checker could not decide, without the numbers and the details, which vary
  */
-record TrialRun(
+record ReplayedRun(
         Optional<Path> directory,
         List<Failure> failures,
         List<Failure> excused,
         Optional<String> incomplete,
-        Set<String> undecidedCheckers) {
+        Set<String> obstacles) {
     /**
      * Runs a test to its end, so that it counts for every failure.
      *
      * @throws UsageException if the build rejects the test
      * @throws PinnedBuilds.ReplacedException if the run has used another build
      */
-    static TrialRun play(Runner runner, List<String> command, TestSpec test, PinnedBuilds.Build build) {
+    static ReplayedRun play(Runner runner, List<String> command, TestSpec test, PinnedBuilds.Build build) {
         RunProcess.Outcome outcome =
                 runner.run(command, test.with(TestKey.FAIL_FAST, false).with(TestKey.KEEP_DATA, false));
         runner.recorded();
@@ -47,13 +47,13 @@ record TrialRun(
         }
         Optional<RunDirectory> stored = Optional.ofNullable(outcome.directory()).map(RunStore::open);
         stored.ifPresent(build::requireUsedBy);
-        return stored.map(TrialRun::of)
-                .orElseGet(() ->
-                        new TrialRun(Optional.empty(), List.of(), List.of(), Optional.of(outcome.reason()), Set.of()));
+        return stored.map(ReplayedRun::of)
+                .orElseGet(() -> new ReplayedRun(
+                        Optional.empty(), List.of(), List.of(), Optional.of(outcome.reason()), Set.of()));
     }
 
     /** Reads a stored run. */
-    static TrialRun of(RunDirectory run) {
+    static ReplayedRun of(RunDirectory run) {
         CheckResult result = run.readVerdict().orElseGet(() -> CheckResult.unknown("run", "no verdict was stored"));
         List<Failure> excused =
                 result.find(ProtocolReport.NAME).flatMap(part -> part.details(ProtocolReport.class)).stream()
@@ -68,14 +68,16 @@ record TrialRun(
                                         finding.message()))
                                 .stream())
                         .toList();
-        return new TrialRun(
+        return new ReplayedRun(
                 Optional.of(run.path()),
                 Failure.chronological(run.readFailures()),
                 excused,
                 incomplete(result),
                 result.parts().stream()
-                        .filter(part -> incomplete(part).isPresent())
-                        .map(CheckResult::checker)
+                        .flatMap(part -> incomplete(part).stream())
+                        .map(reason -> reason.replaceFirst("[;(].*", "")
+                                .replaceAll("\\d[\\d.,]*", "#")
+                                .strip())
                         .collect(Collectors.toSet()));
     }
 
