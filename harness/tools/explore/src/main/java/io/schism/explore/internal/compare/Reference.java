@@ -52,7 +52,10 @@ public final class Reference implements AutoCloseable {
         /** Returns whether it took and checked every step that led to a failure of the tested build. */
         boolean followed(Hit hit) {
             boolean brokenRule = hit.failure().checker().equals(ProtocolReport.NAME);
+            boolean checkedProgress = hit.failure().systemFailure().isEmpty()
+                    || episode.unsettled() <= hit.episode().unsettled();
             return script.appliedThrough(hit.step())
+                    && checkedProgress
                     && episode.parkedLike(hit.episode(), hit.step())
                     && episode.conclusive()
                     && (!brokenRule
