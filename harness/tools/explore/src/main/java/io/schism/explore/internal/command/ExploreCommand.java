@@ -220,11 +220,9 @@ public final class ExploreCommand extends LockStepCommand {
                             "unknown",
                             describe(undecided) + "; " + undecided.comparison().describe()));
             comparison.old().forEach(old -> row("old", describe(old)));
-        } else if (comparison.oldEpisodes() > 0) {
-            row(
-                    "old",
-                    "failures in " + Formats.count(comparison.oldEpisodes(), "episode") + "; see "
-                            + ReferenceComparison.FILE);
+        } else {
+            printEpisodes("unknown", "undecided failures", comparison.undecidedEpisodes());
+            printEpisodes("old", "failures", comparison.oldEpisodes());
         }
         if (comparison.slipped() > 0) {
             row(
@@ -232,6 +230,12 @@ public final class ExploreCommand extends LockStepCommand {
                     "The reference did not reproduce " + comparison.slipped() + " of "
                             + Formats.count(comparison.oldEpisodes(), "old episode")
                             + " step for step; their failure rates were compared.");
+        }
+    }
+
+    private void printEpisodes(String label, String failures, long episodes) {
+        if (episodes > 0) {
+            row(label, failures + " in " + Formats.count(episodes, "episode") + "; see " + ReferenceComparison.FILE);
         }
     }
 
