@@ -45,16 +45,16 @@ public record Failure(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> nodes,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long timeNanos,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unexamined,
-        Comparison comparison) {
+        ReferenceEvidence comparison) {
     public Failure {
         anomaly = Objects.requireNonNullElse(anomaly, Anomaly.UNSPECIFIED);
         nodes = List.copyOf(nodes);
-        comparison = Objects.requireNonNullElse(comparison, new Comparison.NoReference());
+        comparison = Objects.requireNonNullElse(comparison, new ReferenceEvidence.NoReference());
     }
 
     /** Creates a failure whose cause, nodes and time are unknown. */
     public Failure(String checker, Anomaly anomaly, String bug, long count, String message) {
-        this(checker, anomaly, null, bug, count, message, List.of(), null, false, new Comparison.NoReference());
+        this(checker, anomaly, null, bug, count, message, List.of(), null, false, new ReferenceEvidence.NoReference());
     }
 
     /** The details of {@value Assessment#LIMITS}: a message for each exceeded limit. */
@@ -97,7 +97,7 @@ public record Failure(
     public static List<Failure> of(String checker, CheckResult part) {
         Long first = part.firstViolationTime().stream().boxed().findFirst().orElse(null);
         BiFunction<Anomaly, String, Failure> single = (anomaly, message) -> new Failure(
-                checker, anomaly, null, "", 1, message, List.of(), first, false, new Comparison.NoReference());
+                checker, anomaly, null, "", 1, message, List.of(), first, false, new ReferenceEvidence.NoReference());
         Map<String, Failure> failures = new LinkedHashMap<>();
         part.allEvidence()
                 .forEach(found -> failures.merge(
@@ -217,7 +217,7 @@ public record Failure(
     }
 
     /** Returns a copy with other evidence about the reference build. */
-    public Failure withComparison(Comparison evidence) {
+    public Failure withComparison(ReferenceEvidence evidence) {
         return new Failure(checker, anomaly, cause, bug, count, message, nodes, timeNanos, unexamined, evidence);
     }
 

@@ -72,7 +72,7 @@ public record ReferenceComparison(
             int steps,
             List<Anomaly> otherAnomalies,
             String bug,
-            Comparison comparison) {
+            ReferenceEvidence comparison) {
         public Finding {
             otherAnomalies = List.copyOf(otherAnomalies);
         }

@@ -81,7 +81,7 @@ public record RunVerdict(
         return decisions.stream()
                 .filter(Decision::hasConsequences)
                 .filter(decision -> decision.status() == Status.ACCEPTED
-                        || decision.failure().comparison() instanceof Comparison.Sampled)
+                        || decision.failure().comparison() instanceof ReferenceEvidence.Sampled)
                 .findFirst()
                 .map(decision ->
                         "the anomalies that followed the " + decision.status().id() + " "

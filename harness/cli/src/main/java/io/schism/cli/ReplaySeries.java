@@ -10,7 +10,7 @@ import io.schism.core.spi.run.TrialRunner;
 import io.schism.core.spi.run.TrialSeries;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.results.Assessment;
-import io.schism.results.Comparison;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -156,8 +156,8 @@ final class ReplaySeries {
 
     /** Returns the status that the failure would have if the change were reverted. A fix is proven if that is new. */
     private Status statusIfReverted(TrialSeries<Trial> before) {
-        return StatusRule.of(
-                new Comparison.Sampled(before.tally().trials(), tested.tally().trials(), false, 1));
+        return StatusRule.of(new ReferenceEvidence.Sampled(
+                before.tally().trials(), tested.tally().trials(), false, 1));
     }
 
     /** Plays further rounds while only the old build has failed, but too rarely to prove the fix. */

@@ -3,9 +3,9 @@ package io.schism.core.spi.verdict;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.plan.FaultLabel;
-import io.schism.results.Comparison;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunVerdict;
 import io.schism.results.Status;
 import io.schism.results.spec.KnownBug;
@@ -96,7 +96,7 @@ public record Baseline(List<KnownBug> entries) {
     }
 
     private Decision decision(String target, String id, List<Failure> group, List<String> faults, LocalDate today) {
-        Comparison comparison = group.get(0).comparison();
+        ReferenceEvidence comparison = group.get(0).comparison();
         long violations = group.stream().mapToLong(Failure::count).sum();
         Optional<KnownBug> entry = find(id);
         Optional<String> exceeded = entry.flatMap(found -> exceededBound(found, today, faults, violations));

@@ -10,9 +10,9 @@ import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.results.BugLabel;
-import io.schism.results.Comparison;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunRecord;
 import io.schism.results.RunVerdict;
 import io.schism.results.logs.LogFormat;
@@ -48,7 +48,7 @@ public record CheckedRun(
         List<Checker> checkers,
         Budget budget,
         boolean failedFast,
-        Function<Failure, Comparison> comparisons) {
+        Function<Failure, ReferenceEvidence> comparisons) {
     /** Creates a run that is not compared with a reference build. */
     public CheckedRun(
             RunRecord record,
@@ -57,7 +57,7 @@ public record CheckedRun(
             List<Checker> checkers,
             Budget budget,
             boolean failedFast) {
-        this(record, archive, system, checkers, budget, failedFast, failure -> new Comparison.NoReference());
+        this(record, archive, system, checkers, budget, failedFast, failure -> new ReferenceEvidence.NoReference());
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.schism.core.spi.verdict;
 
-import io.schism.results.Comparison;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import io.schism.results.Trials;
 
@@ -38,25 +38,25 @@ public final class StatusRule {
      *
      * @param inBaseline whether an entry of the baseline covers the failure, within all of its bounds
      */
-    public static Status of(boolean inBaseline, Comparison comparison) {
-        if (comparison instanceof Comparison.Regression) {
+    public static Status of(boolean inBaseline, ReferenceEvidence comparison) {
+        if (comparison instanceof ReferenceEvidence.Regression) {
             return Status.NEW;
         }
         if (inBaseline) {
             return Status.ACCEPTED;
         }
-        if (comparison instanceof Comparison.Sampled trials) {
+        if (comparison instanceof ReferenceEvidence.Sampled trials) {
             return compareRates(trials);
         }
-        return comparison instanceof Comparison.NoReference ? Status.NEW : Status.OLD;
+        return comparison instanceof ReferenceEvidence.NoReference ? Status.NEW : Status.OLD;
     }
 
     /** Returns the status of a failure that no baseline covers. */
-    public static Status of(Comparison comparison) {
+    public static Status of(ReferenceEvidence comparison) {
         return of(false, comparison);
     }
 
-    private static Status compareRates(Comparison.Sampled trials) {
+    private static Status compareRates(ReferenceEvidence.Sampled trials) {
         Trials build = trials.build();
         Trials reference = trials.reference();
         double pValue = fisher(build, reference);

@@ -23,9 +23,9 @@ import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.internal.supervisor.IncidentLog;
 import io.schism.results.Activity;
 import io.schism.results.Cause;
-import io.schism.results.Comparison;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.RunVerdict;
@@ -178,7 +178,7 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
     }
 
     /** Returns the stored comparison of a failure. It does not cover violations that only the new check has found. */
-    private static Comparison comparisonOf(Failure failure, List<Failure> stored) {
+    private static ReferenceEvidence comparisonOf(Failure failure, List<Failure> stored) {
         return stored.stream()
                 .filter(before -> before.name().equals(failure.name())
                         && before.bug().equals(failure.bug())

@@ -6,8 +6,8 @@ import io.schism.api.system.Settings;
 import io.schism.checkers.Anomaly;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.results.Cause;
-import io.schism.results.Comparison;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.store.Json;
 import java.time.Instant;
@@ -53,7 +53,7 @@ class FingerprintTest {
                 List.of("n2"),
                 7L,
                 false,
-                new Comparison.NoReference());
+                new ReferenceEvidence.NoReference());
         Failure stored = Json.read(Json.line(failure), Failure.class).orElseThrow();
 
         assertThat(stored).isEqualTo(failure);

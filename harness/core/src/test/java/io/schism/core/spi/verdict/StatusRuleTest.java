@@ -3,7 +3,7 @@ package io.schism.core.spi.verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.schism.results.Comparison;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import io.schism.results.Trials;
 import java.util.HashMap;
@@ -22,18 +22,19 @@ class StatusRuleTest {
 
     @Test
     void decidesWithoutTrials() {
-        assertThat(StatusRule.of(new Comparison.NoReference())).isEqualTo(Status.NEW);
-        assertThat(StatusRule.of(new Comparison.SameBuild())).isEqualTo(Status.OLD);
-        assertThat(StatusRule.of(new Comparison.KnownInReference())).isEqualTo(Status.OLD);
-        assertThat(StatusRule.of(new Comparison.Reproduced())).isEqualTo(Status.OLD);
-        assertThat(StatusRule.of(Comparison.Sampled.PENDING)).isEqualTo(Status.UNDECIDED);
+        assertThat(StatusRule.of(new ReferenceEvidence.NoReference())).isEqualTo(Status.NEW);
+        assertThat(StatusRule.of(new ReferenceEvidence.SameBuild())).isEqualTo(Status.OLD);
+        assertThat(StatusRule.of(new ReferenceEvidence.KnownInReference())).isEqualTo(Status.OLD);
+        assertThat(StatusRule.of(new ReferenceEvidence.Reproduced())).isEqualTo(Status.OLD);
+        assertThat(StatusRule.of(ReferenceEvidence.Sampled.PENDING)).isEqualTo(Status.UNDECIDED);
     }
 
     @Test
     void baselineAcceptsEverythingButARegression() {
-        assertThat(StatusRule.of(true, new Comparison.NoReference())).isEqualTo(Status.ACCEPTED);
-        assertThat(StatusRule.of(true, Comparison.Sampled.PENDING)).isEqualTo(Status.ACCEPTED);
-        assertThat(StatusRule.of(true, new Comparison.Regression("fixed"))).isEqualTo(Status.NEW);
+        assertThat(StatusRule.of(true, new ReferenceEvidence.NoReference())).isEqualTo(Status.ACCEPTED);
+        assertThat(StatusRule.of(true, ReferenceEvidence.Sampled.PENDING)).isEqualTo(Status.ACCEPTED);
+        assertThat(StatusRule.of(true, new ReferenceEvidence.Regression("fixed")))
+                .isEqualTo(Status.NEW);
     }
 
     @ParameterizedTest
@@ -53,8 +54,8 @@ class StatusRuleTest {
         "1800, 900, 20000, false, NEW"
     })
     void comparesRates(int onBuild, int onReference, int played, boolean seen, Status expected) {
-        assertThat(StatusRule.of(
-                        new Comparison.Sampled(new Trials(onBuild, played), new Trials(onReference, played), seen, 1)))
+        assertThat(StatusRule.of(new ReferenceEvidence.Sampled(
+                        new Trials(onBuild, played), new Trials(onReference, played), seen, 1)))
                 .isEqualTo(expected);
     }
 
@@ -100,16 +101,16 @@ class StatusRuleTest {
 
     /** Returns the probability of a status, if the builds take turns and the rule is asked after each round. */
     private static double probability(Status sought, double build, double reference, boolean seen, int ordinal) {
-        Map<Comparison.Sampled, Double> open =
-                Map.of(new Comparison.Sampled(Trials.NONE, Trials.NONE, seen, ordinal), 1.0);
+        Map<ReferenceEvidence.Sampled, Double> open =
+                Map.of(new ReferenceEvidence.Sampled(Trials.NONE, Trials.NONE, seen, ordinal), 1.0);
         double total = 0;
         for (int round = 0; round < ROUNDS; round++) {
-            Map<Comparison.Sampled, Double> next = new HashMap<>();
+            Map<ReferenceEvidence.Sampled, Double> next = new HashMap<>();
             open.forEach((before, weight) -> {
                 for (boolean buildFails : List.of(false, true)) {
                     for (boolean referenceFails : List.of(false, true)) {
                         next.merge(
-                                new Comparison.Sampled(
+                                new ReferenceEvidence.Sampled(
                                         before.build().plus(buildFails),
                                         before.reference().plus(referenceFails),
                                         seen,
@@ -122,7 +123,7 @@ class StatusRuleTest {
                 }
             });
             open = new HashMap<>();
-            for (Map.Entry<Comparison.Sampled, Double> state : next.entrySet()) {
+            for (Map.Entry<ReferenceEvidence.Sampled, Double> state : next.entrySet()) {
                 Status status = StatusRule.of(state.getKey());
                 if (status == Status.UNDECIDED) {
                     open.put(state.getKey(), state.getValue());

@@ -8,7 +8,7 @@ import io.schism.explore.internal.search.Deadline;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.results.Comparison;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import java.io.IOException;
 import java.time.Duration;
@@ -69,7 +69,7 @@ public final class BuildComparison {
     public record Limits(Deadline running, Deadline evidence, Deadline shrinking, Duration perShrink) {}
 
     /** A new failure, with the length of its episode before shrinking and the evidence that it is new. */
-    public record NewFailure(Hit hit, int originalSteps, Comparison comparison) {}
+    public record NewFailure(Hit hit, int originalSteps, ReferenceEvidence comparison) {}
 
     /**
      * The failures that are not new, the most urgent first.
@@ -105,7 +105,7 @@ public final class BuildComparison {
     public Optional<NewFailure> add(Episode episode, List<Occurrence> violations) throws IOException {
         int index = nextIndex++;
         if (reference.build().unchanged()) {
-            countReproduced(index, episode, violations, new Comparison.SameBuild());
+            countReproduced(index, episode, violations, new ReferenceEvidence.SameBuild());
             return Optional.empty();
         }
         // Whether an episode is a trial must not depend on its own result.
@@ -161,7 +161,7 @@ public final class BuildComparison {
         List<Occurrence> unmatched = violations.stream()
                 .filter(violation -> !shared.contains(violation))
                 .toList();
-        countReproduced(index, episode, shared, new Comparison.Reproduced());
+        countReproduced(index, episode, shared, new ReferenceEvidence.Reproduced());
         previousMismatched = !unmatched.isEmpty();
         boolean compared = false;
         for (Map.Entry<Symptom, Hit> mismatch :
@@ -180,7 +180,7 @@ public final class BuildComparison {
         }
     }
 
-    private void countReproduced(int index, Episode episode, List<Occurrence> violations, Comparison evidence) {
+    private void countReproduced(int index, Episode episode, List<Occurrence> violations, ReferenceEvidence evidence) {
         catalog.symptomsIn(episode, violations)
                 .forEach((symptom, hit) -> reproduced
                         .computeIfAbsent(symptom, first -> new FailureGroup(symptom.bug(), hit, evidence))
@@ -293,7 +293,7 @@ public final class BuildComparison {
         }
         Suspect suspect = found.get();
         suspects.remove(suspect.symptom());
-        Comparison evidence = suspect.comparison(last);
+        ReferenceEvidence evidence = suspect.comparison(last);
         if (suspect.examinations() == 0) {
             compareDriftingSchedule(suspect); // only to shrink it
         }

@@ -2,8 +2,8 @@ package io.schism.explore.internal.compare;
 
 import io.schism.checkers.Anomaly;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.results.Comparison;
 import io.schism.results.Harm;
+import io.schism.results.ReferenceEvidence;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -29,9 +29,9 @@ public final class FailureGroup {
     private final BitSet episodes = new BitSet();
     private final Set<Anomaly> anomalies = new LinkedHashSet<>();
     private Hit example;
-    private final Comparison comparison;
+    private final ReferenceEvidence comparison;
 
-    FailureGroup(String bug, Hit example, Comparison comparison) {
+    FailureGroup(String bug, Hit example, ReferenceEvidence comparison) {
         this.bug = bug;
         this.example = example;
         this.comparison = comparison;
@@ -47,7 +47,7 @@ public final class FailureGroup {
     }
 
     /** Returns a copy with another example and other evidence. */
-    FailureGroup with(Hit otherExample, Comparison evidence) {
+    FailureGroup with(Hit otherExample, ReferenceEvidence evidence) {
         FailureGroup copy = new FailureGroup(bug, otherExample, evidence);
         copy.episodes.or(episodes);
         copy.anomalies.addAll(anomalies);
@@ -107,7 +107,7 @@ public final class FailureGroup {
     }
 
     /** Returns the evidence on whether the reference has the failure of the example. */
-    public Comparison comparison() {
+    public ReferenceEvidence comparison() {
         return comparison;
     }
 

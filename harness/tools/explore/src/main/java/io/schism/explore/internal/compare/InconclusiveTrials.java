@@ -6,7 +6,7 @@ import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.search.Deadline;
 import io.schism.explore.internal.search.EpisodePool;
-import io.schism.results.Comparison;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import java.io.IOException;
 import java.util.HashSet;
@@ -47,16 +47,16 @@ public final class InconclusiveTrials {
      * @param budget limits the trials with other random numbers, but not the first replays
      * @return empty if the tested build completes those steps when it replays them
      */
-    public Optional<Comparison> compare(Episode episode, Deadline budget) throws IOException {
+    public Optional<ReferenceEvidence> compare(Episode episode, Deadline budget) throws IOException {
         if (reference.isEmpty()) {
-            return recurs(episode) ? Optional.of(new Comparison.NoReference()) : Optional.empty();
+            return recurs(episode) ? Optional.of(new ReferenceEvidence.NoReference()) : Optional.empty();
         } else if (reference.get().build().unchanged()) {
-            return Optional.of(new Comparison.SameBuild());
+            return Optional.of(new ReferenceEvidence.SameBuild());
         }
         int length = episode.lines().size();
         Reference.Outcome replay = reference.get().replay(episode);
         if (sharesCause(replay.episode(), episode) && replay.episode().lines().size() == length) {
-            return Optional.of(new Comparison.Reproduced());
+            return Optional.of(new ReferenceEvidence.Reproduced());
         } else if (!recurs(episode)) {
             return Optional.empty();
         }
@@ -82,7 +82,7 @@ public final class InconclusiveTrials {
         return false;
     }
 
-    private Comparison sample(Episode episode, Sample first, boolean seenOnReference, Deadline budget)
+    private ReferenceEvidence sample(Episode episode, Sample first, boolean seenOnReference, Deadline budget)
             throws IOException {
         Sample sample = first;
         for (int seed = 1;

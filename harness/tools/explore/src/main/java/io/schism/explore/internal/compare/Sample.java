@@ -1,8 +1,8 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.core.spi.verdict.StatusRule;
-import io.schism.results.Comparison;
-import io.schism.results.Comparison.Sampled;
+import io.schism.results.ReferenceEvidence;
+import io.schism.results.ReferenceEvidence.Sampled;
 import io.schism.results.Status;
 import io.schism.results.Trials;
 
@@ -20,7 +20,7 @@ record Sample(Trials build, Trials reference, int ordinal) {
         return new Sample(build.plus(buildFailed), reference.plus(referenceFailed), ordinal);
     }
 
-    Comparison toComparison(boolean seenOnReference) {
+    ReferenceEvidence toComparison(boolean seenOnReference) {
         return new Sampled(build, reference, seenOnReference, ordinal);
     }
 

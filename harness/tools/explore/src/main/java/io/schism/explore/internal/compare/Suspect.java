@@ -2,8 +2,8 @@ package io.schism.explore.internal.compare;
 
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.results.Comparison;
-import io.schism.results.Comparison.Sampled;
+import io.schism.results.ReferenceEvidence;
+import io.schism.results.ReferenceEvidence.Sampled;
 import io.schism.results.Status;
 import java.util.Optional;
 
@@ -57,7 +57,7 @@ final class Suspect {
      *
      * @param last whether the budget is spent, so that the reference cannot be searched further
      */
-    Comparison comparison(boolean last) {
+    ReferenceEvidence comparison(boolean last) {
         boolean seen = seenOnReference();
         boolean absent = !seen && (last || mutations >= MUTATIONS_BEFORE_NEW);
         if (schedule.showsRise() && (absent || !symptom.identifiesDefect())) {

@@ -17,8 +17,8 @@ import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
-import io.schism.results.Comparison;
 import io.schism.results.Decision;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,7 +88,8 @@ final class FailureSearch {
             progress.log("found " + hit.failure().anomaly() + " after "
                     + Formats.count(progress.totals().episodes(), "episode") + "; shrinking "
                     + Formats.count(hit.episode().lines().size(), "step"));
-            shrinkAndInvestigate(hit, hit::in, new Comparison.NoReference(), running.within(shrinkShare(3)), search);
+            shrinkAndInvestigate(
+                    hit, hit::in, new ReferenceEvidence.NoReference(), running.within(shrinkShare(3)), search);
         }
     }
 
@@ -234,7 +235,11 @@ final class FailureSearch {
     }
 
     private void shrinkAndInvestigate(
-            Hit original, ScheduleShrinker.Goal goal, Comparison comparison, Deadline deadline, RandomSearch search)
+            Hit original,
+            ScheduleShrinker.Goal goal,
+            ReferenceEvidence comparison,
+            Deadline deadline,
+            RandomSearch search)
             throws IOException {
         int originalSteps = original.episode().lines().size();
         found = Optional.of(new Investigation(run, original, originalSteps, comparison, List.of()));
@@ -247,7 +252,7 @@ final class FailureSearch {
     }
 
     private void investigate(
-            Hit shrunk, int originalSteps, Comparison comparison, List<Occurrence> old, RandomSearch search)
+            Hit shrunk, int originalSteps, ReferenceEvidence comparison, List<Occurrence> old, RandomSearch search)
             throws IOException {
         Deadline deadline = running.within(shrinkShare(1));
         Investigation investigation = new Investigation(run, shrunk, originalSteps, comparison, old);

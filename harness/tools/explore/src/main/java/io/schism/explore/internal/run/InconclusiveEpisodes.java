@@ -9,7 +9,7 @@ import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.search.Deadline;
 import io.schism.explore.internal.search.EpisodePool;
-import io.schism.results.Comparison;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -170,7 +170,7 @@ public final class InconclusiveEpisodes {
             return;
         }
         progress.enter("replaying an inconclusive episode");
-        Optional<Comparison> comparison = trials.compare(episode, budget);
+        Optional<ReferenceEvidence> comparison = trials.compare(episode, budget);
         progress.enter("searching");
         Status status = comparison.map(StatusRule::of).orElse(null);
         boolean passes = status == null || status.passes();
@@ -182,9 +182,9 @@ public final class InconclusiveEpisodes {
         }
     }
 
-    private static String describe(Optional<Comparison> comparison) {
+    private static String describe(Optional<ReferenceEvidence> comparison) {
         return comparison
-                .map(found -> found instanceof Comparison.NoReference
+                .map(found -> found instanceof ReferenceEvidence.NoReference
                         ? "it recurs, and there is no reference"
                         : found.describe())
                 .orElse("it did not recur");

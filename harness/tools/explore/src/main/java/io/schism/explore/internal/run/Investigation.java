@@ -9,8 +9,8 @@ import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.search.Deadline;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.results.Comparison;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ public final class Investigation {
     private final LockStepRun run;
     private final Hit hit;
     private final int originalSteps;
-    private final Comparison comparison;
+    private final ReferenceEvidence comparison;
     private final List<Occurrence> old;
     private final SavedSchedule reproducer;
     private final List<Boolean> replays = new ArrayList<>();
@@ -41,7 +41,7 @@ public final class Investigation {
      *
      * @param old the other violations that the reference has in the same steps
      */
-    Investigation(LockStepRun run, Hit hit, int originalSteps, Comparison comparison, List<Occurrence> old)
+    Investigation(LockStepRun run, Hit hit, int originalSteps, ReferenceEvidence comparison, List<Occurrence> old)
             throws IOException {
         this.run = run;
         this.hit = hit;
@@ -70,7 +70,7 @@ public final class Investigation {
     /** Stores the episode and the verdict. An old or undecided failure is reported only if the reference excuses none. */
     RunOutcome conclude(List<String> notes) throws IOException {
         Optional<Episode> episode = Optional.of(hit.episode());
-        Function<Failure, Comparison> others = LockStepRun.reproduced(episode, old);
+        Function<Failure, ReferenceEvidence> others = LockStepRun.reproduced(episode, old);
         return run.conclude(
                 episode,
                 CheckResult.compose("explore", hit.episode().result().parts()),
@@ -107,7 +107,7 @@ public final class Investigation {
     }
 
     /** Returns the evidence on whether the reference has the failure too. */
-    public Comparison comparison() {
+    public ReferenceEvidence comparison() {
         return comparison;
     }
 

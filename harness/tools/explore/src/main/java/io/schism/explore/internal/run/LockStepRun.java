@@ -22,9 +22,9 @@ import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.nemesis.control.Node;
-import io.schism.results.Comparison;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.RunVerdict;
@@ -160,14 +160,15 @@ final class LockStepRun {
     }
 
     /** Returns comparisons in which the reference has each anomaly whose violations are all among the given ones. */
-    static Function<Failure, Comparison> reproduced(Optional<Episode> episode, List<Occurrence> old) {
+    static Function<Failure, ReferenceEvidence> reproduced(Optional<Episode> episode, List<Occurrence> old) {
         Set<Anomaly> shared = new LinkedHashSet<>();
         List<Occurrence> violations = episode.map(Episode::violations).orElse(List.of());
         violations.forEach(violation -> shared.add(violation.anomaly()));
         violations.stream()
                 .filter(violation -> !old.contains(violation))
                 .forEach(violation -> shared.remove(violation.anomaly()));
-        return failure -> shared.contains(failure.anomaly()) ? new Comparison.Reproduced() : failure.comparison();
+        return failure ->
+                shared.contains(failure.anomaly()) ? new ReferenceEvidence.Reproduced() : failure.comparison();
     }
 
     /** Returns the verdict of an episode under the baseline, without storing anything. */
@@ -186,7 +187,7 @@ final class LockStepRun {
             Optional<Episode> episode,
             CheckResult result,
             List<String> notes,
-            Function<Failure, Comparison> comparisons)
+            Function<Failure, ReferenceEvidence> comparisons)
             throws IOException {
         RunInfo ended = describe(episode);
         directory.writeInfo(ended);
@@ -228,7 +229,7 @@ final class LockStepRun {
             CheckResult result,
             List<String> notes,
             RunInfo described,
-            Function<Failure, Comparison> comparisons) {
+            Function<Failure, ReferenceEvidence> comparisons) {
         History history = episode.map(Episode::history).orElseGet(() -> History.of(List.of()));
         RunRecord record = new RunRecord(
                 described,

@@ -15,8 +15,8 @@ import io.schism.explore.internal.search.Deadline;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.results.Comparison;
 import io.schism.results.Harm;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.Trials;
 import io.schism.results.spec.KnownBug;
 import java.io.IOException;
@@ -215,7 +215,7 @@ class BuildComparisonTest {
 
         assertThat(classify("assert_log", "late_append", "write check-logs")).isPresent();
         assertThat(found.orElseThrow().comparison())
-                .isEqualTo(new Comparison.Sampled(new Trials(5, 5), new Trials(0, 5), true, 1));
+                .isEqualTo(new ReferenceEvidence.Sampled(new Trials(5, 5), new Trials(0, 5), true, 1));
     }
 
     @Test

@@ -5,7 +5,7 @@ import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.TrialSeries;
-import io.schism.results.Comparison;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -32,7 +32,7 @@ final class EntryCanaries {
 
     private final BooleanSupplier hasTime;
     private final Consumer<String> progress;
-    private final Map<List<String>, Optional<Comparison>> results = new HashMap<>();
+    private final Map<List<String>, Optional<ReferenceEvidence>> results = new HashMap<>();
     private Duration allowance;
     private volatile Runnable stopTrial = () -> {};
 
@@ -54,7 +54,7 @@ final class EntryCanaries {
      * @param bug an entry, whose reproducer is not trusted to name programs or hosts unless it is {@code shipped}
      * @param options their overrides select the build of the target
      */
-    Optional<Comparison> lapse(String target, KnownBug bug, boolean shipped, Replayer.Options options) {
+    Optional<ReferenceEvidence> lapse(String target, KnownBug bug, boolean shipped, Replayer.Options options) {
         return results.computeIfAbsent(List.of(target, bug.id()), first -> {
             try {
                 if (bug.reproducer().isPresent()) {
@@ -70,13 +70,13 @@ final class EntryCanaries {
     }
 
     /** Lock-step is deterministic, so one pass decides. */
-    private Optional<Comparison> playSchedule(KnownBug bug, Replayer.Options options) {
+    private Optional<ReferenceEvidence> playSchedule(KnownBug bug, Replayer.Options options) {
         Replayer.Recording schedule =
                 Replayer.open(Path.of(TestSpec.BUILTIN + bug.id()), options.withOverrides(TestSpec.EMPTY));
         return play(bug, schedule, 1, TRIAL_OVERHEAD, options);
     }
 
-    private Optional<Comparison> playTest(KnownBug bug, boolean shipped, Replayer.Options options) {
+    private Optional<ReferenceEvidence> playTest(KnownBug bug, boolean shipped, Replayer.Options options) {
         RunReproducer test =
                 RunReproducer.untrusted(bug.reproducer().orElseThrow().without(TestKey.BINARY));
         if (test.test().isScripted()) {
@@ -95,7 +95,7 @@ final class EntryCanaries {
                 options);
     }
 
-    private Optional<Comparison> play(
+    private Optional<ReferenceEvidence> play(
             KnownBug bug, Replayer.Recording recording, int passes, Duration cost, Replayer.Options options) {
         String runs = Formats.count(passes, "run");
         if (cost.multipliedBy(passes).compareTo(allowance) > 0) {
@@ -119,7 +119,7 @@ final class EntryCanaries {
         }
         String evidence = "the entry has lapsed: its reproducer passed in " + runs + ", so this is another bug";
         progress.accept(bug.id() + ": " + evidence);
-        return Optional.of(new Comparison.Regression(evidence));
+        return Optional.of(new ReferenceEvidence.Regression(evidence));
     }
 
     /** Takes the time of a trial from the allowance, and returns whether the trial may start. */
@@ -128,7 +128,7 @@ final class EntryCanaries {
         return !allowance.isNegative() && hasTime.getAsBoolean();
     }
 
-    private Optional<Comparison> stays(KnownBug bug, String why) {
+    private Optional<ReferenceEvidence> stays(KnownBug bug, String why) {
         progress.accept("the entry " + bug.id() + " stays, " + why);
         return Optional.empty();
     }

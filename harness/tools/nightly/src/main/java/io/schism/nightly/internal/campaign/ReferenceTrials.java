@@ -7,9 +7,9 @@ import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.campaign.RecordedIncident.Selection;
 import io.schism.nightly.internal.campaign.ReferenceBuild.Sought;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.results.Comparison;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import io.schism.results.Trials;
 import io.schism.results.spec.TestKey;
@@ -49,7 +49,7 @@ final class ReferenceTrials {
         /** Plays a test on one of the builds. */
         ReplayedRun play(TestSpec test, PinnedBuilds.Build build);
 
-        /** Returns the {@linkplain Comparison.Sampled#ordinal ordinal} of a further comparison. */
+        /** Returns the {@linkplain ReferenceEvidence.Sampled#ordinal ordinal} of a further comparison. */
         int nextOrdinal();
 
         /** Returns the failures of a replay that neither the baseline nor a known bug of the reference covers. */
@@ -71,9 +71,9 @@ final class ReferenceTrials {
     private static final class Suspect {
         final Sought sought;
         final List<Failure> failures;
-        Comparison.Sampled evidence;
+        ReferenceEvidence.Sampled evidence;
 
-        Suspect(Sought sought, List<Failure> failures, Comparison.Sampled evidence) {
+        Suspect(Sought sought, List<Failure> failures, ReferenceEvidence.Sampled evidence) {
             this.sought = sought;
             this.failures = failures;
             this.evidence = evidence;
@@ -126,8 +126,8 @@ final class ReferenceTrials {
 
     /** Adds a failure of a stored run, for which all further replays count. It keeps its trials from before an interruption. */
     void add(Decision decision, RunDirectory source) {
-        Comparison.Sampled soFar = plan.isPresent()
-                        && decision.failure().comparison() instanceof Comparison.Sampled stored
+        ReferenceEvidence.Sampled soFar = plan.isPresent()
+                        && decision.failure().comparison() instanceof ReferenceEvidence.Sampled stored
                         && stored.played() > 0
                 ? stored
                 : newComparison();
@@ -148,7 +148,7 @@ final class ReferenceTrials {
     CampaignRun applyTo(CampaignRun recorded) {
         List<CampaignRun> runs = context.runs();
         for (Suspect open : undecided()) {
-            open.evidence = new Comparison.Sampled(
+            open.evidence = new ReferenceEvidence.Sampled(
                     open.evidence.build(),
                     open.evidence.reference(),
                     reference.isKnownToHave(open.sought, runs),
@@ -210,7 +210,7 @@ final class ReferenceTrials {
 
     /** A reference that is known to have the failure needs no trial until the tested build repeats it. */
     private static boolean needsReference(Suspect suspect) {
-        Comparison.Sampled evidence = suspect.evidence;
+        ReferenceEvidence.Sampled evidence = suspect.evidence;
         return evidence.reference().played() < evidence.build().played()
                 && (suspect.repeated() || !evidence.seenOnReference());
     }
@@ -262,8 +262,8 @@ final class ReferenceTrials {
     private void count(Suspect suspect, ReplayedRun replay, boolean onReference) {
         boolean failed = shows(replay, suspect);
         if (failed || replay.incomplete().isEmpty()) {
-            Comparison.Sampled before = suspect.evidence;
-            suspect.evidence = new Comparison.Sampled(
+            ReferenceEvidence.Sampled before = suspect.evidence;
+            suspect.evidence = new ReferenceEvidence.Sampled(
                     onReference ? before.build() : before.build().plus(failed),
                     onReference ? before.reference().plus(failed) : before.reference(),
                     before.seenOnReference(),
@@ -291,12 +291,12 @@ final class ReferenceTrials {
 
     private boolean decidedByTrials(String id) {
         return run.failures().stream()
-                .anyMatch(failure -> failure.comparison() instanceof Comparison.Sampled
+                .anyMatch(failure -> failure.comparison() instanceof ReferenceEvidence.Sampled
                         && Fingerprint.of(run.target(), failure).equals(id));
     }
 
-    private Comparison.Sampled newComparison() {
-        return new Comparison.Sampled(Trials.NONE, Trials.NONE, false, context.nextOrdinal());
+    private ReferenceEvidence.Sampled newComparison() {
+        return new ReferenceEvidence.Sampled(Trials.NONE, Trials.NONE, false, context.nextOrdinal());
     }
 
     private void report(String build, ReplayedRun replay, List<Suspect> sought) {

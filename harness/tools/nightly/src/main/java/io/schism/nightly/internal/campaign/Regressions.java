@@ -10,8 +10,8 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.Purpose;
-import io.schism.results.Comparison;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import java.io.IOException;
@@ -95,17 +95,17 @@ public final class Regressions {
     static CampaignRun compare(CampaignRun run, TestSpec played, boolean failed) {
         boolean lockStep = played.has(TestKey.STEPS);
         // Any other test is about no particular bug, so a baseline applies to it as usual.
-        Comparison ofOwnBug = lockStep || played.has(TestKey.EXPECT)
-                ? new Comparison.Regression("a regression file expects this bug to be fixed")
-                : new Comparison.NoReference();
+        ReferenceEvidence ofOwnBug = lockStep || played.has(TestKey.EXPECT)
+                ? new ReferenceEvidence.Regression("a regression file expects this bug to be fixed")
+                : new ReferenceEvidence.NoReference();
         CampaignRun compared = run;
         for (List<Failure> group :
                 Fingerprint.group(run.target(), run.failures()).values()) {
             if (failed && group.stream().anyMatch(failure -> isBugOf(played, failure, run))) {
                 compared = compared.withComparison(group, ofOwnBug);
-            } else if (lockStep && group.get(0).comparison() instanceof Comparison.Sampled) {
+            } else if (lockStep && group.get(0).comparison() instanceof ReferenceEvidence.Sampled) {
                 // Trials on the reference run in real time, so they cannot decide this failure.
-                compared = compared.withComparison(group, new Comparison.NoReference());
+                compared = compared.withComparison(group, new ReferenceEvidence.NoReference());
             }
         }
         return compared;

@@ -15,8 +15,8 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.Purpose;
-import io.schism.results.Comparison;
 import io.schism.results.Decision;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunInfo;
 import io.schism.results.Status;
 import io.schism.results.Trials;
@@ -94,9 +94,10 @@ final class Triage {
         this.runners = runners;
         this.comparisons = campaignDirectory.runs().stream()
                 .flatMap(run -> run.failures().stream())
-                .mapToInt(failure -> failure.comparison() instanceof Comparison.Sampled sampled && sampled.played() > 0
-                        ? sampled.ordinal()
-                        : 0)
+                .mapToInt(failure ->
+                        failure.comparison() instanceof ReferenceEvidence.Sampled sampled && sampled.played() > 0
+                                ? sampled.ordinal()
+                                : 0)
                 .max()
                 .orElse(0);
         this.progress = progress;
@@ -146,13 +147,13 @@ final class Triage {
                 continue;
             }
             if (known.contains(decision.id())) {
-                presumed = presumed.withComparison(decision.failures(), new Comparison.KnownInReference());
+                presumed = presumed.withComparison(decision.failures(), new ReferenceEvidence.KnownInReference());
             } else if (target.unchanged()) {
-                presumed = presumed.withComparison(decision.failures(), new Comparison.SameBuild());
+                presumed = presumed.withComparison(decision.failures(), new ReferenceEvidence.SameBuild());
             } else if (!run.canary() && !decision.passes()) {
                 presumed = presumed.withComparison(
                         decision.failures(),
-                        earlierComparison(run, decision.id(), gate).orElse(Comparison.Sampled.PENDING));
+                        earlierComparison(run, decision.id(), gate).orElse(ReferenceEvidence.Sampled.PENDING));
             }
         }
         return presumed;
@@ -162,7 +163,7 @@ final class Triage {
      * Returns the trials that make further ones unnecessary. An old failure covers only the retry of its own run, because
      * an id names little more than a guarantee, which another bug can violate under other faults.
      */
-    private Optional<Comparison> earlierComparison(CampaignRun run, String id, Gate gate) {
+    private Optional<ReferenceEvidence> earlierComparison(CampaignRun run, String id, Gate gate) {
         return campaignDirectory.runs().stream()
                 .filter(earlier -> earlier.target().equals(run.target()))
                 .flatMap(earlier -> gate.decide(earlier).stream()
@@ -171,7 +172,7 @@ final class Triage {
                                 || (decision.status() == Status.OLD
                                         && earlier.purpose().equals(run.purpose()))))
                 .map(decision -> decision.failure().comparison())
-                .filter(Comparison.Sampled.class::isInstance)
+                .filter(ReferenceEvidence.Sampled.class::isInstance)
                 .findFirst();
     }
 
@@ -248,8 +249,8 @@ final class Triage {
                                 .map(reason -> "inconclusive: " + reason)
                                 .orElse("conclusive"));
             }
-            campaignDirectory.update(
-                    retry.withInconclusiveness(new Comparison.Sampled(Trials.NONE.plus(true), onReference, false, 1)));
+            campaignDirectory.update(retry.withInconclusiveness(
+                    new ReferenceEvidence.Sampled(Trials.NONE.plus(true), onReference, false, 1)));
         } catch (EnvironmentException | RunStoreException | UsageException e) {
             progress.accept("        it could not be tried on the reference: " + e.getMessage());
         }
@@ -262,7 +263,7 @@ final class Triage {
                 || run.canary()
                 || run.exploration()
                 || run.failures().stream()
-                        .allMatch(failure -> failure.comparison() instanceof Comparison.NoReference)) {
+                        .allMatch(failure -> failure.comparison() instanceof ReferenceEvidence.NoReference)) {
             return;
         }
         try {
@@ -281,7 +282,7 @@ final class Triage {
     private CampaignRun verifyEntries(CampaignRun recorded, Gate gate) {
         CampaignRun run = recorded;
         for (Decision decision : gate.decide(recorded)) {
-            Optional<Comparison> lapsed =
+            Optional<ReferenceEvidence> lapsed =
                     decision.passes() ? lapse(run, decision.id(), gate.baseline()) : Optional.empty();
             if (lapsed.isPresent()) {
                 run = run.withComparison(decision.failures(), lapsed.get());
@@ -293,7 +294,7 @@ final class Triage {
     }
 
     /** Returns the evidence against an accepted failure whose entry has a reproducer that passes. */
-    private Optional<Comparison> lapse(CampaignRun run, String id, Baseline baseline) {
+    private Optional<ReferenceEvidence> lapse(CampaignRun run, String id, Baseline baseline) {
         CampaignTarget target = CampaignTarget.named(run.target(), targets).orElse(null);
         if (target == null || !(run.purpose() instanceof Purpose.Planned) || run.exploration() || time.stopped()) {
             return Optional.empty();
@@ -380,7 +381,7 @@ final class Triage {
         if (!run.failures().equals(before.failures())) {
             reviseReport(run, gate);
             gate.decide(run).stream()
-                    .filter(decision -> decision.failure().comparison() instanceof Comparison.Sampled)
+                    .filter(decision -> decision.failure().comparison() instanceof ReferenceEvidence.Sampled)
                     .forEach(decision -> progress.accept("        " + decision.id() + " is "
                             + decision.status().id() + ": " + decision.reason()));
         }

@@ -17,9 +17,9 @@ import io.schism.checkers.stats.StatisticsMetrics;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nemesis.Coverage;
-import io.schism.results.Comparison;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunInfo;
 import io.schism.results.Status;
 import io.schism.results.spec.TestKey;
@@ -110,7 +110,7 @@ public record CampaignRun(
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReferenceComparison search,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Comparison inconclusiveness) {
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReferenceEvidence inconclusiveness) {
         public static final Explanation NONE = new Explanation("", "", "", "", "", List.of());
 
         /** Creates the explanation of a run that was not compared with a reference. */
@@ -120,7 +120,7 @@ public record CampaignRun(
         }
 
         private Explanation with(
-                @Nullable ReferenceComparison otherSearch, @Nullable Comparison otherInconclusiveness) {
+                @Nullable ReferenceComparison otherSearch, @Nullable ReferenceEvidence otherInconclusiveness) {
             return new Explanation(cause, bug, reason, workaround, build, cards, otherSearch, otherInconclusiveness);
         }
 
@@ -231,7 +231,7 @@ public record CampaignRun(
     }
 
     /** Returns a copy with the evidence on whether the run is inconclusive on the reference too. */
-    public CampaignRun withInconclusiveness(Comparison evidence) {
+    public CampaignRun withInconclusiveness(ReferenceEvidence evidence) {
         return copy(target, directory, failures, incomplete, explanation.with(explanation.search, evidence));
     }
 
@@ -247,7 +247,7 @@ public record CampaignRun(
     }
 
     /** Returns a copy in which some failures have another comparison. Those that the run lacks are added. */
-    public CampaignRun withComparison(List<Failure> compared, Comparison evidence) {
+    public CampaignRun withComparison(List<Failure> compared, ReferenceEvidence evidence) {
         List<Failure> updated = new ArrayList<>(compared.stream()
                 .map(failure -> failure.withComparison(evidence))
                 .toList());

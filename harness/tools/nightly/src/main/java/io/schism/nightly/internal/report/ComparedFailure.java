@@ -3,11 +3,11 @@ package io.schism.nightly.internal.report;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.results.Comparison;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.Harm;
 import io.schism.results.ReferenceComparison.Finding;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,7 +74,7 @@ record ComparedFailure(
             boolean explained,
             String message,
             List<Anomaly> anomalies,
-            Comparison comparison,
+            ReferenceEvidence comparison,
             Optional<Finding> finding) {
         static Sighting of(CampaignRun run, Finding found) {
 

@@ -2,9 +2,9 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.results.Comparison;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spi.page.Page;
@@ -190,7 +190,7 @@ record FailureKind(
 
     /** Describes the comparison with the reference build; empty if there was none. */
     String comparison() {
-        return failure.comparison() instanceof Comparison.NoReference
+        return failure.comparison() instanceof ReferenceEvidence.NoReference
                 ? ""
                 : failure.comparison().describe();
     }

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Anomaly;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.results.Comparison;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunVerdict;
 import io.schism.results.Status;
 import io.schism.results.spec.KnownBug;
@@ -90,8 +90,9 @@ class GateDecisionTest {
 
     @Test
     void lapsedEntryAcceptsNothingEvenIfTheReferenceHasItsBug() {
-        CampaignRun lapsed = run(1, "", LEASE).withComparison(List.of(LEASE), new Comparison.Regression("passed"));
-        CampaignRun old = run(2, "", LEASE).withComparison(List.of(LEASE), new Comparison.KnownInReference());
+        CampaignRun lapsed =
+                run(1, "", LEASE).withComparison(List.of(LEASE), new ReferenceEvidence.Regression("passed"));
+        CampaignRun old = run(2, "", LEASE).withComparison(List.of(LEASE), new ReferenceEvidence.KnownInReference());
 
         assertThat(gate.rejects(old)).isFalse();
         assertThat(gate.rejects(lapsed)).isTrue();

@@ -8,9 +8,9 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.Assessment;
-import io.schism.results.Comparison;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.Trials;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestSpec;
@@ -244,7 +244,7 @@ class GateTest {
 
     @Test
     void failureIsUnknownUntilTheReferenceHasDecided() {
-        CampaignRun run = compared(1, Comparison.Sampled.PENDING, LOST);
+        CampaignRun run = compared(1, ReferenceEvidence.Sampled.PENDING, LOST);
         assertResults(2, "unknown", "valid", "unknown");
         assertThat(report().consoleLines().get(0)).startsWith("UNDECIDED  " + LOST_ID);
 
@@ -270,7 +270,7 @@ class GateTest {
 
     @Test
     void listsOneLinePerCauseWithTheUnexplainedFirstAndByHarm() {
-        Comparison old = new Comparison.SameBuild();
+        ReferenceEvidence old = new ReferenceEvidence.SameBuild();
         Failure crash = SampleRuns.CRASH.causedBy("");
         compared(1, old, LEASE.withComparison(old), crash.withComparison(old), LOST);
         ReferenceComparison.Finding inLockStep = new ReferenceComparison.Finding(
@@ -289,7 +289,7 @@ class GateTest {
     @Test
     void oldFailureExcusesNoOtherRunWithItsId() {
         compared(1, trials(4, 4), LOST);
-        CampaignRun other = compared(2, Comparison.Sampled.PENDING, LOST);
+        CampaignRun other = compared(2, ReferenceEvidence.Sampled.PENDING, LOST);
         assertResults(2, "unknown", "valid", "unknown");
 
         campaign.update(other.withComparison(List.of(LOST), trials(5, 0)));
@@ -340,11 +340,11 @@ class GateTest {
         assertResults(2, "unknown", "valid", "unknown");
     }
 
-    private static Comparison trials(int onBuild, int onReference) {
-        return new Comparison.Sampled(new Trials(onBuild, 5), new Trials(onReference, 5), false, 1);
+    private static ReferenceEvidence trials(int onBuild, int onReference) {
+        return new ReferenceEvidence.Sampled(new Trials(onBuild, 5), new Trials(onReference, 5), false, 1);
     }
 
-    private CampaignRun compared(int number, Comparison ofLostWrite, Failure... failures) {
+    private CampaignRun compared(int number, ReferenceEvidence ofLostWrite, Failure... failures) {
         CampaignRun run = SampleRuns.run(number, "", failures).withComparison(List.of(LOST), ofLostWrite);
         campaign.add(run);
         return run;
@@ -359,7 +359,7 @@ class GateTest {
                 steps,
                 List.of(Anomaly.STALE_READ),
                 "",
-                new Comparison.Reproduced());
+                new ReferenceEvidence.Reproduced());
     }
 
     private void search(

@@ -10,19 +10,19 @@ import java.util.Objects;
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "basis")
 @JsonSubTypes({
-    @JsonSubTypes.Type(value = Comparison.NoReference.class, name = "no-reference"),
-    @JsonSubTypes.Type(value = Comparison.SameBuild.class, name = "same-build"),
-    @JsonSubTypes.Type(value = Comparison.KnownInReference.class, name = "known-in-reference"),
-    @JsonSubTypes.Type(value = Comparison.Reproduced.class, name = "reproduced"),
-    @JsonSubTypes.Type(value = Comparison.Sampled.class, name = "sampled"),
-    @JsonSubTypes.Type(value = Comparison.Regression.class, name = "regression")
+    @JsonSubTypes.Type(value = ReferenceEvidence.NoReference.class, name = "no-reference"),
+    @JsonSubTypes.Type(value = ReferenceEvidence.SameBuild.class, name = "same-build"),
+    @JsonSubTypes.Type(value = ReferenceEvidence.KnownInReference.class, name = "known-in-reference"),
+    @JsonSubTypes.Type(value = ReferenceEvidence.Reproduced.class, name = "reproduced"),
+    @JsonSubTypes.Type(value = ReferenceEvidence.Sampled.class, name = "sampled"),
+    @JsonSubTypes.Type(value = ReferenceEvidence.Regression.class, name = "regression")
 })
-public sealed interface Comparison {
+public sealed interface ReferenceEvidence {
     /** Describes the evidence in one clause. */
     String describe();
 
     /** The failure is not compared with any reference. */
-    record NoReference() implements Comparison {
+    record NoReference() implements ReferenceEvidence {
         @Override
         public String describe() {
             return "not in the baseline";
@@ -30,7 +30,7 @@ public sealed interface Comparison {
     }
 
     /** The reference is the tested build itself, with the same settings. */
-    record SameBuild() implements Comparison {
+    record SameBuild() implements ReferenceEvidence {
         @Override
         public String describe() {
             return "nothing is changed";
@@ -38,7 +38,7 @@ public sealed interface Comparison {
     }
 
     /** The failure was recognized as a bug that is listed for the version of the reference. */
-    record KnownInReference() implements Comparison {
+    record KnownInReference() implements ReferenceEvidence {
         @Override
         public String describe() {
             return "a known bug of the reference";
@@ -46,7 +46,7 @@ public sealed interface Comparison {
     }
 
     /** The reference had the same violation when it took the same steps in lock-step. */
-    record Reproduced() implements Comparison {
+    record Reproduced() implements ReferenceEvidence {
         @Override
         public String describe() {
             return "the reference has it too";
@@ -62,7 +62,7 @@ public sealed interface Comparison {
      * @param ordinal the position of this comparison among those of its campaign or search, counted from 1. Later ones
      *     need more evidence to be new, which bounds the probability of any false alarm among them.
      */
-    record Sampled(Trials build, Trials reference, boolean seenOnReference, int ordinal) implements Comparison {
+    record Sampled(Trials build, Trials reference, boolean seenOnReference, int ordinal) implements ReferenceEvidence {
         /** A comparison that has not begun. */
         public static final Sampled PENDING = new Sampled(Trials.NONE, Trials.NONE, false, 1);
 
@@ -99,7 +99,7 @@ public sealed interface Comparison {
      *
      * @param reason what says so, such as a regression file
      */
-    record Regression(String reason) implements Comparison {
+    record Regression(String reason) implements ReferenceEvidence {
         @Override
         public String describe() {
             return reason;
