@@ -24,7 +24,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +34,10 @@ import java.util.stream.Collectors;
 /** Executes the runs of a campaign one at a time, and records them in its directory. Not thread-safe. */
 final class RunExecutor {
     private static final int MAX_CANARY_ATTEMPTS = 4;
+    private static final int MAX_ATTEMPTS = 2;
+
+    /** The attempts of a run that so far has been inconclusive only on the tested build. */
+    private static final int MAX_COMPARED_ATTEMPTS = 4;
     /**
      * The number of consecutive harness errors after which a target (a system in one environment) is skipped for a
      * while; Docker may be down or the disk full.
@@ -97,7 +100,8 @@ final class RunExecutor {
     }
 
     /**
-     * Executes a planned run, and repeats it once if the harness or the machine kept it from a conclusion.
+     * Executes a planned run, and repeats it if the harness or the machine kept it from a conclusion. After each
+     * inconclusive retry, the reference runs the same test.
      *
      * @return false if the run does not count, because the end of the campaign interrupted it or its target turned out
      *     to be {@linkplain #unexplorableReason unexplorable}
@@ -106,17 +110,32 @@ final class RunExecutor {
         if (executeAndRecord(purpose, planned, gate).isEmpty()) {
             return false;
         }
-        triage.comparePending(gate);
-        if (time.hasTimeForRun(Duration.ZERO) && !completed(gate).contains(purpose)) {
-            progress.accept("        retrying once");
-            Optional<CampaignRun> retry = executeAndRecord(purpose, planned, gate);
-            triage.comparePending(gate);
-            // The comparison may have updated the record.
-            campaignDirectory.runs().stream()
-                    .filter(run -> retry.filter(run::isSameAttempt).isPresent() && gate.retries(run))
-                    .forEach(run -> triage.compareInconclusive(run, gate));
+        while (prepareRetry(purpose, gate)) {
+            progress.accept("        retrying");
+            if (executeAndRecord(purpose, planned, gate).isEmpty()) {
+                break;
+            }
         }
         return true;
+    }
+
+    /** Compares the last attempt with the reference, and returns whether another one follows. */
+    private boolean prepareRetry(Purpose purpose, Gate gate) {
+        triage.comparePending(gate);
+        List<CampaignRun> attempts = attempts().getOrDefault(purpose, List.of());
+        return needsAttempt(attempts, gate)
+                && (attempts.size() == 1 || !triage.isInconclusiveOnReference(attempts.get(attempts.size() - 1), gate))
+                && time.hasTimeForRun(Duration.ZERO);
+    }
+
+    private Map<Purpose, List<CampaignRun>> attempts() {
+        return campaignDirectory.runs().stream().collect(Collectors.groupingBy(CampaignRun::purpose));
+    }
+
+    private boolean needsAttempt(List<CampaignRun> attempts, Gate gate) {
+        CampaignRun last = attempts.get(attempts.size() - 1);
+        boolean onlyOnBuild = triage.isComparable(last) && !last.inconclusiveOnReference();
+        return gate.retries(last) && attempts.size() < (onlyOnBuild ? MAX_COMPARED_ATTEMPTS : MAX_ATTEMPTS);
     }
 
     /** Returns why this machine or the settings of a target rule out lock-step, once a run has shown that they do. */
@@ -126,10 +145,9 @@ final class RunExecutor {
 
     /** Returns the purposes of the runs that need no further attempt. */
     Set<Purpose> completed(Gate gate) {
-        Set<Purpose> attempted = new HashSet<>();
-        return campaignDirectory.runs().stream()
-                .filter(run -> !attempted.add(run.purpose()) || !gate.retries(run))
-                .map(CampaignRun::purpose)
+        return attempts().entrySet().stream()
+                .filter(run -> !needsAttempt(run.getValue(), gate))
+                .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
 

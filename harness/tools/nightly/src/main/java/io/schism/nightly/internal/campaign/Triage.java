@@ -19,7 +19,6 @@ import io.schism.results.Decision;
 import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunInfo;
 import io.schism.results.Status;
-import io.schism.results.Trials;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -46,8 +45,6 @@ import java.util.stream.Collectors;
  * Compares the real-time failures of a campaign with their reference builds. Only {@link #stop} is thread-safe.
  */
 final class Triage {
-    /** The runs of the reference that it takes to show that a test is inconclusive there too. */
-    private static final int INCONCLUSIVE_TRIALS = 2;
 
     /** The reproducers of entries may take {@code budget / CANARY_BUDGET_DIVISOR}. */
     private static final int CANARY_BUDGET_DIVISOR = 5;
@@ -217,42 +214,52 @@ final class Triage {
         return !trials.isEmpty();
     }
 
-    /** Runs a test on the reference, after it was inconclusive on the tested build even on its retry. */
-    void compareInconclusive(CampaignRun retry, Gate gate) {
-        CampaignTarget target = CampaignTarget.named(retry.target(), targets).orElse(null);
-        Path directory =
-                retry.trustedDirectory().map(campaignDirectory.path()::resolve).orElse(null);
-        if (target == null
-                || directory == null
-                || !target.builds().hasReference()
-                || target.unchanged()
-                || retry.exploration()
-                || retry.regression()) {
-            return;
-        }
-        TestSpec test = ReferenceBuild.without(target.options().get(TestKey.SET).keySet(), retry.test())
-                .with(TestKey.BINARY, target.builds().against());
-        Trials onReference = Trials.NONE;
+    /** Returns whether a run is a real-time test that another build can repeat. */
+    boolean isComparable(CampaignRun run) {
+        return run.trustedDirectory().isPresent()
+                && !run.exploration()
+                && !run.regression()
+                && CampaignTarget.named(run.target(), targets)
+                        .filter(target -> target.builds().hasReference() && !target.unchanged())
+                        .isPresent();
+    }
+
+    /**
+     * Repeats an inconclusive, {@linkplain #isComparable comparable} run on the reference. Records and returns whether it is
+     * inconclusive there for the same reasons.
+     */
+    boolean isInconclusiveOnReference(CampaignRun run, Gate gate) {
+        CampaignTarget target = CampaignTarget.named(run.target(), targets).orElseThrow();
+        Path directory = campaignDirectory.path().resolve(run.trustedDirectory().orElseThrow());
+        // The run's record may come from another machine, so only the matrix names programs and hosts.
+        Optional<TestSpec> test = Rerun.of(run)
+                .flatMap(rerun -> rerun.plan(plugins, targets))
+                .map(planned -> planned.test()
+                        .overriddenBy(run.test().only(Set.of(TestKey.TIME_LIMIT, TestKey.RATE)::contains))
+                        .with(TestKey.BINARY, target.builds().against()));
         try {
             Set<String> obstacles = ReplayedRun.of(RunStore.open(directory)).obstacles();
-            while (!obstacles.isEmpty()
-                    && onReference.passed() == 0
-                    && onReference.played() < INCONCLUSIVE_TRIALS
-                    && time.allowsTrial()) {
-                ReplayedRun replay = new Replays(target, directory, gate)
-                        .play(test, target.builds().reference());
-                referenceOf(target).add(replay);
-                onReference =
-                        onReference.plus(!time.stopped() && replay.obstacles().containsAll(obstacles));
-                progress.accept("        on the reference, it is "
-                        + replay.incomplete()
-                                .map(reason -> "inconclusive: " + reason)
-                                .orElse("conclusive"));
+            if (test.isEmpty() || obstacles.isEmpty() || !time.allowsTrial()) {
+                return false;
             }
-            campaignDirectory.update(retry.withInconclusiveness(
-                    new ReferenceEvidence.Sampled(Trials.NONE.plus(true), onReference, false, 1)));
+            ReplayedRun replay = new Replays(target, directory, gate)
+                    .play(
+                            ReferenceBuild.without(
+                                    target.options().get(TestKey.SET).keySet(), test.get()),
+                            target.builds().reference());
+            referenceOf(target).add(replay);
+            progress.accept("        on the reference, it is "
+                    + replay.incomplete()
+                            .map(reason -> "inconclusive: " + reason)
+                            .orElse("conclusive"));
+            boolean shared = !time.stopped() && replay.obstacles().containsAll(obstacles);
+            if (shared) {
+                campaignDirectory.update(run.withReferenceInconclusive());
+            }
+            return shared;
         } catch (EnvironmentException | RunStoreException | UsageException e) {
             progress.accept("        it could not be tried on the reference: " + e.getMessage());
+            return false;
         }
     }
 

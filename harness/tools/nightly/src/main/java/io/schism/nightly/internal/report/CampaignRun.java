@@ -98,7 +98,7 @@ public record CampaignRun(
      * @param build the build that was tested; empty if unknown
      * @param cards the card of each failure
      * @param search the old and the undecided failures of a search in lock-step; null for other runs
-     * @param inconclusiveness the evidence on whether the run is inconclusive on the reference too; null if there is none
+     * @param referenceInconclusive whether the same test was inconclusive on the reference, for the same reason
      */
     public record Explanation(
             String cause,
@@ -110,18 +110,17 @@ public record CampaignRun(
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReferenceComparison search,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReferenceEvidence inconclusiveness) {
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean referenceInconclusive) {
         public static final Explanation NONE = new Explanation("", "", "", "", "", List.of());
 
         /** Creates the explanation of a run that was not compared with a reference. */
         public Explanation(
                 String cause, String bug, String reason, String workaround, String build, List<Failure.Card> cards) {
-            this(cause, bug, reason, workaround, build, cards, null, null);
+            this(cause, bug, reason, workaround, build, cards, null, false);
         }
 
-        private Explanation with(
-                @Nullable ReferenceComparison otherSearch, @Nullable ReferenceEvidence otherInconclusiveness) {
-            return new Explanation(cause, bug, reason, workaround, build, cards, otherSearch, otherInconclusiveness);
+        private Explanation with(@Nullable ReferenceComparison otherSearch, boolean inconclusive) {
+            return new Explanation(cause, bug, reason, workaround, build, cards, otherSearch, inconclusive);
         }
 
         /** Returns what a run has stored about its failure. Only a confirmed label names a bug. */
@@ -227,23 +226,24 @@ public record CampaignRun(
 
     /** Returns a copy with the comparison that a search has stored. */
     public CampaignRun withSearch(ReferenceComparison search) {
-        return copy(target, directory, failures, incomplete, explanation.with(search, explanation.inconclusiveness));
+        return copy(
+                target, directory, failures, incomplete, explanation.with(search, explanation.referenceInconclusive));
     }
 
-    /** Returns a copy with the evidence on whether the run is inconclusive on the reference too. */
-    public CampaignRun withInconclusiveness(ReferenceEvidence evidence) {
-        return copy(target, directory, failures, incomplete, explanation.with(explanation.search, evidence));
+    /** Returns a copy that is known to be inconclusive on the reference too. */
+    public CampaignRun withReferenceInconclusive() {
+        return copy(target, directory, failures, incomplete, explanation.with(explanation.search, true));
     }
 
     /**
      * Returns whether the reference shares what left this run inconclusive: an old failure ended the run, or the same test
      * was inconclusive there too.
      */
-    boolean inconclusiveOnReference() {
+    public boolean inconclusiveOnReference() {
         return failures.stream()
                         .anyMatch(failure -> StatusRule.of(failure.comparison()) == Status.OLD
                                 && (failedFast || failure.systemFailure().isPresent()))
-                || (explanation.inconclusiveness != null && StatusRule.of(explanation.inconclusiveness) == Status.OLD);
+                || explanation.referenceInconclusive;
     }
 
     /** Returns a copy in which some failures have another comparison. Those that the run lacks are added. */

@@ -95,8 +95,17 @@ final class Completeness {
         // A user who tolerates no inconclusive run gets no allowance either.
         double maxInTotal = maxUnknown == 0 ? 0 : Math.max(maxUnknown, MAX_UNKNOWN_ON_BOTH);
         return (unknown().size() - unknownOnBoth()) * 100.0 <= maxUnknown * lastAttempts.size()
-                && unknown().size() * 100.0 <= maxInTotal * lastAttempts.size()
+                && (unknown().size() + intermittent()) * 100.0 <= maxInTotal * lastAttempts.size()
                 && undecidedTargets().isEmpty();
+    }
+
+    /** Counts the runs that needed more than one retry, so that repeated attempts cannot hide an unreliable build. */
+    private long intermittent() {
+        Map<Purpose, Long> attempts =
+                runs.stream().collect(Collectors.groupingBy(CampaignRun::purpose, Collectors.counting()));
+        return lastAttempts.stream()
+                .filter(run -> !run.inconclusive() && attempts.getOrDefault(run.purpose(), 0L) > 2)
+                .count();
     }
 
     private long unknownOnBoth() {
@@ -118,6 +127,7 @@ final class Completeness {
                 + (retries == 0 ? "" : " after " + retries + (retries == 1 ? " retry" : " retries"))
                 + " (" + Limits.plain(maxUnknown) + " % tolerated)"
                 + (unknownOnBoth() == 0 ? "" : ", " + unknownOnBoth() + " of them on the reference too")
+                + (intermittent() == 0 ? "" : ", and " + intermittent() + " conclusive only after several retries")
                 + (undecidedTargets().isEmpty()
                         ? ""
                         : "; no conclusive run on " + String.join("; ", undecidedTargets()));

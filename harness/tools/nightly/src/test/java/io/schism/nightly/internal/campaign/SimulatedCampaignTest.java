@@ -236,15 +236,24 @@ class SimulatedCampaignTest {
                 campaign.run(call -> List.of(call.kind() == Kind.ON_REFERENCE ? KNOWN : KNOWN.causedBy(""))));
     }
 
+    /** Each letter is an attempt on the tested build: I is inconclusive, and C, like all later ones, is conclusive. */
     @ParameterizedTest
-    @CsvSource({"1, true, valid", "1, false, unknown", "2, true, unknown"})
-    void fewInconclusiveRunsAreToleratedIfTheReferenceSharesThem(int runs, boolean shared, String status) {
+    @CsvSource({
+        "II, true, valid",
+        "IIII, true, unknown",
+        "IIC, false, valid",
+        "IIII, false, unknown",
+        "IICIIC, false, unknown"
+    })
+    void fewInconclusiveRunsAreToleratedUnlessOnlyTheTestedBuildKeepsHavingThem(
+            String attempts, boolean onReference, String status) {
         campaign.plannedRuns = 5;
 
         assertStatus(
                 status,
-                campaign.run(
-                        call -> when(call.kind() == Kind.PLANNED ? call.number() <= 2L * runs : shared, INCONCLUSIVE)));
+                campaign.run(call -> when(
+                        call.kind() == Kind.PLANNED ? attempts.startsWith("I", (int) call.number() - 1) : onReference,
+                        INCONCLUSIVE)));
     }
 
     @ParameterizedTest
