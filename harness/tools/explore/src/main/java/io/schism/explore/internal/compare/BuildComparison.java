@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -131,14 +132,18 @@ public final class BuildComparison {
         return takeNew(false);
     }
 
-    /** Gathers evidence after the search until no failure is undecided or the budget is spent, and returns a new one. */
-    public Optional<NewFailure> finish() throws IOException {
+    /**
+     * Gathers evidence after the search until no failure is undecided or the budget is spent, and returns a new one.
+     *
+     * @param rejected returns the violations of a further episode that no baseline accepts
+     */
+    public Optional<NewFailure> finish(Function<Episode, List<Occurrence>> rejected) throws IOException {
         for (int i = 0; i < GUARANTEED_EPISODES && !foundNew() && any(Suspect::needsEpisodes); i++) {
-            compareFurtherEpisode(limits.running());
+            compareFurtherEpisode(rejected, limits.running());
         }
         for (int round = 1; isOpen() && any(suspect -> suspect.status(false) == Status.UNDECIDED); round++) {
             if (any(Suspect::needsEpisodes) || round % MUTATIONS_PER_EPISODE == 0) {
-                compareFurtherEpisode(limits.evidence());
+                compareFurtherEpisode(rejected, limits.evidence());
             }
             searchReference();
         }
@@ -163,7 +168,7 @@ public final class BuildComparison {
                 .toList();
         countReproduced(index, episode, shared, new ReferenceEvidence.Reproduced());
         previousMismatched = !unmatched.isEmpty();
-        boolean compared = false;
+
         for (Map.Entry<Symptom, Hit> mismatch :
                 catalog.symptomsIn(episode, unmatched).entrySet()) {
             onReference.playKnownSchedules(mismatch.getKey(), limits.running());
@@ -171,11 +176,8 @@ public final class BuildComparison {
             Suspect suspect = suspects.computeIfAbsent(
                     mismatch.getKey(), symptom -> new Suspect(symptom, hit, ++ordinals, onReference));
             suspect.addMismatch(index, hit);
-            // Later mismatches probably follow from the first, so they can wait if the reference has their symptom.
-            boolean urgent = outcome.followed(hit) && !(compared && suspect.seenOnReference());
-            if (urgent && suspect.hasScheduleToCompare() && !foundNew()) {
+            if (outcome.followed(hit) && suspect.hasScheduleToCompare() && !foundNew()) {
                 compareSchedule(suspect, outcome, limits.perShrink());
-                compared = true;
             }
         }
     }
@@ -187,11 +189,22 @@ public final class BuildComparison {
                         .add(index, hit));
     }
 
-    private void compareFurtherEpisode(Deadline deadline) throws IOException {
+    /** Plays another trial. A symptom in it that the reference has never shown is a failure of the search. */
+    private void compareFurtherEpisode(Function<Episode, List<Occurrence>> rejected, Deadline deadline)
+            throws IOException {
         int index = nextIndex++;
         Optional<Episode> episode = source.play(tested, index, deadline);
         if (episode.isPresent()) {
             compareEpisode(index, episode.get(), deadline);
+            List<Occurrence> unseen =
+                    catalog.symptomsIn(episode.get(), rejected.apply(episode.get())).entrySet().stream()
+                            .filter(found ->
+                                    !suspects.containsKey(found.getKey()) && !onReference.contains(found.getKey()))
+                            .map(found -> found.getValue().occurrence())
+                            .toList();
+            if (!unseen.isEmpty()) {
+                replay(index, episode.get(), unseen);
+            }
         }
     }
 
@@ -268,7 +281,11 @@ public final class BuildComparison {
 
     private void compareSchedule(Suspect suspect, Reference.Outcome replay, Duration shrinkLimit) throws IOException {
         ScheduleTrials trials = new ScheduleTrials(
-                tested, reference, suspect.ordinal(), limits.shrinking().within(shrinkLimit));
+                tested,
+                reference,
+                catalog,
+                suspect.ordinal(),
+                limits.shrinking().within(shrinkLimit));
         suspect.addSchedule(trials.compare(suspect.nextSchedule(), replay));
     }
 

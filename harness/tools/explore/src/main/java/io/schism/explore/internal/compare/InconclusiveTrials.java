@@ -19,6 +19,9 @@ public final class InconclusiveTrials {
     /** If this many replays in a row are conclusive, the machine or an earlier episode was the likely cause. */
     private static final int REPLAYS = 3;
 
+    /** The trials with other random numbers that are played even if the time is spent, as long as they pass. */
+    private static final int MIN_SEEDS = 4;
+
     private static final int MAX_SEEDS = 8;
 
     private final EpisodePool tested;
@@ -45,7 +48,8 @@ public final class InconclusiveTrials {
      * Compares the builds on the steps of an inconclusive episode.
      *
      * @param budget limits the trials with other random numbers, but not the first replays
-     * @return empty if the tested build completes those steps when it replays them
+     * @return empty if the tested build completes those steps when it replays them or, if the reference cannot follow
+     *     them, with all other random numbers that were tried
      */
     public Optional<ReferenceEvidence> compare(Episode episode, Deadline budget) throws IOException {
         if (reference.isEmpty()) {
@@ -64,11 +68,12 @@ public final class InconclusiveTrials {
         boolean followed =
                 replay.script().appliedThrough(length) && replay.episode().parkedLike(episode, length);
         Sample none = Sample.empty(++ordinals);
-        return Optional.of(sample(
-                episode,
-                followed ? none.plus(true, false) : none,
-                !followed && onReference.contains(causeOf(episode)),
-                budget));
+        boolean seenOnReference = !followed && onReference.contains(causeOf(episode));
+        Sample sample = sample(episode, followed ? none.plus(true, false) : none, seenOnReference, budget);
+        // Nothing points to the tested build if the reference took other steps, and other random numbers avoid the
+        // problem.
+        boolean dependsOnSeed = sample.build().failed() == 0 && sample.build().played() >= MIN_SEEDS;
+        return dependsOnSeed ? Optional.empty() : Optional.of(sample.toComparison(seenOnReference));
     }
 
     private boolean recurs(Episode episode) throws IOException {
@@ -82,21 +87,22 @@ public final class InconclusiveTrials {
         return false;
     }
 
-    private ReferenceEvidence sample(Episode episode, Sample first, boolean seenOnReference, Deadline budget)
-            throws IOException {
+    private Sample sample(Episode episode, Sample first, boolean seenOnReference, Deadline budget) throws IOException {
         Sample sample = first;
         for (int seed = 1;
                 seed <= MAX_SEEDS && StatusRule.of(sample.toComparison(seenOnReference)) == Status.UNDECIDED;
                 seed++) {
+            Deadline deadline = seed <= MIN_SEEDS && sample.build().failed() == 0 ? running : budget;
             Optional<Episode> control =
-                    reference.orElseThrow().run(episode, ReplayScript.lenient(episode.steps(), seed), budget);
-            Optional<Episode> trial = tested.run(episode.shape(), ReplayScript.lenient(episode.steps(), seed), budget);
+                    reference.orElseThrow().run(episode, ReplayScript.lenient(episode.steps(), seed), deadline);
+            Optional<Episode> trial =
+                    tested.run(episode.shape(), ReplayScript.lenient(episode.steps(), seed), deadline);
             if (control.isEmpty() || trial.isEmpty()) {
                 break;
             }
             sample = sample.plus(!trial.get().conclusive(), sharesCause(control.get(), episode));
         }
-        return sample.toComparison(seenOnReference);
+        return sample;
     }
 
     private boolean sharesCause(Episode ofReference, Episode ofTested) {

@@ -31,6 +31,7 @@ final class ScheduleTrials {
 
     private final EpisodePool tested;
     private final Reference reference;
+    private final Catalog catalog;
     private final int ordinal;
     private final BooleanSupplier shrinkTime;
 
@@ -41,9 +42,10 @@ final class ScheduleTrials {
      */
     record Result(Hit shrunk, boolean reproduced, Sample sample) {}
 
-    ScheduleTrials(EpisodePool tested, Reference reference, int ordinal, BooleanSupplier shrinkTime) {
+    ScheduleTrials(EpisodePool tested, Reference reference, Catalog catalog, int ordinal, BooleanSupplier shrinkTime) {
         this.tested = tested;
         this.reference = reference;
+        this.catalog = catalog;
         this.ordinal = ordinal;
         this.shrinkTime = shrinkTime;
     }
@@ -56,8 +58,10 @@ final class ScheduleTrials {
 
     private Result shrinkAndPlay(Hit hit, Reference.Outcome replay) throws IOException {
         Anomaly anomaly = hit.failure().anomaly();
-        // Preserving only the anomaly strips what made the builds drift apart, but can slip to an old bug of that kind.
-        Result plain = replay.has(anomaly) ? reproduced(hit) : play(ScheduleShrinker.shrink(tested, hit, shrinkTime));
+        // Preserving only the symptom strips what made the builds drift apart, but can slip to an old bug of that kind.
+        Result plain = catalog.symptomsIn(replay.episode()).containsKey(catalog.symptomOf(hit))
+                ? reproduced(hit)
+                : play(ScheduleShrinker.shrink(tested, hit, catalog.sameSymptomAs(hit), shrinkTime));
         if (plain.sample().showsRise() || !replay.followed(hit)) {
             return plain;
         }
@@ -109,7 +113,10 @@ final class ScheduleTrials {
                 return reproduced(hit);
             } else if (outcome.followed(hit) && !sample.showsRise()) {
                 Optional<Episode> trial = tested.run(shape, ReplayScript.exact(steps, seed), () -> true);
-                sample = sample.plus(trial.flatMap(hit::in).isPresent(), false);
+                boolean failed = trial.flatMap(hit::in).isPresent();
+                if (failed || trial.filter(Episode::conclusive).isPresent()) {
+                    sample = sample.plus(failed, false);
+                }
             }
         }
         if (!sample.showsRise() && !shrinkTime.getAsBoolean()) {

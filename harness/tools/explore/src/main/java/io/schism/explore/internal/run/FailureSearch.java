@@ -113,13 +113,17 @@ final class FailureSearch {
             if (search(search, variants, episode -> compare(episode, comparison))
                     .isEmpty()) {
                 progress.enter("comparing");
-                keepIfConfirmed(comparison.finish());
+                keepIfConfirmed(comparison.finish(
+                        episode -> episode.result().verdict() == Verdict.INVALID ? rejectedIn(episode) : List.of()));
             }
         } finally {
             list(reference, comparison.summary(), FailureGroup::example);
         }
         if (newFailure.isPresent()) {
             NewFailure failure = newFailure.get();
+            // Kept first, so that the failure stands even if the reference breaks now.
+            found = Optional.of(
+                    new Investigation(run, failure.hit(), failure.originalSteps(), failure.comparison(), List.of()));
             List<Occurrence> old = reference.violationsIn(failure.hit().episode());
             investigate(failure.hit(), failure.originalSteps(), failure.comparison(), old, search);
         } else if (!reference.intact()) {
@@ -155,6 +159,10 @@ final class FailureSearch {
             lastPassed = episode.conclusive() ? Optional.of(episode) : lastPassed;
             return List.of();
         }
+        return rejectedIn(episode);
+    }
+
+    private List<Occurrence> rejectedIn(Episode episode) {
         RunVerdict verdict = run.verdictOf(episode);
         List<Occurrence> violations = new ArrayList<>(episode.violations());
         for (Decision decision : verdict.accepted()) {

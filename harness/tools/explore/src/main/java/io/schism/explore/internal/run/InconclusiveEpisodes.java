@@ -187,7 +187,7 @@ public final class InconclusiveEpisodes {
                 .map(found -> found instanceof ReferenceEvidence.NoReference
                         ? "it recurs, and there is no reference"
                         : found.describe())
-                .orElse("it did not recur");
+                .orElse("it did not recur reliably");
     }
 
     /** Saves and lists an episode, and returns false if there is no room for it. */

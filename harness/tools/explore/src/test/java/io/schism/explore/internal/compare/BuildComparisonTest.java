@@ -112,7 +112,7 @@ class BuildComparisonTest {
                 found = comparison.add(episode, episode.violations());
             }
             if (found.isEmpty()) {
-                found = comparison.finish();
+                found = comparison.finish(Episode::violations);
             }
             summaries.add(comparison.summary());
             return found.map(NewFailure::hit);
@@ -216,6 +216,16 @@ class BuildComparisonTest {
         assertThat(classify("assert_log", "late_append", "write check-logs")).isPresent();
         assertThat(found.orElseThrow().comparison())
                 .isEqualTo(new ReferenceEvidence.Sampled(new Trials(5, 5), new Trials(0, 5), true, 1));
+    }
+
+    @Test
+    void aFailureThatFirstOccursInTheTrialsOfAnOldOneIsNew() throws IOException {
+        randomSteps = LOST_WRITE;
+
+        assertThat(classify("assert_renamed_amnesia", "assert_log", "write check-logs"))
+                .isPresent();
+        assertThat(classify("assert_renamed_amnesia", "assert_log_amnesia", "write check-logs"))
+                .isEmpty();
     }
 
     @Test
