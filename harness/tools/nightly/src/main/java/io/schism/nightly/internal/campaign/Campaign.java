@@ -294,7 +294,10 @@ public final class Campaign {
             if (!planOptions.includes(plan.number()) || completed.contains(purpose)) {
                 continue;
             }
-            if (!plan.isRerun() || planned.exploration()) {
+            Optional<PlannedRun> retry = executor.retryOf(purpose);
+            if (retry.isPresent()) {
+                planned = retry.get();
+            } else if (!plan.isRerun() || planned.exploration()) {
                 planned = steering.adjust(planned, campaignDirectory.runs());
             }
             if (executor.isBackingOff(planned.target())) {

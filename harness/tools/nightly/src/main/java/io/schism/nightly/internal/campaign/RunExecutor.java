@@ -128,6 +128,14 @@ final class RunExecutor {
                 && time.hasTimeForRun(Duration.ZERO);
     }
 
+    /** Returns the test that was attempted for a purpose before an interruption. Steering would now choose another. */
+    Optional<PlannedRun> retryOf(Purpose purpose) {
+        return attempts().getOrDefault(purpose, List.of()).stream()
+                .findFirst()
+                .flatMap(Rerun::of)
+                .flatMap(rerun -> rerun.plan(matrix.plugins(), targets));
+    }
+
     private Map<Purpose, List<CampaignRun>> attempts() {
         return campaignDirectory.runs().stream().collect(Collectors.groupingBy(CampaignRun::purpose));
     }

@@ -195,6 +195,20 @@ class SimulatedCampaignTest {
     }
 
     @Test
+    void resumedCampaignRetriesTheTestThatWasInconclusive() throws IOException {
+        campaign.budget = Duration.ofMinutes(3);
+        assertStatus("unknown", campaign.run(call -> List.of(INCONCLUSIVE)));
+        // Another seed stands for a run that steering had changed.
+        long planned = campaign.calls.get(0).test().get(TestKey.SEED);
+        Path record = campaign.directory().runsFile();
+        Files.writeString(record, Files.readString(record).replace("\"seed\":" + planned, "\"seed\":" + (planned + 1)));
+
+        campaign.budget = Duration.ofHours(1);
+        assertStatus("valid", campaign.run(call -> List.of()));
+        assertThat(campaign.calls.get(1).test().get(TestKey.SEED)).isEqualTo(planned + 1);
+    }
+
+    @Test
     void likelyRegressionInTheLastRunIsDecidedInOvertime() {
         campaign.budget = Duration.ofMinutes(4);
 
