@@ -110,6 +110,7 @@ class RatisLockStepIT {
         "ratis-notification-in-new-term, one-vote-per-term",
         "ratis-unelected-leader, one-leader-per-term",
         "ratis-unsynced-first-entry, ack-synced",
+        "ratis-resent-append, ack-synced",
         "ratis-replied-index, commit-by-quorum",
         "ratis-add-drops-listeners, Lost member",
         "ratis-single-voter-stale-read, Stale read"

@@ -145,6 +145,7 @@ final class DurabilityRules {
                     ack.from() + " acknowledged entry " + ack.index() + " of term " + entryTerm,
                     sent,
                     cite(term.offered.get(ack.from()))
+                            .fact("resentEntry", member.wasResent(term.number, ack.index()))
                             .fact("firstIndex", ack.index() == 1)
                             .fact("replacedEntry", member.disk.replaces(entryTerm, ack.index())));
         } else {

@@ -1,10 +1,14 @@
 package io.schism.checkers.spi.raft;
 
 import io.schism.checkers.raft.RaftEvent.Sent;
+import io.schism.checkers.raft.RaftMessage;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The restarts and the disk of one member. */
 final class MemberState {
+    private static final int MAX_RESENT = 1_024;
 
     final MemberDisk disk = new MemberDisk();
     /** The message with the highest term, of the latest incarnation that sent any. */
@@ -18,6 +22,12 @@ final class MemberState {
     long incarnation;
 
     @Nullable Traced start;
+
+    /** The last indexes of the appends that brought this process no new entry. */
+    private final NavigableSet<Long> resent = new TreeSet<>();
+
+    private long receivedInTerm;
+    private long lastReceived;
 
     @Nullable Traced powerLoss;
 
@@ -44,5 +54,33 @@ final class MemberState {
 
     boolean lostPowerAfter(Traced event) {
         return powerLoss != null && powerLoss.position() > event.position();
+    }
+
+    /** Notes the delivery of an append. */
+    void received(RaftMessage append) {
+        if (append.entries().isEmpty()) {
+            return;
+        }
+        long last = append.entries().get(append.entries().size() - 1).index();
+        if (append.term() != receivedInTerm) {
+            forgetReceived();
+            receivedInTerm = append.term();
+        }
+        if (last > lastReceived) {
+            lastReceived = last;
+        } else if (resent.add(last) && resent.size() > MAX_RESENT) {
+            resent.remove(resent.first());
+        }
+    }
+
+    /** Returns whether a recent append of this term ended at an index that this process had received before. */
+    boolean wasResent(long term, long index) {
+        return term == receivedInTerm && resent.contains(index);
+    }
+
+    /** Forgets the deliveries, as a new process or term does. */
+    void forgetReceived() {
+        lastReceived = 0;
+        resent.clear();
     }
 }

@@ -113,6 +113,7 @@ final class ReplicationRules {
     /** Notes the delivery of an append or a snapshot. */
     void offer(TermState term, Traced delivered) {
         String member = delivered.message().to();
+        logs.member(member).received(delivered.message());
         term.offered.merge(member, delivered, Traced::further);
         Traced ack = term.acknowledged.get(member);
         if (term.outstanding.merge(member, 1, Integer::sum) == 1 && ack != null) {

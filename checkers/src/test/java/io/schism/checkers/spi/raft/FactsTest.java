@@ -88,6 +88,22 @@ final class FactsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"2, false, ack-synced resentEntry", "3, false, ack-synced", "2, true, ack-synced"})
+    void notesWhetherAnUnsyncedEntryWasResentToTheSameProcess(long index, boolean restart, String expected) {
+        RaftScript script = new RaftScript()
+                .write("b", 1, "a", 0)
+                .sync("b")
+                .elect("a", "b", 1, 0, 0)
+                .pass(append("a", "b", 1, entry(1, 1), entry(1, 2), entry(1, 3)));
+        if (restart) {
+            script.start("b");
+        }
+        script.pass(append("a", "b", 1, entry(1, 1), entry(1, 2))).send(ack("b", "a", 1, index));
+
+        assertThat(script.facts()).containsExactly(expected);
+    }
+
+    @ParameterizedTest
     @CsvSource({"1, ack-synced firstIndex", "2, ack-synced"})
     void notesWhetherAnUnsyncedEntryIsTheFirstOfTheLog(long index, String expected) {
         RaftScript script = new RaftScript()

@@ -73,16 +73,25 @@ final class RuleRecognitionTest extends RecognitionFixture {
         "one-vote-per-term, formerLeader, ratis-notification-in-new-term",
         "elected-by-quorum, unusedVotes,  ratis-unelected-leader",
         "commit-by-quorum,  firstEntry,   ratis-replied-index",
-        "ack-synced,        firstIndex,   ratis-unsynced-first-entry"
+        "ack-synced,        firstIndex,   ratis-unsynced-first-entry",
+        "ack-synced,        resentEntry,  ratis-resent-append"
     })
     void leavesTheSameRuleWithOtherFactsUnexplained(String rule, String fact, String bug) {
         Map<String, String> settings = Map.of(
-                "version", "3.3.0",
-                "build", "release",
-                "bootstrap", "per-node",
-                "raft.server.log.appender.install.snapshot.enabled", "false",
-                "raft.server.log.async-flush.enabled", "true",
-                "raft.server.read.read-index.type", "REPLIED_INDEX");
+                "version",
+                "3.3.0",
+                "build",
+                "release",
+                "append",
+                "direct",
+                "bootstrap",
+                "per-node",
+                "raft.server.log.appender.install.snapshot.enabled",
+                "false",
+                "raft.server.log.async-flush.enabled",
+                "true",
+                "raft.server.read.read-index.type",
+                "REPLIED_INDEX");
         report(finding(rule, fact, 1), finding(rule, "restarted", 1));
 
         assertThat(classify("ratis", settings).failures())

@@ -51,6 +51,15 @@
     - anomaly: [ack-survives-restart, election-restriction]
       evidence: {neverSynced: true, restarted: true, votedFirst: absent}
 
+- id: ratis-resent-append
+  reason: A follower acknowledges a resent append before it has written the entries
+  versions: [3.3.0]
+  settings: {append: direct}
+  match:
+    - anomaly: ack-synced
+      evidence: {resentEntry: true, recovered: absent}
+  reproducer: ratis-resent-append.schedule
+
 - id: ratis-composed-appends
   reason: With composed appends, a follower acknowledges an entry that it never writes
   description: See [the report](../found/ratis-lost-writes.md).
