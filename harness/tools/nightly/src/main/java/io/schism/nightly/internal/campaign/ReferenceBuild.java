@@ -118,12 +118,16 @@ final class ReferenceBuild {
                 || hadInLockStep(sought.failure, runs);
     }
 
-    /** Applies only to the rules of Raft. A lost write or a stall has too many causes to be equated with another. */
+    /**
+     * Applies only to the rules of Raft. A lost write or a stall has too many causes to be equated with another.
+     * Nor does a violation count that a different known bug explains.
+     */
     private boolean hadInLockStep(Failure failure, List<CampaignRun> runs) {
         return Harm.of(failure) == Harm.BROKEN_RULE
                 && runs.stream()
                         .filter(run -> run.target().equals(target.exploredAs()))
                         .flatMap(run -> run.oldFindings().stream())
-                        .anyMatch(found -> found.anomalies().contains(failure.anomaly()));
+                        .anyMatch(found -> found.bug().equals(failure.bug())
+                                && found.anomalies().contains(failure.anomaly()));
     }
 }

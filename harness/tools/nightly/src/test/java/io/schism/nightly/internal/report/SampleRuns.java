@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Runs and failures for the tests of the gate. */
-final class SampleRuns {
+public final class SampleRuns {
     static final String ETCD = "etcd 3.7.5, local";
     static final Failure LEASE = new Failure("replay", Anomaly.LEASE_EXPIRED_EARLY, "lease-bug", 3, "Lease expired.");
     static final Failure LOST = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
@@ -17,7 +17,7 @@ final class SampleRuns {
 
     private SampleRuns() {}
 
-    static CampaignRun run(int number, String incomplete, Failure... failures) {
+    public static CampaignRun run(int number, String incomplete, Failure... failures) {
         return run(number, incomplete, false, failures);
     }
 
