@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.api.spi.tap.Tappable;
+import io.schism.checkers.UsageException;
 import io.schism.docker.internal.agent.Agent;
 import io.schism.docker.internal.agent.AgentControl;
 import io.schism.linux.spi.disk.NodeDisks;
@@ -24,6 +25,7 @@ public final class AgentImage {
             NodeDisks.class,
             Tappable.class,
             Node.class,
+            UsageException.class,
             DirectoryTree.class,
             ObjectMapper.class,
             JsonParser.class,
