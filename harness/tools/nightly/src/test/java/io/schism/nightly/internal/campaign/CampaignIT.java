@@ -56,7 +56,7 @@ class CampaignIT {
             run="$last/store/$$"; mkdir -p "$run"; echo '{}' > "$run/run.json"
             for fault in $(sed -n 's/,/ /g; s/^faults: //p' "$last/../last-test.yaml"); do
               id=$((id + 1))
-              echo "$fault" | sed 's/\\(.*\\)[:@]\\(.*\\)/{"id":'$id',"event":"evidence","verified":true,"fault":"\\1","variant":"\\2"}/'
+              echo "$fault" | sed -n 's/\\(.*\\)[:@]\\(.*\\)/{"id":'$id',"event":"evidence","verified":true,"fault":"\\1","variant":"\\2"}/p'
             done > "$run/faults.jsonl"
             verdict=%s
             case $(cat "$last/../last-test.yaml") in *"read: stale"*) verdict=%s;; esac
