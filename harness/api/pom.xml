@@ -35,6 +35,10 @@
       <groupId>io.schism</groupId>
       <artifactId>schism-state-machine</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -1,0 +1,109 @@
+package io.schism.api.application;
+import java.util.Collections;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+import java.util.random.RandomGenerator;
+
+/**
+ * The source of a generator's random values. Schism records them, shows them in counterexamples, and repeats them while it
+ * shrinks, so a generator must use no other randomness. Valid during one call of a generator; not thread-safe.
+ */
+public final class Choices {
+    /** Few names, so that commands often concern the same object. */
+    private static final List<String> NAMES = List.of("alice", "bob", "carol", "dave", "erin", "frank");
+
+    private final RandomGenerator random;
+    private final List<String> preferred;
+    private final List<String> drawn = new ArrayList<>();
+
+    /** Ends a generator whose request is impossible in the current state. */
+    static final class Skipped extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Skipped() {
+            super(null, null, false, false);
+        }
+    }
+
+    /**
+     * Creates the choices of one call.
+     *
+     * @param preferred the values of an earlier call with this seed, which are drawn again if they are still available
+     */
+    Choices(long seed, List<String> preferred) {
+        this.random = new SplittableRandom(seed);
+        this.preferred = preferred;
+    }
+
+    /** Returns one of six short, lowercase names. */
+    public String name() {
+        return of(NAMES);
+    }
+
+    /** Returns a number from 0 to {@code max}, inclusive. Skips the request if {@code max} is negative. */
+    public int upTo(int max) {
+        return between(0, max);
+    }
+
+    /** Returns a number from {@code min} to {@code max}, inclusive, favoring the bounds. Skips the request if there is none. */
+    public int between(int min, int max) {
+        assume(min <= max);
+        RandomGenerator draw = new SplittableRandom(random.nextLong());
+        int value = switch (draw.nextInt(10)) {
+            case 0 -> min;
+            case 1 -> max;
+            default -> (int) draw.nextLong(min, max + 1L);
+        };
+        drawn.add(Integer.toString(value));
+        return value;
+    }
+
+    /** Returns true or false. */
+    public boolean bool() {
+        return of(List.of(false, true));
+    }
+
+    /** Returns an element, such as a key of the current state. Skips the request if the collection is empty. */
+    public <T> T of(Collection<? extends T> values) {
+        assume(!values.isEmpty());
+        // The iteration order of a collection can differ between JVMs, but a seed must not.
+        SortedMap<String, T> byLabel = new TreeMap<>();
+        List<String> labels = new ArrayList<>();
+        for (T value : values) {
+            String label = StateFields.label(value);
+            byLabel.putIfAbsent(label, value);
+            labels.add(label);
+        }
+        Collections.sort(labels);
+        String label = labels.get(Math.floorMod(random.nextLong(), labels.size()));
+        if (drawn.size() < preferred.size() && byLabel.containsKey(preferred.get(drawn.size()))) {
+            label = preferred.get(drawn.size());
+        }
+        drawn.add(label);
+        return Objects.requireNonNull(byLabel.get(label), "the collection contains null");
+    }
+
+    /** Returns a seed for a library that generates test data, such as Instancio or Datafaker. */
+    public long seed() {
+        long seed = random.nextLong() >>> Integer.SIZE;
+        drawn.add("seed " + seed);
+        return seed;
+    }
+
+    /** Skips the request unless the condition holds. Use it for what your server rejects before it reaches the log. */
+    public void assume(boolean condition) {
+        if (!condition) {
+            throw new Skipped();
+        }
+    }
+
+    List<String> drawn() {
+        return List.copyOf(drawn);
+    }
+}

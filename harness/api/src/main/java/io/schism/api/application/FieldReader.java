@@ -1,0 +1,292 @@
+package io.schism.api.application;
+import java.util.ArrayDeque;
+import java.util.regex.Pattern;
+import java.io.RandomAccessFile;
+import java.net.URI;
+import java.util.stream.Stream;
+import java.util.OptionalLong;
+import java.io.OutputStream;
+import java.util.HashMap;
+import java.nio.ByteBuffer;
+import io.schism.checkers.UsageException;
+import java.util.function.Predicate;
+import java.util.Collection;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.Map;
+import java.net.InetAddress;
+import java.util.Deque;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.PriorityQueue;
+import java.util.Collections;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.IdentityHashMap;
+import java.util.concurrent.Future;
+import java.util.Locale;
+import java.util.BitSet;
+import java.nio.file.Path;
+import java.util.OptionalDouble;
+
+import java.lang.reflect.Proxy;
+import java.nio.channels.Channel;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.Condition;
+import java.time.Clock;
+
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalAmount;
+import java.time.ZoneId;
+import java.util.Calendar;
+import java.util.Currency;
+import java.util.Date;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.net.SocketAddress;
+
+/**
+ * Reads an object graph into {@link StateFields} by reflection. The recursive comparisons of assertion libraries need both
+ * objects in one JVM and at one time, which replicas are not. Not thread-safe.
+ */
+final class FieldReader {
+    private static final StateFields NOT_COMPARED = leaf("not compared");
+    private static final StateFields PRESENT = leaf("present");
+    private static final int MAX_DEPTH = 300;
+    private static final int MAX_VALUES = 2_000_000;
+
+    private static final Pattern INFRASTRUCTURE = Pattern.compile(
+            "(org\\.slf4j|ch\\.qos|org\\.apache\\.(logging|log4j|commons\\.logging)|com\\.codahale\\.metrics"
+                    + "|io\\.micrometer|org\\.rocksdb|org\\.mockito)\\.");
+
+    /** The JDK's value types, whose text is their content. */
+    private static final List<Class<?>> PLAIN = List.of(Number.class, Boolean.class, Character.class, AtomicBoolean.class,
+            TemporalAccessor.class, TemporalAmount.class, ZoneId.class, UUID.class, URI.class, BitSet.class, Locale.class, Currency.class,
+            Pattern.class, Class.class, InetAddress.class, SocketAddress.class, OptionalInt.class, OptionalLong.class,
+            OptionalDouble.class, AtomicIntegerArray.class, AtomicLongArray.class);
+
+    private static final ClassValue<Layout> LAYOUTS = new ClassValue<>() {
+        @Override
+        protected Layout computeValue(Class<?> type) {
+            return Layout.of(type);
+        }
+    };
+
+    private final Set<String> ignored;
+    private final Predicate<Class<?>> ofLibrary;
+    private final Set<Object> ancestors = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Deque<String> path = new ArrayDeque<>();
+    private int values;
+
+    /**
+     * How to read a class.
+     *
+     * @param fields the comparable fields, including inherited ones, under {@code Class.field}
+     * @param protobuf the method that returns the content of a protobuf message or byte string, whose fields hold caches
+     */
+    private record Layout(boolean infrastructure, Map<String, Field> fields, Optional<Method> protobuf) {
+        static Layout of(Class<?> type) {
+            Map<String, Field> fields = new LinkedHashMap<>();
+            for (Class<?> owner = type; owner != null && !isInfrastructure(owner); owner = owner.getSuperclass()) {
+                Optional<Method> content = protobufContent(owner);
+                if (content.isPresent()) {
+                    return new Layout(false, Map.of(), content);
+                }
+                for (Field field : owner.getDeclaredFields()) {
+                    int modifiers = field.getModifiers();
+                    if (!Modifier.isStatic(modifiers) && !field.isSynthetic()) {
+                        fields.put(simpleName(owner) + "." + field.getName(), accessible(field));
+                    }
+                }
+            }
+            return new Layout(isInfrastructure(type), fields, Optional.empty());
+        }
+
+        private static Field accessible(Field field) {
+            if (!field.trySetAccessible()) {
+                throw new UsageException("cannot read " + field + "; open its package, or select the state with state(...)");
+            }
+            return field;
+        }
+
+        private static Optional<Method> protobufContent(Class<?> type) {
+            if (!type.getName().matches(".*\\.protobuf\\.(ByteString|AbstractMessage|AbstractMessageLite)")) {
+                return Optional.empty();
+            }
+            String name = type.getName().endsWith("Message") ? "getAllFields" : "toByteArray";
+            return Arrays.stream(type.getMethods()).filter(method -> method.getName().equals(name)).findFirst();
+        }
+
+        private static boolean isInfrastructure(Class<?> type) {
+            ClassLoader loader = type.getClassLoader();
+            return loader == null
+                    || loader.equals(ClassLoader.getPlatformClassLoader())
+                    || type.isHidden()
+                    || Proxy.isProxyClass(type)
+                    || Stream.of(Thread.class, Executor.class, Lock.class, Condition.class, ClassLoader.class, Random.class, Clock.class,
+                            OutputStream.class, RandomAccessFile.class, Channel.class, Future.class)
+                            .anyMatch(machinery -> machinery.isAssignableFrom(type))
+                    || INFRASTRUCTURE.matcher(type.getName()).lookingAt();
+        }
+    }
+
+    FieldReader(Set<String> ignored, Predicate<Class<?>> ofLibrary) {
+        this.ignored = ignored;
+        this.ofLibrary = ofLibrary;
+    }
+
+    StateFields read(@Nullable Object value) {
+        if (value == null) {
+            return StateFields.EMPTY;
+        }
+        if (++values > MAX_VALUES || ancestors.size() > MAX_DEPTH) {
+            throw new UsageException("the state is too large to compare, at " + path.stream().limit(4).toList()
+                    + "; ignore one of these fields, or select the replicated state with state(...)");
+        }
+        Optional<String> plain = plain(value);
+        if (plain.isPresent()) {
+            return leaf(plain.get());
+        }
+        if (!ancestors.add(value)) {
+            return leaf("a reference to an enclosing object");
+        }
+        try {
+            return composite(value);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot read " + value.getClass(), e);
+        } finally {
+            ancestors.remove(value);
+        }
+    }
+
+    @SuppressWarnings("JavaUtilDate")
+    private static Optional<String> plain(Object value) {
+        if (value instanceof CharSequence) {
+            return Optional.of("\"" + value + "\"");
+        } else if (value instanceof Enum<?> constant) {
+            return Optional.of(constant.name());
+        } else if (value instanceof byte[] bytes) {
+            return Optional.of("\"" + Payload.of(bytes) + "\"");
+        } else if (value instanceof ByteBuffer buffer) {
+            byte[] bytes = new byte[buffer.remaining()];
+            buffer.duplicate().get(bytes);
+            return plain(bytes);
+        } else if (value instanceof Date date) {
+            return plain(Instant.ofEpochMilli(date.getTime()));
+        } else if (value instanceof Calendar calendar) {
+            return plain(calendar.toInstant());
+        } else if (value instanceof Path file && !file.isAbsolute()) {
+            return Optional.of(file.toString());
+        }
+        boolean isPlain = value.getClass().getClassLoader() == null && PLAIN.stream().anyMatch(type -> type.isInstance(value));
+        return isPlain ? Optional.of(value.toString()) : Optional.empty();
+    }
+
+    private StateFields composite(Object value) throws ReflectiveOperationException {
+        if (value instanceof Map<?, ?> map) {
+            Map<String, StateFields> entries = new HashMap<>();
+            map.forEach((key, mapped) -> putElement(entries, key, read(mapped)));
+            return collection(entries);
+        } else if (value instanceof Set || value instanceof PriorityQueue || value instanceof PriorityBlockingQueue) {
+            Map<String, StateFields> members = new HashMap<>();
+            ((Collection<?>) value).forEach(member -> putElement(members, member, PRESENT));
+            return collection(members);
+        } else if (value instanceof Collection<?> list) {
+            return composite(list.toArray());
+        } else if (value.getClass().isArray()) {
+            Map<String, StateFields> elements = new HashMap<>();
+            for (int i = 0; i < Array.getLength(value); i++) {
+                elements.put("[" + i + "]", read(Array.get(value, i)));
+            }
+            return collection(elements);
+        } else if (value instanceof AtomicReferenceArray<?> array) {
+            return composite(IntStream.range(0, array.length()).mapToObj(array::get).toArray());
+        } else if (value instanceof Map.Entry<?, ?> entry) {
+            return composite(Arrays.asList(entry.getKey(), entry.getValue()));
+        } else if (value instanceof AtomicReference<?> reference) {
+            return read(reference.get());
+        } else if (value instanceof Optional<?> optional) {
+            return read(optional.orElse(null));
+        }
+        return object(value);
+    }
+
+    private StateFields object(Object value) throws ReflectiveOperationException {
+        Layout layout = LAYOUTS.get(value.getClass());
+        String type = simpleName(value.getClass());
+        Map<String, StateFields> fields = new HashMap<>();
+        if (layout.protobuf().isPresent()) {
+            Object content = layout.protobuf().get().invoke(value);
+            if (!(content instanceof Map<?, ?> byDescriptor)) {
+                return read(content);
+            }
+            byDescriptor.forEach((descriptor, part) -> putField(fields, type + "." + lastSegment(descriptor.toString()), part));
+        } else if (type.equals("EnumValueDescriptor")) {
+            return leaf(value.toString());
+        } else if (layout.infrastructure() || ofLibrary.test(value.getClass())) {
+            return NOT_COMPARED;
+        }
+        for (Map.Entry<String, Field> field : layout.fields().entrySet()) {
+            if (!ofLibrary.test(field.getValue().getDeclaringClass())) {
+                putField(fields, field.getKey(), field.getValue().get(value));
+            }
+        }
+        return new StateFields(type, fields);
+    }
+
+    private void putField(Map<String, StateFields> fields, String name, @Nullable Object value) {
+        if (ignored.contains(name) || ignored.contains(lastSegment(name))) {
+            return;
+        }
+        path.addLast(name);
+        StateFields content = read(value);
+        path.removeLast();
+        // Whether a replica has created its executor or opened its file is not replicated state either.
+        fields.put(name, content.equals(NOT_COMPARED) ? StateFields.EMPTY : content);
+    }
+
+    /** Adds an element. Keys that differ only in what is not compared are numbered in the order of their values. */
+    private void putElement(Map<String, StateFields> elements, @Nullable Object key, StateFields value) {
+        String label = "[" + (key instanceof CharSequence ? key : read(key).inline()) + "]";
+        StateFields present = elements.putIfAbsent(label, value);
+        StateFields carried = value;
+        while (present != null) {
+            if (present.inline().compareTo(carried.inline()) > 0) {
+                elements.put(label, carried);
+                carried = present;
+            }
+            label += "'";
+            present = elements.putIfAbsent(label, carried);
+        }
+    }
+
+    private static StateFields collection(Map<String, StateFields> elements) {
+        return elements.isEmpty() ? StateFields.EMPTY : new StateFields(StateFields.COLLECTION, elements);
+    }
+
+    private static StateFields leaf(String text) {
+        return new StateFields(text, Map.of());
+    }
+
+    private static String simpleName(Class<?> type) {
+        return type.isAnonymousClass() ? lastSegment(type.getName()) : type.getSimpleName();
+    }
+
+    private static String lastSegment(String name) {
+        return name.substring(name.lastIndexOf('.') + 1);
+    }
+}

@@ -1,0 +1,36 @@
+package io.schism.api.application;
+import io.schism.api.system.DatabaseProvider;
+import java.nio.file.Path;
+import java.util.Optional;
+
+import java.io.Serializable;
+
+/**
+ * Connects an {@link Application} to a Raft library. An implementation is immutable, and travels to the nodes with its
+ * application.
+ *
+ * @param <S> the class of the state machine
+ */
+public interface RaftLibrary<S> extends Serializable {
+    /** Returns the name of the library's own system, such as {@code ratis}. */
+    String name();
+
+    /** Returns whether a class belongs to the library's machinery, so that its fields are not replicated state. */
+    boolean owns(Class<?> type);
+
+    /** Returns the bytes of one of the library's own message types, or empty for any other value. */
+    default Optional<byte[]> encode(Object message) {
+        return Optional.empty();
+    }
+
+    /**
+     * Creates the state machine and starts it without a server. It recovers whatever the directory holds.
+     *
+     * @param node the number of the node, from 1; see {@link Application#nodeId}
+     * @param directory the node's data directory, which exists
+     */
+    StandaloneReplica<S> open(Application<S> application, int node, Path directory) throws Exception;
+
+    /** Returns the system whose nodes run the application. It also implements {@link io.schism.api.system.LockStep}. */
+    DatabaseProvider system(Application<S> application);
+}

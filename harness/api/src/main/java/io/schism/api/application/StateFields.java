@@ -1,0 +1,128 @@
+package io.schism.api.application;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashMap;
+import io.schism.checkers.history.OperationJson;
+import java.util.TreeMap;
+import java.util.Set;
+
+/**
+ * A copy of an object graph as a tree of text values, so that states can be compared across class loaders and processes
+ * without {@code equals}. Immutable.
+ *
+ * <p>Maps and sets are compared regardless of their order, and null equals an empty collection. Static
+ * fields are left out, as are threads, locks, loggers, files and the objects of the Raft library.
+ *
+ * @param value the text of a plain value, or the kind of a composite one
+ * @param children the parts of a composite value, under {@code Class.field} or {@code [key]}
+ */
+public record StateFields(String value, Map<String, StateFields> children) {
+    static final StateFields EMPTY = new StateFields("empty", Map.of());
+    static final String COLLECTION = "a collection";
+
+    private static final StateFields ABSENT = new StateFields("absent", Map.of());
+    private static final int MAX_WIDTH = 160;
+    private static final int CONTEXT = 30;
+
+    public StateFields {
+        children = children.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(children));
+    }
+
+    static StateFields of(@Nullable Object root, Set<String> ignored, Predicate<Class<?>> ofLibrary) {
+        return new FieldReader(ignored, ofLibrary).read(root);
+    }
+
+    /** Returns a text for a value that is the same in every JVM, unlike the default {@code toString}. */
+    static String label(@Nullable Object value) {
+        return value instanceof CharSequence ? value.toString() : of(value, Set.of(), type -> false).inline();
+    }
+
+    /** Returns the first difference in each field, taking this state as the expected one. Empty if the states are equal. */
+    public List<FieldDifference> differences(StateFields actual) {
+        Map<String, FieldDifference> byField = new LinkedHashMap<>();
+        compare(actual, "", "", byField);
+        return List.copyOf(byField.values());
+    }
+
+    private void compare(StateFields actual, String path, String field, Map<String, FieldDifference> byField) {
+        if (equals(actual)) {
+            return;
+        }
+        if (!value.equals(actual.value) && !(isCollection() && actual.isCollection())) {
+            String one = inline();
+            String other = actual.inline();
+            int mismatch = Arrays.mismatch(one.toCharArray(), other.toCharArray());
+            byField.putIfAbsent(field, new FieldDifference(path, field, around(one, mismatch), around(other, mismatch)));
+            return;
+        }
+        Set<String> keys = new TreeSet<>(children.keySet());
+        keys.addAll(actual.children.keySet());
+        for (String key : keys) {
+            boolean element = key.startsWith("[");
+            String step = (element || path.isEmpty() ? "" : ".") + abbreviate(shortName(key));
+            children.getOrDefault(key, ABSENT)
+                    .compare(actual.children.getOrDefault(key, ABSENT), path + step, element ? field : key, byField);
+        }
+    }
+
+    private boolean isCollection() {
+        return equals(EMPTY) || value.equals(COLLECTION);
+    }
+
+    private static String shortName(String key) {
+        return key.startsWith("[") ? key : key.substring(key.indexOf('.') + 1);
+    }
+
+    String inline() {
+        if (children.isEmpty()) {
+            return value;
+        }
+        return children.entrySet().stream()
+                .map(child -> shortName(child.getKey()) + "=" + child.getValue().inline())
+                .collect(Collectors.joining(", ", isCollection() ? "{" : value + "{", "}"));
+    }
+
+    /** Returns the state as JSON values: a string, or a list of a string and a map. */
+    public Object toJson() {
+        if (children.isEmpty()) {
+            return value;
+        }
+        Map<String, Object> parts = new LinkedHashMap<>();
+        children.forEach((key, child) -> parts.put(key, child.toJson()));
+        return List.of(value, parts);
+    }
+
+    /** Parses the result of {@link #toJson}. */
+    public static StateFields fromJson(Object json) {
+        if (json instanceof List<?> pair && pair.get(1) instanceof Map<?, ?> parts) {
+            Map<String, StateFields> children = new HashMap<>();
+            parts.forEach((key, child) -> children.put(key.toString(), fromJson(child)));
+            return new StateFields(pair.get(0).toString(), children);
+        }
+        return new StateFields(json.toString(), Map.of());
+    }
+
+    /** Returns a hash that is the same for equal states, in any JVM. */
+    public String digest() {
+        return UUID.nameUUIDFromBytes(OperationJson.text(toJson()).getBytes(StandardCharsets.UTF_8)).toString();
+    }
+
+    private static String around(String text, int offset) {
+        return abbreviate(offset < MAX_WIDTH - CONTEXT ? text : "..." + text.substring(offset - CONTEXT));
+    }
+
+    /** Returns text from a state machine as one bounded line, without control characters. */
+    static String abbreviate(String text) {
+        String bounded = text.length() <= MAX_WIDTH ? text : text.substring(0, MAX_WIDTH) + "...";
+        return bounded.replace("\n", "\\n").replaceAll("\\p{Cc}", "?");
+    }
+}
