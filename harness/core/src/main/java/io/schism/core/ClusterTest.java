@@ -38,7 +38,7 @@ import java.util.Random;
 import java.util.function.Function;
 
 /**
- * Configures and runs one test of your own system: a {@link ProcessCluster}, any other {@link Database}, or a
+ * Configures and runs one test of a built-in system, a {@link ProcessCluster}, any other {@link Database}, or a
  * {@link Cluster}.
  *
  * <pre>{@code
@@ -78,14 +78,21 @@ public final class ClusterTest {
         if (!(cluster instanceof OwnEnvironment.OfSystem containers)) {
             return new ClusterTest(ClusterProvider.of(cluster, false));
         }
-        Plugins plugins = Plugins.installed();
-        if (!plugins.systemNames().contains(containers.system())) {
-            throw new UsageException("system (" + containers.system() + ") is not on the class path; add its"
-                    + " module, such as io.schism:schism-" + containers.system() + ", to the test's dependencies");
-        }
-        ClusterTest test = new ClusterTest(plugins.system(containers.system()));
+        ClusterTest test = of(containers.system());
         test.options.containers(containers).image(containers.image()).nodes(cluster.nodes());
         return test;
+    }
+
+    /**
+     * Creates a test of a built-in system, such as {@code etcd} or {@code ratis}.
+     *
+     * @throws UsageException if the system's module is not on the class path
+     */
+    public static ClusterTest of(String system) {
+        return new ClusterTest(Plugins.installed()
+                .findSystem(system)
+                .orElseThrow(() -> new UsageException("system (" + system + ") is not on the class path; add its"
+                        + " module, such as io.schism:schism-" + system + ", to the test's dependencies")));
     }
 
     /** Creates a test whose nodes Schism starts as local processes. */
@@ -144,6 +151,33 @@ public final class ClusterTest {
         } else {
             options.faults(names.length == 0 ? "none" : String.join(",", names));
         }
+        return this;
+    }
+
+    /**
+     * Selects where Schism starts the nodes: {@code local}, the default, or {@code docker}, which needs
+     * {@code io.schism:schism-docker} on the class path. The run rejects unknown names.
+     */
+    public ClusterTest environment(String name) {
+        options.environment(name);
+        return this;
+    }
+
+    /** Sets the number of nodes that Schism starts. The default depends on the system. */
+    public ClusterTest nodes(int count) {
+        options.nodes(count);
+        return this;
+    }
+
+    /** Selects the release or build to test, like {@code --binary}: a version such as {@code 3.7}, or a path. */
+    public ClusterTest binary(String versionOrPath) {
+        options.program(versionOrPath);
+        return this;
+    }
+
+    /** Selects the container image of the nodes, like {@code --image}. By default, Schism builds one. */
+    public ClusterTest image(String reference) {
+        options.image(reference);
         return this;
     }
 
