@@ -56,10 +56,10 @@ public final class KeyValueStateMachine {
             throw new IllegalArgumentException(
                     "log index (" + index + ") must be at least 1; add 1 if the library counts from 0");
         }
-        Messages.Call call = Messages.call(command);
+        WireFormat.WireCall call = WireFormat.call(command);
         StoreRequest request = StoreRequest.of(call.f(), call.arguments());
         try {
-            return Messages.success(store.apply(index, command, request).json());
+            return WireFormat.success(store.apply(index, command, request).json());
         } catch (StoreException e) {
             // Only a read of a compacted revision gets here, because the client sends no write that can fail.
             return failure(e.kind(), String.valueOf(e.getMessage()));
@@ -73,18 +73,18 @@ public final class KeyValueStateMachine {
      * @throws IllegalArgumentException if the bytes are not such a request
      */
     public byte[] read(byte[] query) {
-        Messages.Call call = Messages.call(query);
-        if (call.f().equals(Messages.INSPECT) && call.arguments() instanceof Long index) {
-            return Messages.success(inspect(index));
+        WireFormat.WireCall call = WireFormat.call(query);
+        if (call.f().equals(WireFormat.INSPECT) && call.arguments() instanceof Long index) {
+            return WireFormat.success(inspect(index));
         }
         StoreRequest request = StoreRequest.of(call.f(), call.arguments());
         if (request instanceof Changes changes) {
             return store.changes(changes.from())
-                    .map(response -> Messages.success(response.json()))
+                    .map(response -> WireFormat.success(response.json()))
                     .orElseGet(() -> failure(Kind.COMPACTED, "revision " + changes.from() + " has been compacted"));
         }
         try {
-            return Messages.success(store.read(request).json());
+            return WireFormat.success(store.read(request).json());
         } catch (StoreException e) {
             return failure(e.kind(), String.valueOf(e.getMessage()));
         }
@@ -130,7 +130,7 @@ public final class KeyValueStateMachine {
     /** Returns a request that changes nothing, for confirming leadership by committing it. */
     public static byte[] noOp() {
         Get get = new Get("barrier");
-        return Messages.request(Route.WRITE, get.f(), get.json());
+        return WireFormat.request(Route.WRITE, get.f(), get.json());
     }
 
     /**
@@ -140,6 +140,6 @@ public final class KeyValueStateMachine {
      *     {@link Kind#UNAVAILABLE}, which leaves the outcome of a write open
      */
     public static byte[] failure(Kind kind, String message) {
-        return Messages.failure(kind, message);
+        return WireFormat.failure(kind, message);
     }
 }

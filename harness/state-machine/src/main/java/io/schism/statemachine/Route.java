@@ -18,6 +18,6 @@ public enum Route {
      * @throws IllegalArgumentException if the bytes are not a request of {@link StateMachineClient}
      */
     public static Route of(byte[] request) {
-        return Messages.route(request);
+        return WireFormat.route(request);
     }
 }

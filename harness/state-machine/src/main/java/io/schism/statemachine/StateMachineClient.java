@@ -93,7 +93,7 @@ public final class StateMachineClient implements Session {
 
     private static @Nullable Object call(Transport transport, Route route, String f, Object arguments) {
         try {
-            return Messages.result(transport.send(Messages.request(route, f, arguments)));
+            return WireFormat.result(transport.send(WireFormat.request(route, f, arguments)));
         } catch (IOException e) {
             throw new StoreException(Kind.UNAVAILABLE, e.toString(), e);
         }
@@ -176,8 +176,8 @@ public final class StateMachineClient implements Session {
         @Override
         public Supplier<StoreResponse> send(StoreRequest request) {
             Store.requireSupported(request);
-            Supplier<byte[]> response = transport.submit(Messages.request(Route.WRITE, request.f(), request.json()));
-            return () -> StoreResponse.of(request, Messages.result(response.get()));
+            Supplier<byte[]> response = transport.submit(WireFormat.request(Route.WRITE, request.f(), request.json()));
+            return () -> StoreResponse.of(request, WireFormat.result(response.get()));
         }
     }
 
@@ -195,7 +195,7 @@ public final class StateMachineClient implements Session {
         }
 
         private List<?> inspect(long index) {
-            return (List<?>) Objects.requireNonNull(call(transport, Route.LOCAL, Messages.INSPECT, index));
+            return (List<?>) Objects.requireNonNull(call(transport, Route.LOCAL, WireFormat.INSPECT, index));
         }
     }
 }

@@ -1,4 +1,5 @@
 package io.schism.statemachine;
+import java.util.function.UnaryOperator;
 
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
@@ -30,7 +31,7 @@ public final class TcpServer implements AutoCloseable {
 
     private static final int BACKLOG = 512;
 
-    private final KeyValueStateMachine stateMachine;
+    private final UnaryOperator<byte[]> localReads;
     private final Replicator replicator;
     private final Map<String, AdminCommand> commands = new ConcurrentHashMap<>();
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
@@ -45,7 +46,16 @@ public final class TcpServer implements AutoCloseable {
 
     /** Creates a server that does not listen yet. */
     public TcpServer(KeyValueStateMachine stateMachine, Replicator replicator) throws IOException {
-        this.stateMachine = Objects.requireNonNull(stateMachine, "stateMachine");
+        this(stateMachine::read, replicator);
+    }
+
+    /**
+     * Creates a server for any state machine.
+     *
+     * @param localReads returns the response to a request whose route is {@link Route#LOCAL}
+     */
+    public TcpServer(UnaryOperator<byte[]> localReads, Replicator replicator) throws IOException {
+        this.localReads = Objects.requireNonNull(localReads, "localReads");
         this.replicator = Objects.requireNonNull(replicator, "replicator");
         this.listener = new ServerSocket();
     }
@@ -100,12 +110,12 @@ public final class TcpServer implements AutoCloseable {
     private byte[] respond(byte[] request) {
         try {
             if (request.length > 0 && request[0] == Frames.ADMIN) {
-                return Messages.success(admin(new String(request, StandardCharsets.UTF_8).substring(1)));
+                return WireFormat.success(admin(new String(request, StandardCharsets.UTF_8).substring(1)));
             }
             return switch (Route.of(request)) {
                 case WRITE -> replicator.write(request).get(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 case READ -> replicator.read(request).get(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-                case LOCAL -> stateMachine.read(request);
+                case LOCAL -> localReads.apply(request);
             };
         } catch (ExecutionException e) {
             return failure(Objects.requireNonNullElse(e.getCause(), e));
@@ -128,8 +138,8 @@ public final class TcpServer implements AutoCloseable {
 
     private static byte[] failure(Throwable error) {
         return error instanceof StoreException failure
-                ? Messages.failure(failure.kind(), String.valueOf(failure.getMessage()))
-                : Messages.failure(error instanceof TimeoutException ? Kind.TIMEOUT : Kind.OTHER, error.toString());
+                ? WireFormat.failure(failure.kind(), String.valueOf(failure.getMessage()))
+                : WireFormat.failure(error instanceof TimeoutException ? Kind.TIMEOUT : Kind.OTHER, error.toString());
     }
 
     /** Stops listening and closes all connections. */

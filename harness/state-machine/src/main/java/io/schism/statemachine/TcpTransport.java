@@ -58,7 +58,7 @@ public final class TcpTransport implements Transport {
      */
     public String admin(String name, String argument) {
         return String.valueOf(
-                Messages.result(send((Frames.ADMIN + name + " " + argument).getBytes(StandardCharsets.UTF_8))));
+                WireFormat.result(send((Frames.ADMIN + name + " " + argument).getBytes(StandardCharsets.UTF_8))));
     }
 
     private Socket connect(long deadline) {

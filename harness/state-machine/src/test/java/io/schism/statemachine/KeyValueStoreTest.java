@@ -33,7 +33,7 @@ class KeyValueStoreTest {
     private static final KeyRange ALL = new KeyRange("", "z");
 
     private static StoreResponse apply(KeyValueStore store, long index, StoreRequest request) {
-        return store.apply(index, Messages.request(Route.WRITE, request.f(), request.json()), request);
+        return store.apply(index, WireFormat.request(Route.WRITE, request.f(), request.json()), request);
     }
 
     private static Put put(String key, String value) {

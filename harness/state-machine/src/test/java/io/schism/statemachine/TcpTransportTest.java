@@ -99,7 +99,7 @@ class TcpTransportTest {
             do { // on a busy machine, connecting may time out first
                 failure = catchThrowableOfType(StoreException.class, () -> transport.send(KeyValueStateMachine.noOp()));
             } while (failure.kind() == Kind.NOT_SENT);
-            late.complete(Messages.success("late"));
+            late.complete(WireFormat.success("late"));
 
             assertThat(failure.kind()).isEqualTo(Kind.TIMEOUT);
             assertThat(echo(transport)).isEqualTo("<next>");

@@ -1,4 +1,6 @@
 package io.schism.api.process;
+import io.schism.api.spi.application.ApplicationSession;
+import io.schism.api.spi.application.ApplicationProvider;
 
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.NotAppliedException;
@@ -65,12 +67,13 @@ public abstract class StateMachineCluster extends ProcessCluster implements Pack
 
     @Override
     public final Session connect(ClientContext context) {
-        return new StateMachineClient(context.node().name(), transport(context.address(), context.timeout()));
+        Transport transport = transport(context.address(), context.timeout());
+        return this instanceof ApplicationProvider ? new ApplicationSession(transport) : new StateMachineClient(context.node().name(), transport);
     }
 
     @Override
     public final Set<Class<?>> capabilities() {
-        return StateMachineClient.CAPABILITIES;
+        return this instanceof ApplicationProvider ? ApplicationSession.CAPABILITIES : StateMachineClient.CAPABILITIES;
     }
 
     /** Returns a client without operations. Workloads use the typed capabilities of {@link #connect} instead. */

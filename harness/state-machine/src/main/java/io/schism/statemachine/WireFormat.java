@@ -15,19 +15,20 @@ import org.jspecify.annotations.Nullable;
  * NOT_LEADER the leader is n2       kind of failure, message
  * </pre>
  */
-final class Messages {
+public final class WireFormat {
     /** The function that returns the applied index, and the digest at the index that is its argument. */
-    static final String INSPECT = "inspect";
+    public static final String INSPECT = "inspect";
 
     private static final String OK = "ok";
     private static final String ROUTES = "WRL";
 
-    private Messages() {}
+    private WireFormat() {}
 
     /** A decoded request. */
-    record Call(String f, @Nullable Object arguments) {}
+    public record WireCall(String f, @Nullable Object arguments) {}
 
-    static byte[] request(Route route, String f, Object arguments) {
+    /** Encodes a request whose arguments are a JSON value. */
+public static byte[] request(Route route, String f, Object arguments) {
         return bytes(ROUTES.charAt(route.ordinal()) + " " + f + " " + OperationJson.text(arguments));
     }
 
@@ -39,21 +40,24 @@ final class Messages {
         return Route.values()[route];
     }
 
-    static Call call(byte[] request) {
+    /** Decodes a request, or throws {@link IllegalArgumentException}. */
+public static WireCall call(byte[] request) {
         var unused = route(request);
         String text = new String(request, StandardCharsets.UTF_8);
         int space = text.indexOf(' ', 2);
         if (space < 0) {
             throw notARequest(request);
         }
-        return new Call(text.substring(2, space), OperationJson.readValue(text.substring(space + 1)));
+        return new WireCall(text.substring(2, space), OperationJson.readValue(text.substring(space + 1)));
     }
 
-    static byte[] success(Object result) {
+    /** Encodes a response whose result is a JSON value. */
+public static byte[] success(Object result) {
         return bytes(OK + " " + OperationJson.text(result));
     }
 
-    static byte[] failure(Kind kind, String message) {
+    /** Encodes the response to a request that was not served. */
+public static byte[] failure(Kind kind, String message) {
         return bytes(kind.name() + " " + message);
     }
 
@@ -62,7 +66,7 @@ final class Messages {
      *
      * @throws StoreException if the response is a failure, or is not a response at all
      */
-    static @Nullable Object result(byte[] response) {
+    public static @Nullable Object result(byte[] response) {
         String text = new String(response, StandardCharsets.UTF_8);
         int space = text.indexOf(' ');
         String status = space < 0 ? "" : text.substring(0, space);

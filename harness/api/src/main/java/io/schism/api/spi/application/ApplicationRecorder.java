@@ -1,0 +1,207 @@
+package io.schism.api.spi.application;
+import java.util.TreeMap;
+import io.schism.checkers.UsageException;
+import io.schism.api.application.StateFields;
+import io.schism.api.application.ContractViolation;
+import io.schism.api.application.Payload;
+import io.schism.api.application.ApplicationResponse;
+import java.util.NavigableMap;
+import io.schism.workloads.client.StoreException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.Optional;
+import io.schism.api.application.CommittedEntry;
+import java.util.function.Function;
+import io.schism.checkers.history.OperationJson;
+import java.util.List;
+import java.util.function.Consumer;
+import io.schism.statemachine.WireFormat;
+import io.schism.api.application.Application;
+
+/**
+ * Records what one instance of a state machine does on a node. A library's wrapper of the state machine calls it.
+ *
+ * <p>Thread-safe. It uses no threads or clocks, and holds no lock while it calls the user's code, so it also runs in
+ * lock-step. The <em>applying thread</em> is whichever thread currently keeps the library from applying another entry.
+ *
+ * @param <S> the class of the state machine
+ */
+public final class ApplicationRecorder<S> {
+    /** Periodic states add this many characters per log entry to the history, so a large state is captured rarely. */
+    private static final int STATE_CHARS_PER_ENTRY = 100;
+
+    private static final int MAX_STATE_CHARS = 2_000_000;
+
+    private final Application<S> application;
+    private final S stateMachine;
+    private final Consumer<ReplicaEvent> sink;
+
+    /** For each command in progress, the index before it. */
+    private final NavigableMap<Long, Long> inProgress = new TreeMap<>();
+
+    private final Set<String> brokenRules = new HashSet<>();
+    private long delivered = CommittedLog.START;
+    private long nextCapture = CommittedLog.START;
+    private int restores;
+    private boolean restoring = true;
+
+    /**
+     * Creates the recorder of a new instance. Call {@link #restored} once the instance has recovered.
+     *
+     * @param sink an {@link EventJournal} in real time, and the node's context in lock-step
+     */
+    public ApplicationRecorder(Application<S> application, S stateMachine, Consumer<ReplicaEvent> sink) {
+        this.application = application;
+        this.stateMachine = stateMachine;
+        this.sink = sink;
+    }
+
+    /** Reports that the state machine is about to load a snapshot. Queries fail until {@link #restored}. */
+    public synchronized void restoring() {
+        restoring = true;
+    }
+
+    /**
+     * Reports that the state machine has started or, on later calls, installed a snapshot. Call it on the applying thread.
+     *
+     * @param index the index after which the library resumes applying; below 1 if it starts from the beginning
+     */
+    public void restored(long index) {
+        synchronized (this) {
+            delivered = index < 1 ? CommittedLog.START : index;
+            nextCapture = delivered;
+            inProgress.clear();
+            restoring = false;
+            sink.accept(new ReplicaEvent.Restored(delivered, restores > 0));
+            restores++;
+        }
+        betweenEntries();
+    }
+
+    /**
+     * Reports an entry before the state machine sees it. Report every command, in log order, and those of the library's
+     * own entries that the state machine is notified of. Only a command must be followed by {@link #applied}.
+     *
+     * @param command the bytes that the client sent, if this node knows them
+     */
+    public synchronized void applying(CommittedEntry entry, Optional<Payload> command) {
+        sink.accept(new ReplicaEvent.EntryDelivered(delivered, entry, command.map(ApplicationWire::hash)));
+        if (entry.data().isPresent()) {
+            inProgress.put(entry.index(), delivered);
+        }
+        delivered = entry.index();
+    }
+
+    /** Like {@link #applying}, for a command of which this node no longer has all the data. Another node must report it. */
+    public synchronized void applyingPartial(long index) {
+        inProgress.put(index, delivered);
+        delivered = index;
+    }
+
+    /**
+     * Reports that a command has taken effect. Commands may finish in any order and on any thread.
+     *
+     * @param response empty if the state machine returns none on this node
+     */
+    public synchronized void applied(long index, Optional<ApplicationResponse> response) {
+        inProgress.remove(index);
+        response.ifPresent(returned -> sink.accept(new ReplicaEvent.Responded(index, returned)));
+    }
+
+    /** Records the state if that is due and no command is in progress. Call it on the applying thread, around each batch. */
+    public void betweenEntries() {
+        long index;
+        synchronized (this) {
+            if (restoring || !inProgress.isEmpty() || delivered < nextCapture) {
+                return;
+            }
+            index = delivered;
+        }
+        ReplicaEvent event;
+        int size = MAX_STATE_CHARS;
+        try {
+            StateFields state = application.capture(stateMachine);
+            size = OperationJson.text(state.toJson()).length();
+            event = size <= MAX_STATE_CHARS
+                    ? new ReplicaEvent.StateCaptured(index, state)
+                    : new ReplicaEvent.Unrecorded(index, "the state exceeds 2 MB; select a part or a hash of it with state(...)");
+        } catch (RuntimeException e) {
+            event = new ReplicaEvent.Unrecorded(index, "the state cannot be read: " + (e instanceof UsageException ? e.getMessage() : e));
+        }
+        synchronized (this) {
+            if (!restoring && delivered == index) {
+                nextCapture = index + 1 + size / STATE_CHARS_PER_ENTRY;
+                sink.accept(event);
+            }
+        }
+    }
+
+    /**
+     * Reports that the library is about to take a snapshot, after which it may discard the entries reported so far.
+     *
+     * @param index the last index that the library has applied, which may be one of its own entries
+     */
+    public synchronized void snapshotting(long index) {
+        if (index > delivered) {
+            sink.accept(new ReplicaEvent.IndexReached(delivered, index));
+            delivered = index;
+        }
+        if (sink instanceof EventJournal journal) {
+            journal.sync();
+        }
+    }
+
+    /** Reports a broken rule of the library. Only the first violation of each rule is recorded. */
+    public synchronized void violated(ContractViolation violation) {
+        if (brokenRules.add(violation.rule())) {
+            sink.accept(new ReplicaEvent.ContractBroken(delivered, violation.rule(), String.valueOf(violation.getMessage())));
+        }
+    }
+
+    /**
+     * Reports that the state machine is about to run a query.
+     *
+     * @return a function to call with the query's result, which returns the response for the client
+     */
+    public synchronized Function<ApplicationResponse, byte[]> beginQuery() {
+        long from = inProgress.isEmpty() ? delivered : inProgress.firstEntry().getValue();
+        int restoresBefore = restores;
+        return response -> endQuery(response, from, restoresBefore);
+    }
+
+    private synchronized byte[] endQuery(ApplicationResponse response, long from, int restoresBefore) {
+        return restoring || restores != restoresBefore
+                ? loadingSnapshot()
+                : WireFormat.success(new ApplicationReply(response, from, delivered).toJson());
+    }
+
+    private static byte[] loadingSnapshot() {
+        return WireFormat.failure(StoreException.Kind.UNAVAILABLE, "the state machine is loading a snapshot");
+    }
+
+    /**
+     * Serves any request whose route is {@link Route#LOCAL}, and returns the response for the client.
+     *
+     * @param query runs a query on the state machine; may block
+     */
+    public byte[] readLocal(byte[] request, Function<Payload, ApplicationResponse> query) {
+        WireFormat.WireCall call = WireFormat.call(request);
+        synchronized (this) {
+            if (call.f().equals(WireFormat.INSPECT)) {
+                return WireFormat.success(List.of(Math.max(0, delivered)));
+            }
+            if (call.arguments() instanceof List<?> arguments && sink instanceof EventJournal journal) {
+                if ((Boolean) arguments.get(1)) {
+                    nextCapture = delivered;
+                }
+                EventJournal.Batch batch = journal.after((String) arguments.get(0));
+                return WireFormat.success(List.of(batch.cursor(), batch.events()));
+            }
+            if (restoring) {
+                return loadingSnapshot();
+            }
+        }
+        Function<ApplicationResponse, byte[]> respond = beginQuery();
+        return respond.apply(query.apply(ApplicationWire.payload(request)));
+    }
+}
