@@ -1,4 +1,10 @@
 package io.schism.explore;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import java.util.List;
+
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
 
 import io.schism.api.system.EmbeddedNode;
 import java.io.BufferedOutputStream;
@@ -112,6 +118,23 @@ public final class Programs {
         pool.shutdownNow();
         done.await();
         say("done");
+    }
+
+    public static void forks(Path data) throws Exception {
+        Stream.of(1, 2, 3).toList().parallelStream().forEach(Programs::say);
+        IntStream.range(4, 7).parallel().forEach(Programs::say);
+        CompletableFuture.runAsync(() -> say("common"), ForkJoinPool.commonPool()).join();
+        new ForkJoinPool(2).submit(() -> ForkJoinTask.adapt(() -> say("forked")).fork().join()).get();
+        Executors.newWorkStealingPool().invokeAll(List.of(Executors.callable(() -> say("all"))));
+        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> say("delayed"));
+    }
+
+    public static void escapes(Path data) throws Exception {
+        // Reflection bypasses the rewritten calls.
+        Thread foreign = new Thread(new FutureTask<>(() -> sleep(1), true), "foreign");
+        Thread.class.getMethod("start").invoke(foreign);
+        Thread.class.getMethod("join").invoke(foreign);
+        System.exit(1);
     }
 
     public static void spins(Path data) {

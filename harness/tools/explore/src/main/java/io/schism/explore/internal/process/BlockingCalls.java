@@ -1,5 +1,7 @@
 package io.schism.explore.internal.process;
 
+import java.util.concurrent.SynchronousQueue;
+
 import static io.schism.explore.internal.process.VirtualProcess.NEVER;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
@@ -78,11 +80,18 @@ public final class BlockingCalls {
 
     @Replaces
     public static <T> T take(BlockingQueue<T> queue) throws InterruptedException {
-        return Objects.requireNonNull(poll(queue, NEVER, NANOSECONDS));
+        T element = poll(queue, NEVER, NANOSECONDS);
+        if (element == null) {
+            throw UncontrolledCalls.reject("waits for a " + queue.getClass().getSimpleName());
+        }
+        return element;
     }
 
     @Replaces
     public static <T> @Nullable T poll(BlockingQueue<T> queue, long time, TimeUnit unit) throws InterruptedException {
+        if (queue instanceof SynchronousQueue) {
+            throw UncontrolledCalls.reject("waits for a SynchronousQueue");
+        }
         Strand.require().await(() -> !queue.isEmpty(), unit.toNanos(time));
         return queue.poll();
     }

@@ -40,7 +40,8 @@ final class CallRewriter {
     private static final Map<String, String> SUBSTITUTES = Map.of(
             "java/util/concurrent/ThreadPoolExecutor", Type.getInternalName(VirtualExecutor.class),
             "java/util/concurrent/ScheduledThreadPoolExecutor", Type.getInternalName(VirtualExecutor.class),
-            "java/io/FileOutputStream", Type.getInternalName(VirtualFileOutputStream.class),
+            "java/util/concurrent/ForkJoinPool", Type.getInternalName(VirtualForkJoinPool.class),
+"java/io/FileOutputStream", Type.getInternalName(VirtualFileOutputStream.class),
             "java/io/RandomAccessFile", Type.getInternalName(VirtualRandomAccessFile.class));
 
     private static final Set<String> STAGES =
@@ -71,8 +72,7 @@ final class CallRewriter {
         for (Class<?> type : List.of(
                 ThreadCalls.class,
                 BlockingCalls.class,
-                ExecutorCalls.class,
-                SystemCalls.class,
+                ExecutorCalls.class, ForkJoinCalls.class, UncontrolledCalls.class, SystemCalls.class,
                 FileCalls.class,
                 LockCalls.class,
                 node)) {

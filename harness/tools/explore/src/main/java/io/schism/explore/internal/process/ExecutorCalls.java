@@ -1,4 +1,6 @@
 package io.schism.explore.internal.process;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
@@ -69,6 +71,16 @@ public final class ExecutorCalls {
     @Replaces(Executors.class)
     public static ScheduledExecutorService newScheduledThreadPool(int size, ThreadFactory factory) {
         return new VirtualExecutor(size, factory);
+    }
+
+    @Replaces(CompletableFuture.class)
+    public static Executor delayedExecutor(long delay, TimeUnit unit) {
+        return delayedExecutor(delay, unit, Runnable::run);
+    }
+
+    @Replaces(CompletableFuture.class)
+    public static Executor delayedExecutor(long delay, TimeUnit unit, Executor executor) {
+        return task -> VirtualExecutor.later(unit.toNanos(delay), () -> executor.execute(task));
     }
 
     @Replaces

@@ -33,6 +33,9 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
 
     private static final Map<Source, Library> LIBRARIES = new ConcurrentHashMap<>();
 
+    /** The process that ran last. It stands for its episode, because a foreign thread does not show its node. */
+    volatile @Nullable VirtualProcess lastActive;
+
     private final Library library;
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
 

@@ -82,8 +82,7 @@ final class Strand {
     static Strand require() {
         Strand strand = current();
         if (strand == null) {
-            throw new IllegalStateException(
-                    "a node's code runs on " + Thread.currentThread().getName() + ", which lock-step does not control");
+            throw UncontrolledCalls.reject("runs on " + Thread.currentThread().getName());
         }
         return strand;
     }

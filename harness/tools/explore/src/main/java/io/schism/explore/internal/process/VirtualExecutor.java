@@ -1,4 +1,6 @@
 package io.schism.explore.internal.process;
+import java.util.concurrent.Future;
+import java.util.Collection;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
@@ -109,6 +111,14 @@ public class VirtualExecutor extends ScheduledThreadPoolExecutor {
             workers.active.add(worker);
             ThreadCalls.start(worker);
         }
+    }
+
+    @Override
+    public <T> List<Future<T>> invokeAll(Collection<? extends Callable<T>> tasks) {
+        List<Future<T>> results = new ArrayList<>();
+        tasks.forEach(task -> results.add(submit(task)));
+        Strand.require().awaitUninterruptibly(() -> results.stream().allMatch(Future::isDone));
+        return results;
     }
 
     private VirtualProcess accepting() {

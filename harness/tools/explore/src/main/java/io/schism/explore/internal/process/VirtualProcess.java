@@ -111,6 +111,7 @@ public final class VirtualProcess implements ControlledProcess {
     private volatile State state = State.RUNNING;
     private volatile boolean busy;
     private volatile @Nullable Throwable abortCause;
+    private volatile @Nullable String uncontrolled;
 
     private enum State {
         RUNNING,
@@ -179,6 +180,14 @@ public final class VirtualProcess implements ControlledProcess {
         if (state == State.RUNNING) {
             abortCause = cause;
             state = State.STOPPED;
+        }
+    }
+
+    /** Makes {@link #awaitIdle} fail with the first such reason. Any thread may call this. */
+    void loseControl(String reason) {
+        // The engine runs the node's code only to close its resources, and to evaluate conditions.
+        if (uncontrolled == null && !Thread.currentThread().equals(engine)) {
+            uncontrolled = reason;
         }
     }
 
@@ -294,12 +303,16 @@ public final class VirtualProcess implements ControlledProcess {
 
     @Override
     public void awaitIdle() throws IOException {
+        loader.lastActive = this;
         inputs++;
         turns = 0;
         try {
             runStrands();
         } finally {
             flushLog();
+        }
+        if (uncontrolled != null) {
+            throw new IOException(uncontrolled + "; test it in real time");
         }
         if (abortCause != null) {
             throw new IOException("a thread failed with " + abortCause, abortCause);

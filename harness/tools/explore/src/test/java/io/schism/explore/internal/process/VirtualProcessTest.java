@@ -1,5 +1,7 @@
 package io.schism.explore.internal.process;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.explore.Programs;
@@ -83,6 +85,21 @@ class VirtualProcessTest {
         start("conditions");
 
         assertThat(output()).isEqualTo("signaled woke interrupted done");
+    }
+
+    @Test
+    void parallelStreamsAndForkJoinPoolsRunInTheProcess() throws IOException {
+        VirtualProcess process = start("forks");
+
+        assertThat(output()).isEqualTo("1 2 3 4 5 6 common forked all");
+        assertThat(afterOneSecond(process)).isEqualTo("delayed");
+    }
+
+    @Test
+    void anExitAfterCodeRanOnAForeignThreadIsNoCrash() {
+        assertThatThrownBy(() -> start("escapes"))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("Programs.sleep runs on foreign, which lock-step does not control");
     }
 
     @Test
