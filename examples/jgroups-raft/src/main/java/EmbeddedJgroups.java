@@ -146,8 +146,8 @@ public class EmbeddedJgroups extends Protocol implements EmbeddedNode {
     }
 
     @Override
-    public KeyValueStateMachine store() {
-        return store;
+    public byte[] readLocal(byte[] request) {
+        return store.read(request);
     }
 
     @Override

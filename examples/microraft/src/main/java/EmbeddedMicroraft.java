@@ -57,8 +57,8 @@ public class EmbeddedMicroraft implements EmbeddedNode, Transport {
     }
 
     @Override
-    public KeyValueStateMachine store() {
-        return store;
+    public byte[] readLocal(byte[] request) {
+        return store.read(request);
     }
 
     @Override

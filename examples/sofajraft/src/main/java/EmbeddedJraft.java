@@ -88,8 +88,8 @@ public class EmbeddedJraft implements EmbeddedNode {
     }
 
     @Override
-    public KeyValueStateMachine store() {
-        return store;
+    public byte[] readLocal(byte[] request) {
+        return store.read(request);
     }
 
     @Override

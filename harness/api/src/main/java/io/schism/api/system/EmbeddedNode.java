@@ -50,8 +50,11 @@ public interface EmbeddedNode extends Replicator {
         return write(command);
     }
 
-    /** Returns the state machine that this member replicates: the same instance from the end of {@link #start} on. */
-    KeyValueStateMachine store();
+    /**
+     * Serves a request from this member's own state, which may be stale, with {@link KeyValueStateMachine#read}. Watches of
+     * that state machine also call it from outside the node's threads, while those are idle, so it must not block for them.
+     */
+    byte[] readLocal(byte[] request);
 
     /** Returns the names of all members, including learners, in this member's configuration. */
     Collection<String> members() throws Exception;

@@ -98,7 +98,11 @@ public final class RacyStore extends ToyStore {
         }
 
         @Override
-        public KeyValueStateMachine store() {
+        public byte[] readLocal(byte[] request) {
+            return store().read(request);
+        }
+
+        private KeyValueStateMachine store() {
             KeyValueStateMachine rebuilt = new KeyValueStateMachine();
             long applied = 0;
             for (String line : commands.lines().toList()) {

@@ -175,8 +175,8 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
         public void receive(String from, Object message) {}
 
         @Override
-        public KeyValueStateMachine store() {
-            return store;
+        public byte[] readLocal(byte[] request) {
+            return store.read(request);
         }
 
         @Override

@@ -240,8 +240,8 @@ public final class EmbeddedRatis implements EmbeddedNode {
     }
 
     @Override
-    public KeyValueStateMachine store() {
-        return stateMachine.store();
+    public byte[] readLocal(byte[] request) {
+        return stateMachine.store().read(request);
     }
 
     @Override

@@ -242,7 +242,6 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         private final VirtualProcess process;
         private final List<PolledWatches> streams = new ArrayList<>();
         private @Nullable EmbeddedNode started;
-        private @Nullable KeyValueStateMachine stateMachine;
         private List<Object> lastReport = List.of();
 
         Member(Node node, ClassLoader loader, VirtualProcess process) {
@@ -259,7 +258,6 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
                         .newInstance();
                 process.setNode(instance);
                 instance.start(this);
-                stateMachine = instance.store();
                 started = instance;
             } catch (NoSuchMethodException | IllegalAccessException | LinkageError e) {
                 mistake = Optional.of("cannot be loaded (" + rootCause(e)
@@ -298,9 +296,9 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
 
         /** Runs on the thread of the episode, while the node is idle. */
         void pollWatches() {
-            KeyValueStateMachine applied = stateMachine;
-            if (applied != null && process.exitStatus().isEmpty()) {
-                streams.forEach(stream -> stream.poll(name(), applied));
+            EmbeddedNode server = started;
+ if (server != null && process.exitStatus().isEmpty()) {
+                streams.forEach(stream -> stream.poll(name(), server::readLocal));
             }
         }
 
@@ -313,7 +311,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
             try (StateMachineClient client = new StateMachineClient(name(), bytes -> switch (Route.of(bytes)) {
                 case WRITE -> join(write.apply(bytes));
                 case READ -> join(server.read(bytes));
-                case LOCAL -> server.store().read(bytes);
+                case LOCAL -> server.readLocal(bytes);
             })) {
                 return client.require(RevisionedStore.class).execute(request);
             }

@@ -2,7 +2,7 @@ package io.schism.explore.internal.engine;
 
 import io.schism.api.system.SteppedStore;
 import io.schism.checkers.store.StoreRequest.Changes;
-import io.schism.statemachine.KeyValueStateMachine;
+import io.schism.statemachine.Transport;
 import io.schism.statemachine.StateMachineClient;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.WatchableStore;
@@ -31,12 +31,9 @@ final class PolledWatches implements SteppedStore.Watches {
     public void requestProgress() {}
 
     /** Delivers what the state machine has applied since the last call. */
-    void poll(String node, KeyValueStateMachine store) {
+    void poll(String node, Transport localReads) {
         new TreeMap<>(open).forEach((id, watch) -> {
-            if (watch.next() > store.appliedIndex()) {
-                return;
-            }
-            try (StateMachineClient client = new StateMachineClient(node, store::read);
+            try (StateMachineClient client = new StateMachineClient(node, localReads);
                     var stream = client.require(WatchableStore.class).watch(watch.next())) {
                 stream.next(Duration.ZERO).ifPresent(response -> {
                     open.put(id, new Watch(response.revision() + 1, watch.listener()));

@@ -220,8 +220,8 @@ class SettlingTest {
         }
 
         @Override
-        public KeyValueStateMachine store() {
-            return store;
+        public byte[] readLocal(byte[] request) {
+            return store.read(request);
         }
 
         @Override

@@ -73,8 +73,8 @@ class SteppedClusterTest {
         public void receive(String from, Object message) {}
 
         @Override
-        public KeyValueStateMachine store() {
-            return new KeyValueStateMachine();
+        public byte[] readLocal(byte[] request) {
+            return new KeyValueStateMachine().read(request);
         }
 
         @Override
