@@ -223,6 +223,11 @@ public final class Application<S> implements Serializable {
         return name;
     }
 
+    /** Returns the class loader of the factory, which can load the state machine. */
+    public ClassLoader classLoader() {
+        return factory.getClass().getClassLoader();
+    }
+
     /** Returns the Raft library. */
     public RaftLibrary<S> library() {
         return library;
@@ -236,6 +241,20 @@ public final class Application<S> implements Serializable {
     public DatabaseProvider system() {
         requireCommands();
         return library.system(this);
+    }
+
+    /**
+     * Returns the library's {@linkplain RaftLibrary#control minimal state machine} with the names and settings of this
+     * application. A failure that it has too is the library's own.
+     */
+    public Application<?> control() {
+        return library.control().with(copy -> {
+            copy.name = name;
+            copy.nodeIdFormat = nodeIdFormat;
+            copy.settings.putAll(settings);
+            commands.keySet().forEach(command -> copy.commands.put(command, (any, state) -> command));
+            queries.keySet().forEach(query -> copy.queries.put(query, (any, state) -> query));
+        });
     }
 
     void requireCommands() {

@@ -31,6 +31,9 @@ public interface RaftLibrary<S> extends Serializable {
      */
     StandaloneReplica<S> open(Application<S> application, int node, Path directory) throws Exception;
 
+    /** Returns an application without commands, whose state machine is minimal and correct, and accepts any bytes. */
+    Application<?> control();
+
     /** Returns the system whose nodes run the application. It also implements {@link io.schism.api.system.LockStep}. */
     DatabaseProvider system(Application<S> application);
 }
