@@ -4,7 +4,7 @@ import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.core.spi.run.DeltaDebugging;
+import io.schism.api.spi.shrink.DeltaDebugging;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Options;
 import io.schism.core.spi.run.Replayer.Trial;

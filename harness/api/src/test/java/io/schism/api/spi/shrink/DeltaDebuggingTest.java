@@ -1,4 +1,4 @@
-package io.schism.core.spi.run;
+package io.schism.api.spi.shrink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
