@@ -216,6 +216,24 @@ public final class Application<S> implements Serializable {
         }
     }
 
+    /**
+     * Runs the {@linkplain #check check without a cluster} with its defaults.
+     *
+     * @throws AssertionError unless the verdict is valid; the message has the shrunk counterexamples
+     */
+    public StandaloneReport verify() {
+        return check().verify();
+    }
+
+    /**
+     * Returns a check without a cluster, whose seed and limits can be changed.
+     *
+     * @throws UsageException if the application has no command
+     */
+    public StandaloneCheck check() {
+        return new StandaloneCheck(this);
+    }
+
     // The methods below are for Raft libraries and checkers.
 
     /** Returns the name of the application. */

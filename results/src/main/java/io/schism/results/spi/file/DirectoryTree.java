@@ -1,5 +1,8 @@
 package io.schism.results.spi.file;
 
+import java.nio.file.LinkOption;
+import java.nio.file.StandardCopyOption;
+
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -11,7 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists and deletes directories. */
+/** Lists, copies and deletes directories. */
 public final class DirectoryTree {
     private DirectoryTree() {}
 
@@ -46,6 +49,32 @@ public final class DirectoryTree {
                 return FileVisitResult.CONTINUE;
             }
         });
+    }
+
+    /** Like {@link #remove}, for a temporary directory that another thread may still write to. Leaves what it cannot delete. */
+    public static void removeQuietly(Path directory) {
+        try {
+            remove(directory);
+        } catch (IOException ignored) {
+            // schism clean removes the temporary directories of processes that have ended.
+        }
+    }
+
+    /**
+     * Copies the contents of a directory into another one, which is created if necessary. Does not follow symbolic links.
+     *
+     * @throws NoSuchFileException if a file is deleted concurrently
+     */
+    public static void copy(Path from, Path to) throws IOException {
+        Files.createDirectories(to);
+        for (Path entry : entries(from)) {
+            Path target = to.resolve(from.relativize(entry));
+            if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+                copy(entry, target);
+            } else {
+                Files.copy(entry, target, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
     }
 
     /** Returns the direct entries of a directory, sorted by name; none if there is no such directory. */

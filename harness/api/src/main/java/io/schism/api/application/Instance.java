@@ -1,0 +1,137 @@
+package io.schism.api.application;
+import java.util.Optional;
+import java.util.Objects;
+import io.schism.checkers.UsageException;
+import java.io.IOException;
+import java.util.Map;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import io.schism.api.application.StandaloneReplica.NeedsServerException;
+
+/** A {@link StandaloneReplica} with the copy of the application that it belongs to. Not thread-safe. */
+final class Instance<S> implements AutoCloseable {
+    private final Application<S> application;
+    private final Watchdog watchdog;
+    private final StandaloneReplica<S> replica;
+    private boolean closed;
+
+    /** Reports that a state machine threw an exception, or broke a rule of its library. */
+    static final class Failed extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Failed(String activity, Throwable cause) {
+            super(activity, cause);
+        }
+
+        Throwable thrown() {
+            return Objects.requireNonNull(getCause());
+        }
+    }
+
+    /** Reports something that Schism cannot run, which makes the verdict unknown. */
+    static final class Unsupported extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Unsupported(String reason, Throwable cause) {
+            super(reason, cause);
+        }
+    }
+
+    interface Request<T> {
+        T send(StandaloneReplica<?> replica) throws Exception;
+    }
+
+    interface Action {
+        void run(StandaloneReplica<?> replica) throws Exception;
+    }
+
+    Instance(Application<S> application, int node, Path directory, Watchdog watchdog) throws IOException {
+        this.application = application;
+        this.watchdog = watchdog;
+        Files.createDirectories(directory);
+        this.replica = guarded("starting", () -> application.library().open(application, node, directory));
+    }
+
+    /**
+     * Calls the replica.
+     *
+     * @param activity completes the phrase "while ...", such as {@code taking a snapshot}
+     */
+    <T> T call(String activity, Request<T> request) {
+        return guarded(activity, () -> request.send(replica));
+    }
+
+    void run(String activity, Action action) {
+        var unused = guarded(activity, () -> {
+            action.run(replica);
+            return true;
+        });
+    }
+
+    void enterTerm(long term, int leader) {
+        run("entering a term", target -> target.enterTerm(term, application.nodeId(leader)));
+    }
+
+    void append(CommittedEntry entry) {
+        run("appending an entry", target -> target.append(entry));
+    }
+
+    Map<Long, ApplicationResponse> apply(List<CommittedEntry> batch, boolean withClients) {
+        return call("applying the log", target -> target.apply(batch, withClients));
+    }
+
+    ApplicationResponse query(ApplicationRequest query) {
+        return call("serving " + query.name(), target -> target.query(query.payload()));
+    }
+
+    Optional<ApplicationRequest> generate(String request, Choices any) {
+        return guarded("generating " + request, () -> application.generate(request, any, replica.stateMachine()));
+    }
+
+    StateFields state() {
+        try {
+            return guarded("reading the state", () -> application.capture(replica.stateMachine()));
+        } catch (Failed e) {
+            throw new Unsupported("cannot read the state (" + Application.describe(e.thrown())
+                    + "); return a copy of it from state(...)", e.thrown());
+        }
+    }
+
+    Optional<String> brokenInvariant() {
+        return guarded("checking invariants", () -> application.brokenInvariant(replica.stateMachine()));
+    }
+
+    private <T> T guarded(String activity, Callable<T> call) {
+        watchdog.begin(activity);
+        Thread.currentThread().setContextClassLoader(application.classLoader());
+        try {
+            return call.call();
+        } catch (UsageException e) {
+            throw e;
+        } catch (NeedsServerException e) {
+            throw new Unsupported(e.getMessage() + "; override the calling method in a subclass for the test", e);
+        } catch (LinkageError e) {
+            throw new Unsupported("a class failed to load while " + activity + " (" + Application.describe(e)
+                    + "); check the class path", e);
+        } catch (Exception | AssertionError | StackOverflowError e) {
+            watchdog.requireRunning();
+            throw new Failed(activity, e);
+        }
+    }
+
+    /** Shuts the state machine down. Like a server, this ignores its exceptions. Idempotent. */
+    @Override
+    public void close() {
+        if (!closed) {
+            closed = true;
+            try {
+                run("shutting down", StandaloneReplica::close);
+            } catch (Failed ignored) {
+                // The next start shows whether any data was lost.
+            }
+        }
+    }
+}

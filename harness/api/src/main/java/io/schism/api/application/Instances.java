@@ -1,0 +1,78 @@
+package io.schism.api.application;
+import java.time.Duration;
+import java.nio.file.Path;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the instances of one check, each in the class loader that it needs. Not thread-safe. */
+final class Instances {
+    private final Application<?> application;
+    private final Watchdog watchdog;
+    private final Duration clockOffset;
+    private @Nullable Application<?> twin;
+    private boolean isolated;
+
+    Instances(Application<?> application, Watchdog watchdog, Duration clockOffset) {
+        this.application = application;
+        this.watchdog = watchdog;
+        this.clockOffset = clockOffset;
+    }
+
+    Application<?> application() {
+        return application;
+    }
+
+    /** Gives each further instance its own static fields. */
+    void isolate() {
+        isolated = true;
+    }
+
+    boolean isolated() {
+        return isolated;
+    }
+
+    /** Starts an instance in a new directory. If that fails, nothing can be said about replication. */
+    Instance<?> create(int node, Path directory) throws IOException {
+        try {
+            return restart(node, directory);
+        } catch (Instance.Failed e) {
+            throw cannotStart(e, "check the factory");
+        }
+    }
+
+    Instance<?> restart(int node, Path directory) throws IOException {
+        Application<?> loaded = isolated ? copy(Duration.ZERO) : application;
+ return new Instance<>(loaded, node, directory, watchdog);
+    }
+
+    /** Like {@link #create}, with the clock offset. */
+    Instance<?> createTwin(int node, Path directory) throws IOException {
+        if (clockOffset.isZero()) {
+            return create(node, directory);
+        }
+        if (twin == null || isolated) {
+            twin = copy(clockOffset);
+        }
+        try {
+            return new Instance<>(twin, node, directory, watchdog);
+        } catch (Instance.Failed e) {
+            throw cannotStart(e, "this instance has its own class loader, so move all static setup into the factory,"
+                    + " or use check().clockOffset(Duration.ZERO)");
+        }
+    }
+
+    private static RuntimeException cannotStart(Instance.Failed failure, String hint) {
+        return failure.thrown() instanceof ContractViolation ? failure
+                : new Instance.Unsupported("the state machine did not start in an empty directory ("
+                        + Application.describe(failure.thrown()) + "); " + hint, failure.thrown());
+    }
+
+    private Application<?> copy(Duration offset) {
+        try {
+            return ApplicationCodec.decode(ApplicationCodec.encode(application), new ReplicaLoader(application.classLoader(), offset));
+        } catch (LinkageError e) {
+            throw new Instance.Unsupported("the application cannot be loaded a second time (" + Application.describe(e)
+                    + "); use check().clockOffset(Duration.ZERO)", e);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.schism.api.application;
+import java.util.List;
+import java.util.Collection;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.Map;
+
+import io.schism.api.application.ReplicaFailure.Category;
+
+/** Compares the replica of one path with the reference, and keeps the first failure of each kind. Not thread-safe. */
+final class PathChecker {
+    private final Application<?> application;
+    private final ReplicaPath path;
+    private final CheckCounts counts;
+    private final List<String> steps = new ArrayList<>();
+    private final Map<String, ReplicaFailure> failures = new LinkedHashMap<>();
+    private String circumstance = "";
+
+    PathChecker(Application<?> application, ReplicaPath path, CheckCounts counts) {
+        this.application = application;
+        this.path = path;
+        this.counts = counts;
+    }
+
+    ReplicaPath path() {
+        return path;
+    }
+
+    CheckCounts counts() {
+        return counts;
+    }
+
+    Collection<ReplicaFailure> failures() {
+        return failures.values();
+    }
+
+    /** Adds a line to the counterexample of later failures. */
+    void step(String description) {
+        steps.add(description);
+    }
+
+    /** Sets the event that later messages mention, such as {@code a restart}. */
+    void after(String event) {
+        circumstance = " after " + event;
+    }
+
+    void compare(long index, ReferenceLog.Exchange expected, ApplicationResponse actual) {
+        counts.responses.incrementAndGet();
+        ApplicationRequest request = expected.request();
+        application.difference(request.name(), expected.response(), actual)
+                .ifPresent(difference -> fail(Category.RESPONSE, request.name(),
+                        "Wrong response" + where(index) + request.describe() + " returned " + difference + "."));
+    }
+
+    void compare(long index, StateFields expected, StateFields actual) {
+        counts.states.incrementAndGet();
+        for (FieldDifference difference : expected.differences(actual)) {
+            String message = "State diverged" + where(index) + difference.describe() + ".";
+            add(new ReplicaFailure(Category.STATE, difference.field(), message, steps, difference.ignoreLine(), Optional.empty()));
+        }
+    }
+
+    private String where(long index) {
+        return " on " + path.replica() + circumstance + ", at index " + index + ": ";
+    }
+
+    void fail(Category category, String subject, String message) {
+        add(new ReplicaFailure(category, subject, message, steps, Optional.empty(), Optional.empty()));
+    }
+
+    void fail(Instance.Failed failed) {
+        Throwable thrown = failed.thrown();
+        if (thrown instanceof ContractViolation violation) {
+            fail(Category.CONTRACT, violation.rule(), "Contract violation (" + violation.rule() + "): " + violation.getMessage());
+            return;
+        }
+        String message = "Exception while " + failed.getMessage() + circumstance + ": " + Application.describe(thrown) + ".";
+        String subject = thrown.getClass().getName() + " while " + failed.getMessage();
+        add(new ReplicaFailure(Category.EXCEPTION, subject, message, steps, Optional.empty(), Optional.of(thrown)));
+    }
+
+    private void add(ReplicaFailure failure) {
+        failures.putIfAbsent(failure.id(), failure);
+    }
+}

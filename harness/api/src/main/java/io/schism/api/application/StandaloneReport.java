@@ -1,0 +1,96 @@
+package io.schism.api.application;
+import java.util.ArrayList;
+import java.util.stream.Collectors;
+import java.util.Locale;
+import java.util.Optional;
+import io.schism.checkers.spi.Formats;
+import io.schism.checkers.Verdict;
+import java.util.List;
+
+/** The result of a {@link StandaloneCheck}. Its {@link #toString} is the text for the user. Immutable. */
+public final class StandaloneReport {
+    private final List<ReplicaFailure> failures;
+    private final List<String> unknownReasons;
+    private final Optional<Throwable> cause;
+    private final List<String> lines = new ArrayList<>();
+
+    StandaloneReport(Instances instances, long seed, StandaloneSearch search, Optional<Instance.Unsupported> stopped) {
+        Application<?> application = instances.application();
+        CheckCounts counts = search.counts();
+        failures = search.failures();
+        unknownReasons = stopped.map(reason -> List.of(String.valueOf(reason.getMessage())))
+                .orElseGet(() -> counts.neverSucceeded(application));
+        cause = failures.stream().flatMap(failure -> failure.thrown().stream()).findFirst()
+                .or(() -> stopped.map(Throwable::getCause));
+
+        lines.add(verdict().name() + "  " + application.name() + " on " + application.library().name()
+                + " without a cluster, seed " + seed);
+        describeFailures();
+        lines.addAll(unknownReasons);
+        if (counts.cases.get() > 0) {
+            describeCounts(application, counts);
+        }
+        if (instances.isolated()) {
+            addRow("isolation", "each instance had its own static fields");
+        }
+        if (!failures.isEmpty()) {
+            addRow("reproduce", ".check().seed(" + seed + ").verify()");
+        }
+    }
+
+    /** Returns invalid if there is a failure, and otherwise unknown if the check stopped or a request never succeeded. */
+    public Verdict verdict() {
+        if (!failures.isEmpty()) {
+            return Verdict.INVALID;
+        }
+        return unknownReasons.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
+    }
+
+    /** Returns the distinct failures, by category. The first three are shrunk. One bug can cause several. */
+    public List<ReplicaFailure> failures() {
+        return failures;
+    }
+
+    Optional<Throwable> cause() {
+        return cause;
+    }
+
+    private void describeFailures() {
+        for (int rank = 0; rank < failures.size(); rank++) {
+            ReplicaFailure failure = failures.get(rank);
+            lines.add("");
+            lines.add(failure.message());
+            if (rank < StandaloneSearch.SHRUNK_FAILURES) {
+                failure.steps().forEach(step -> lines.add("    " + step));
+            }
+            failure.ignoreLine().ifPresent(line -> lines.add("  If this field may differ between replicas, add " + line));
+        }
+        if (!failures.isEmpty()) {
+            lines.add("");
+        }
+    }
+
+    private void describeCounts(Application<?> application, CheckCounts counts) {
+        addRow("compared", Formats.count(counts.responses.get(), "response") + " and " + Formats.count(counts.states.get(), "state")
+                + " in " + Formats.count(counts.cases.get(), "case") + ", with " + Formats.count(counts.restarts.get(), "restart")
+                + " and " + Formats.count(counts.installs.get(), "installed snapshot"));
+        addRow("succeeded", counts.successes(application).entrySet().stream()
+                .map(request -> String.format(Locale.ROOT, "%s %,d", request.getKey(), request.getValue()))
+                .collect(Collectors.joining(", ")));
+        if (failures.isEmpty() && counts.installs.get() == 0) {
+            addRow("not checked", "installing snapshots: the state machine took none that its library would send");
+        }
+        if (failures.isEmpty() && counts.stateChanges.get() == 0) {
+            addRow("not checked", "the state: no command changed a compared field; select it with state(...)");
+        }
+    }
+
+    private void addRow(String label, String text) {
+        lines.add(String.format(Locale.ROOT, "  %-12s %s", label, text));
+    }
+
+    @Override
+    public String toString() {
+        return String.join(System.lineSeparator(), lines);
+    }
+}

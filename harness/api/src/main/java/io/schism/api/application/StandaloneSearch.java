@@ -1,0 +1,213 @@
+package io.schism.api.application;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.BinaryOperator;
+import java.io.IOException;
+import java.util.Set;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Map;
+import io.schism.api.spi.shrink.DeltaDebugging;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.nio.file.Files;
+import java.util.Deque;
+import java.util.SplittableRandom;
+import java.time.Duration;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.EnumSet;
+
+import io.schism.results.spi.file.DirectoryTree;
+
+import java.util.random.RandomGenerator;
+
+/** Runs random cases on every {@link ReplicaPath}, and shrinks those that fail. Only its results are thread-safe. */
+final class StandaloneSearch {
+    /** The number of failures that are shrunk, and reported with their steps. */
+    static final int SHRUNK_FAILURES = 3;
+
+    /** The search goes on after a failure, so that one run lists all the fields to fix or ignore. */
+    private static final int CASES_AFTER_FAILURE = 40;
+
+    private static final int STATIC_STATE_PROBES = 3;
+
+    private final Instances instances;
+    private final Application<?> application;
+    private final Path scratch;
+    private final CheckCounts counts = new CheckCounts();
+    private final Map<String, Counterexample> found = new ConcurrentHashMap<>();
+
+    private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<CaseStep> steps) {}
+
+    StandaloneSearch(Instances instances, Path scratch) {
+        this.instances = instances;
+        this.application = instances.application();
+        this.scratch = scratch;
+    }
+
+    CheckCounts counts() {
+        return counts;
+    }
+
+    List<ReplicaFailure> failures() {
+        return ranked().stream().map(Counterexample::failure).toList();
+    }
+
+    private List<Counterexample> ranked() {
+        return found.values().stream()
+                .sorted(Comparator.comparing((Counterexample each) -> each.failure().category())
+                        .thenComparing(Counterexample::path)
+                        .thenComparing(each -> !application.queryNames().contains(each.failure().subject()))
+                        .thenComparing(each -> each.failure().subject()))
+                .toList();
+    }
+
+    /** Runs cases until either limit is reached. The first case mostly loads classes, so the time counts from its end. */
+    void search(long seed, int cases, Duration timeLimit) {
+        RandomGenerator probes = new SplittableRandom(seed).split();
+        for (int probe = 0; probe < STATIC_STATE_PROBES && !instances.isolated(); probe++) {
+            if (inScratch(home -> sharesState(CaseStep.drawCase(application, probes), home))) {
+                instances.isolate();
+            }
+        }
+        RandomGenerator random = new SplittableRandom(seed);
+        runCase(random);
+        long deadline = System.nanoTime() + timeLimit.toNanos();
+        for (int left = cases - 1; left > 0 && System.nanoTime() - deadline < 0; left--) {
+            runCase(random);
+            if (!found.isEmpty()) {
+                left = Math.min(left, CASES_AFTER_FAILURE);
+            }
+        }
+    }
+
+    private void runCase(RandomGenerator random) {
+        List<CaseStep> steps = CaseStep.drawCase(application, random);
+        Comparator<Counterexample> simpler = Comparator.comparing(Counterexample::path)
+                .thenComparing(each -> each.failure().steps().size());
+        play(steps, EnumSet.allOf(ReplicaPath.class), counts,
+                failing -> found.merge(failing.failure().id(), failing, BinaryOperator.minBy(simpler)));
+        counts.cases.incrementAndGet();
+    }
+
+    void shrink(Duration timeLimit) {
+        long deadline = System.nanoTime() + timeLimit.toNanos();
+        for (Counterexample original : ranked().stream().limit(SHRUNK_FAILURES).toList()) {
+            Predicate<List<CaseStep>> fails = fewer -> System.nanoTime() - deadline < 0 && reproduces(original, fewer);
+            List<CaseStep> steps = original.steps().stream().filter(original.path()::takes).toList();
+            int before;
+            do {
+                before = steps.size();
+                steps = DeltaDebugging.of(steps, fails);
+            } while (steps.size() < before);
+        }
+    }
+
+    /** Returns whether other steps give the same failure, and if so, keeps them as its counterexample. */
+    private boolean reproduces(Counterexample original, List<CaseStep> steps) {
+        List<Counterexample> again = new ArrayList<>();
+        play(steps, EnumSet.of(original.path()), new CheckCounts(), again::add);
+        String id = original.failure().id();
+        again.removeIf(other -> other.path() != original.path() || !other.failure().id().equals(id));
+        again.forEach(smaller -> found.put(id, smaller));
+        return !again.isEmpty();
+    }
+
+    private void play(List<CaseStep> steps, Set<ReplicaPath> paths, CheckCounts tally, Consumer<Counterexample> failing) {
+        List<CaseStep> played = new ArrayList<>();
+        List<PathChecker> checkers = new ArrayList<>(List.of(new PathChecker(application, ReplicaPath.LEADER, tally)));
+        paths.stream().filter(path -> path != ReplicaPath.LEADER).forEach(path -> checkers.add(new PathChecker(application, path, tally)));
+        try {
+            var unused = inScratch(home -> {
+                Optional<ReferenceLog> log = lead(steps, played, checkers.get(0), home);
+                if (log.isPresent()) {
+                    for (PathChecker checker : checkers.subList(1, checkers.size())) {
+                        follow(log.get(), checker, home);
+                    }
+                }
+                return log;
+            });
+        } finally {
+            // A later path that cannot run does not take back what an earlier one found.
+            for (PathChecker checker : checkers) {
+                checker.failures().forEach(failure -> failing.accept(new Counterexample(failure, checker.path(), played)));
+            }
+        }
+    }
+
+    /** Returns the log of the steps, unless the state machine failed. Adds the steps that were not skipped to {@code played}. */
+    private Optional<ReferenceLog> lead(List<CaseStep> steps, List<CaseStep> played, PathChecker checker, Path home) throws IOException {
+        Deque<CaseStep> remaining = new ArrayDeque<>(steps);
+        try (Instance<?> leader = instances.create(LeaderRun.NODE, home.resolve("leader"));
+                Instance<?> reference = instances.create(LeaderRun.NODE, home.resolve("reference"))) {
+            LeaderRun run = new LeaderRun(application, leader, reference, checker);
+            while (!remaining.isEmpty()) {
+                run.play(remaining.getFirst()).ifPresent(played::add);
+                remaining.removeFirst();
+            }
+            return Optional.of(run.log());
+        } catch (Instance.Failed e) {
+            remaining.stream().findFirst().ifPresent(played::add);
+            checker.fail(e);
+            return Optional.empty();
+        }
+    }
+
+    private void follow(ReferenceLog log, PathChecker checker, Path home) throws IOException {
+        try (FollowerRun run = new FollowerRun(instances, log, checker, Files.createTempDirectory(home, "follower"))) {
+            run.play();
+        } catch (Instance.Failed e) {
+            checker.fail(e);
+        }
+    }
+
+    /**
+     * Returns whether an instance that applies nothing changes while others apply a log. Its state is then in static fields,
+     * and replicas in one class loader would agree whatever their snapshots hold.
+     */
+    private boolean sharesState(List<CaseStep> steps, Path home) throws IOException {
+        try (Instance<?> leader = instances.create(LeaderRun.NODE, home.resolve("leader"));
+                Instance<?> reference = instances.create(LeaderRun.NODE, home.resolve("reference"));
+                Instance<?> idle = instances.create(FollowerRun.NODE, home.resolve("idle"))) {
+            LeaderRun run = new LeaderRun(application, leader, reference, new PathChecker(application, ReplicaPath.LEADER, new CheckCounts()));
+            for (CaseStep step : steps) {
+                List<ReferenceLog.Exchange> before = application.queryNames().stream()
+                        .flatMap(query -> idle.generate(query, new Choices(step.seed(), List.of())).stream())
+                        .map(query -> new ReferenceLog.Exchange(query, idle.query(query)))
+                        .toList();
+                StateFields state = idle.state();
+                var unused = run.play(step);
+                PathChecker changes = new PathChecker(application, ReplicaPath.TWIN, new CheckCounts());
+                changes.compare(0, state, idle.state());
+                before.forEach(query -> changes.compare(0, query, idle.query(query.request())));
+                if (!changes.failures().isEmpty()) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (Instance.Failed e) {
+            play(steps, EnumSet.of(ReplicaPath.LEADER), counts, failing -> found.putIfAbsent(failing.failure().id(), failing));
+            return false;
+        }
+    }
+
+    private interface InDirectory<T> {
+        T run(Path directory) throws IOException;
+    }
+
+    private <T> T inScratch(InDirectory<T> action) {
+        try {
+            Path home = Files.createTempDirectory(scratch, "case");
+            try {
+                return action.run(home);
+            } finally {
+                DirectoryTree.removeQuietly(home);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,267 @@
+package io.schism.ratis.internal.standalone;
+import java.util.ArrayList;
+import io.schism.api.application.ContractViolation;
+import io.schism.api.application.StandaloneReplica;
+import io.schism.api.application.CommittedEntry;
+import java.util.concurrent.CompletableFuture;
+import java.util.NavigableMap;
+import java.util.Optional;
+import org.apache.ratis.statemachine.TransactionContext;
+import io.schism.api.application.Application;
+import java.util.TreeMap;
+import java.io.IOException;
+import org.apache.ratis.protocol.RaftClientRequest;
+import java.util.Map;
+import io.schism.api.application.ApplicationResponse;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import org.apache.ratis.protocol.ClientId;
+import io.schism.api.cluster.NotAppliedException;
+import org.apache.ratis.protocol.RaftPeerId;
+import java.util.LinkedHashMap;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import java.util.HashMap;
+import java.nio.file.Path;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.protocol.RaftPeer;
+import io.schism.api.application.Payload;
+import java.util.UUID;
+
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+
+/**
+ * Calls a state machine in the order of Ratis' {@code RaftServerImpl}, without a server. The data of a {@link CommittedEntry}
+ * is a {@code StateMachineLogEntryProto} with its state machine data. Not thread-safe.
+ */
+public final class StandaloneRatis<S extends StateMachine> implements StandaloneReplica<S> {
+    private static final ClientId CLIENT = ClientId.valueOf(new UUID(0, 1));
+
+    private final S stateMachine;
+    private final EmulatedServer server;
+    private final StandaloneSnapshots snapshots;
+
+    /** The contexts of the entries that were proposed or appended since the start, and are not applied yet. */
+    private final Map<Long, TransactionContext> transactions = new HashMap<>();
+
+    private final List<CompletableFuture<?>> dataWrites = new ArrayList<>();
+
+    /** The term of each index at which it changes, as far as this instance has seen the log. */
+    private final NavigableMap<Long, Long> terms = new TreeMap<>();
+
+    /** Creates and initializes the state machine; see {@link io.schism.api.application.RaftLibrary#open}. */
+    public StandaloneRatis(Application<S> application, int node, Path directory) throws Exception {
+        stateMachine = application.create(directory);
+        server = new EmulatedServer(application, node, directory, stateMachine);
+        snapshots = new StandaloneSnapshots(stateMachine, server);
+        emulated(() -> {
+            stateMachine.initialize(server.server(), server.group().getGroupId(), server.storage());
+            SnapshotInfo latest = stateMachine.getLatestSnapshot();
+            if (latest != null) {
+                server.setAppliedIndex(latest.getIndex());
+                terms.put(latest.getIndex(), latest.getTerm());
+            }
+        });
+    }
+
+    @Override
+    public S stateMachine() {
+        return stateMachine;
+    }
+
+    @Override
+    public long recoveredIndex() {
+        return snapshots.latestIndex();
+    }
+
+    @Override
+    public void enterTerm(long term, String leader) throws Exception {
+        boolean led = server.leads();
+        server.enterTerm(term, RaftPeerId.valueOf(leader));
+        emulated(() -> {
+            if (led) {
+                stateMachine.leaderEvent().notifyNotLeader(List.of());
+            }
+            stateMachine.event().notifyLeaderChanged(server.member(), RaftPeerId.valueOf(leader));
+        });
+    }
+
+    @Override
+    public CommittedEntry propose(long term, long index, Payload command) throws Exception {
+        RaftClientRequest request = RaftClientRequest.newBuilder()
+                .setClientId(CLIENT)
+                .setServerId(server.member().getPeerId())
+                .setGroupId(server.group().getGroupId())
+                .setCallId(index)
+                .setType(RaftClientRequest.writeRequestType())
+                .setMessage(message(command))
+                .build();
+        TransactionContext transaction = null;
+        try {
+            transaction = stateMachine.startTransaction(request);
+            if (transaction.getException() != null) {
+                throw transaction.getException();
+            }
+            transaction = transaction.preAppendTransaction();
+        } catch (Exception rejection) {
+            server.requireEmulated();
+            if (transaction != null) {
+                transaction.setException(rejection).cancelTransaction();
+            }
+            throw NotAppliedException.preconditionFailed(rejection.toString());
+        }
+        transactions.put(index, transaction);
+        byte[] data = transaction.initLogEntry(term, index).getStateMachineLogEntry().toByteArray();
+        return new CommittedEntry(term, index, Optional.of(Payload.of(data)));
+    }
+
+    @Override
+    public void append(CommittedEntry entry) throws Exception {
+        if (entry.data().isEmpty()) {
+            return;
+        }
+        LogEntryProto proto = toProto(entry);
+        emulated(() -> {
+            TransactionContext transaction = transactions.computeIfAbsent(entry.index(), index -> stateMachine.startTransaction(proto, server.role()));
+            if (!proto.getStateMachineLogEntry().getStateMachineEntry().getStateMachineData().isEmpty()) {
+                Optional.ofNullable(stateMachine.data().write(proto, transaction)).ifPresent(dataWrites::add);
+            }
+        });
+    }
+
+    @Override
+    public Map<Long, ApplicationResponse> apply(List<CommittedEntry> batch, boolean withClients) throws Exception {
+        Map<Long, ApplicationResponse> responses = new LinkedHashMap<>();
+        emulated(() -> {
+            flushData(batch);
+            // Ratis does not wait for one transaction before it applies the next.
+            Map<Long, CompletableFuture<Message>> pending = new LinkedHashMap<>();
+            for (CommittedEntry entry : batch) {
+                boolean beginsTerm = terms.isEmpty() || terms.lastEntry().getValue() != entry.term();
+                if (beginsTerm) {
+                    terms.put(entry.index(), entry.term());
+                }
+                if (entry.data().isPresent()) {
+                    pending.put(entry.index(), applyTransaction(entry));
+                } else {
+                    applyLibraryEntry(entry, beginsTerm);
+                }
+                server.setAppliedIndex(entry.index());
+            }
+            for (Map.Entry<Long, CompletableFuture<Message>> reply : pending.entrySet()) {
+                responses.put(reply.getKey(), await(reply.getValue()));
+            }
+        });
+        return responses;
+    }
+
+    /** An entry is committed only once its state machine data has been written and flushed. */
+    private void flushData(List<CommittedEntry> batch) throws ExecutionException, InterruptedException {
+        if (!dataWrites.isEmpty() && !batch.isEmpty()) {
+            dataWrites.add(stateMachine.data().flush(batch.get(batch.size() - 1).index()));
+            CompletableFuture.allOf(dataWrites.toArray(CompletableFuture<?>[]::new)).get();
+            dataWrites.clear();
+        }
+    }
+
+    private CompletableFuture<Message> applyTransaction(CommittedEntry entry) throws IOException {
+        TransactionContext transaction = transactions.remove(entry.index());
+        if (transaction == null) {
+            // The entry was appended before a restart, and the Raft log does not store state machine data.
+            transaction = stateMachine.startTransaction(LogProtoUtils.removeStateMachineData(toProto(entry)), server.role());
+        }
+        CompletableFuture<Message> reply = stateMachine.applyTransaction(stateMachine.applyTransactionSerial(transaction));
+        if (reply == null) {
+            throw new ContractViolation("null-future", "applyTransaction() returned null; return a future on every replica");
+        }
+        return reply;
+    }
+
+    /** A term begins with a configuration entry. Ratis' other entries record the commit index. */
+    private void applyLibraryEntry(CommittedEntry entry, boolean beginsTerm) {
+        if (beginsTerm) {
+            RaftConfigurationProto configuration = RaftConfigurationProto.newBuilder()
+                    .addAllPeers(server.group().getPeers().stream().map(RaftPeer::getRaftPeerProto).toList()).build();
+            stateMachine.event().notifyConfigurationChanged(entry.term(), entry.index(), configuration);
+            if (server.leads() && entry.term() == server.term()) {
+                stateMachine.leaderEvent().notifyLeaderReady();
+            }
+        }
+        stateMachine.event().notifyTermIndexUpdated(entry.term(), entry.index());
+    }
+
+    @Override
+    public ApplicationResponse query(Payload query) throws InterruptedException {
+        try {
+            return await(stateMachine.query(message(query)));
+        } catch (RuntimeException e) {
+            return ApplicationResponse.ofError(e.toString());
+        } finally {
+            server.requireEmulated();
+        }
+    }
+
+    private static ApplicationResponse await(CompletableFuture<Message> future) throws InterruptedException {
+        try {
+            Message reply = future.get();
+            return ApplicationResponse.of((reply == null ? Message.EMPTY : reply).getContent().toByteArray());
+        } catch (ExecutionException e) {
+            return ApplicationResponse.ofError(String.valueOf(e.getCause()));
+        }
+    }
+
+    @Override
+    public void beginSnapshot() throws Exception {
+        emulated(snapshots::take);
+        SnapshotInfo latest = stateMachine.getLatestSnapshot();
+        if (latest == null) {
+            return;
+        }
+        Map.Entry<Long, Long> term = terms.floorEntry(latest.getIndex());
+        if (term != null && term.getValue() != latest.getTerm()) {
+            throw new ContractViolation("snapshot-term", "the snapshot at index " + latest.getIndex() + " reports term " + latest.getTerm()
+                    + ", but that entry has term " + term.getValue() + "; take both from getLastAppliedTermIndex()");
+        }
+    }
+
+    @Override
+    public Optional<SnapshotCopy> finishSnapshot(Path copy) throws IOException {
+        return snapshots.send(copy);
+    }
+
+    @Override
+    public void install(SnapshotCopy snapshot) throws Exception {
+        emulated(() -> snapshots.install(snapshot));
+        terms.put(snapshot.index(), snapshot.term());
+    }
+
+    @Override
+    public void close() throws IOException {
+        stateMachine.close();
+    }
+
+    private interface Calls {
+        void run() throws Exception;
+    }
+
+    /** Runs calls of the state machine, whose outcome means nothing if they needed a real server. */
+    private void emulated(Calls calls) throws Exception {
+        try {
+            calls.run();
+        } finally {
+            server.requireEmulated();
+        }
+    }
+
+    private static LogEntryProto toProto(CommittedEntry entry) throws IOException {
+        return LogProtoUtils.toLogEntryProto(StateMachineLogEntryProto.parseFrom(entry.data().orElseThrow().bytes()), entry.term(), entry.index());
+    }
+
+    private static Message message(Payload payload) {
+        return Message.valueOf(ByteString.copyFrom(payload.bytes()));
+    }
+}
