@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param end the time of the completion, or else of the end of the history, in nanoseconds
  */
 public record Attempt(Operation invocation, @Nullable Operation completion, long end) {
-    /** Operations that wait for another client by design, so that a timeout is no sign of an outage. */
-    private static final Set<String> BLOCKING = Set.of("acquire", "lock", "campaign", "watch", "changes");
+    /** Operations that poll, or wait for another client by design, so that they say nothing about an outage. */
+    private static final Set<String> BLOCKING = Set.of("acquire", "lock", "campaign", "watch", "changes", "fetch-events");
 
     /** Errors that say that the requested data does not exist, and so show that the node is working. */
     private static final Set<ErrorKind> ABSENT = Set.of(ErrorKind.NOT_FOUND, ErrorKind.COMPACTED);

@@ -25,6 +25,9 @@ public final class OperationText {
         boolean succeeded = completion != null && completion.type() == Operation.Type.OK;
         Object request = invocation.value();
         Object response = completion == null ? null : completion.value();
+        if (request instanceof Map<?, ?> call && call.containsKey("choices") && call.containsKey("payload")) {
+            return truncate(call.get("name") + "(" + call.get("choices") + ")") + (succeeded ? " → " + value(response) : "");
+        }
         Optional<String> store = request instanceof Map
                 ? StoreText.of(invocation.f(), request, succeeded ? response : null)
                 : Optional.empty();

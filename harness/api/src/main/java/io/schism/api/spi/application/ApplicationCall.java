@@ -1,10 +1,7 @@
 package io.schism.api.spi.application;
-import java.util.Optional;
-import io.schism.statemachine.Route;
-import io.schism.checkers.history.Operation;
-import io.schism.api.application.ApplicationRequest;
-import java.util.List;
-import io.schism.api.application.Payload;
+import java.util.Objects;
+import java.util.Map;
+import java.util.LinkedHashMap;
 
 /**
  * A command or query as an operation of the history. Immutable.
@@ -18,11 +15,15 @@ public record ApplicationCall(Route route, ApplicationRequest request) {
     /** Returns the call of an invocation, or empty if it has another function. */
     public static Optional<ApplicationCall> of(Operation invocation) {
         int route = FUNCTIONS.indexOf(invocation.f());
-        if (route < 0 || !(invocation.value() instanceof List<?> json)) {
+        if (route < 0 || !(invocation.value() instanceof Map<?, ?> json)) {
             return Optional.empty();
         }
-        var request = new ApplicationRequest((String) json.get(0), (String) json.get(1), Payload.parse((String) json.get(2)));
+        var request = new ApplicationRequest(text(json, "name"), text(json, "choices"), Payload.parse(text(json, "payload")));
         return Optional.of(new ApplicationCall(Route.values()[route], request));
+    }
+
+    private static String text(Map<?, ?> json, String field) {
+        return (String) Objects.requireNonNull(json.get(field), field);
     }
 
     /** Returns the function of the operation. */
@@ -32,6 +33,10 @@ public record ApplicationCall(Route route, ApplicationRequest request) {
 
     /** Returns the value of the invocation. */
     public Object json() {
-        return List.of(request.name(), request.choices(), request.payload().toString());
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("name", request.name());
+        json.put("choices", request.choices());
+        json.put("payload", request.payload().toString());
+        return json;
     }
 }

@@ -12,7 +12,10 @@ import java.util.List;
 /** What an {@link ApplicationRecorder} has seen on its node. Immutable. */
 public sealed interface ReplicaEvent {
     /** The function of the history's operations whose result is a {@linkplain #toJson(List) list of events}. */
-    String OBSERVE = "observe";
+    String OBSERVE = "fetch-events";
+
+    /** Returns the log index that the event concerns. */
+    long index();
 
     /** Returns the event as a JSON list that starts with its kind. */
     List<Object> toJson();
@@ -67,6 +70,11 @@ public sealed interface ReplicaEvent {
      * @param command a hash of the client's command, if the node knows it
      */
     record EntryDelivered(long previous, CommittedEntry entry, Optional<String> command) implements ReplicaEvent {
+        @Override
+        public long index() {
+            return entry.index();
+        }
+
         @Override
         public List<Object> toJson() {
             List<Object> json = new ArrayList<>(List.of("entry", entry.index(), previous, entry.term()));

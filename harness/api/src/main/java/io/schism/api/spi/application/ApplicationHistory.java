@@ -1,0 +1,160 @@
+package io.schism.api.spi.application;
+import java.util.Objects;
+import io.schism.checkers.history.OperationPair;
+import io.schism.checkers.spi.liveness.Attempt;
+import io.schism.statemachine.Route;
+import java.util.HashSet;
+import io.schism.checkers.BudgetMeter;
+import java.util.TreeMap;
+import java.util.Comparator;
+import java.util.Set;
+import io.schism.checkers.history.Operation;
+import io.schism.api.application.ApplicationRequest;
+import java.util.List;
+import java.util.HashMap;
+import java.util.ArrayList;
+import io.schism.checkers.spi.Formats;
+import java.util.Map;
+import java.util.Optional;
+
+import io.schism.checkers.history.History;
+
+/** The calls and the nodes' events in a history, parsed and arranged by log index. Not thread-safe. */
+final class ApplicationHistory {
+    /** The calls that have a reply, in the order of their completion. */
+    final List<ServedCall> served = new ArrayList<>();
+
+    /** The nodes' events in the order of their log indexes. */
+    final List<NodeReported> events = new ArrayList<>();
+
+    /** By the hash of a command, the calls that sent it. */
+    final Map<String, List<OperationPair>> commandsSent = new HashMap<>();
+
+    /** By the name of a request, how its last call that reached the state machine ended. */
+    final Map<String, String> lastResults = new HashMap<>();
+
+    /** By node, the index of its last event. */
+    final Map<String, Long> lastIndexes = new TreeMap<>();
+
+    private final Map<String, ReplicaEvent.Restored> origins = new HashMap<>();
+    private final Set<String> started = new HashSet<>();
+
+    /**
+     * A call with its reply.
+     *
+     * @param preceding of the commands that were acknowledged before this call was sent, the last one in the log
+     */
+    record ServedCall(ApplicationCall call, ApplicationReply reply, OperationPair pair, Optional<Acknowledged> preceding) {
+        boolean isCommand() {
+            return call.route() == Route.WRITE;
+        }
+
+        String name() {
+            return call.request().name();
+        }
+
+        String describe() {
+            return ApplicationHistory.describe(pair);
+        }
+
+        /** Returns the operations of this call and the preceding one. */
+        List<Operation> withPreceding() {
+            List<Operation> operations = new ArrayList<>(pair.operations());
+            preceding.ifPresent(earlier -> operations.addAll(earlier.pair().operations()));
+            return operations;
+        }
+    }
+
+    record Acknowledged(long index, OperationPair pair) {}
+
+    /**
+     * An event of a node.
+     *
+     * @param time when it was fetched, in nanoseconds
+     * @param origin the node's last restart or installed snapshot
+     */
+    record NodeReported(ReplicaEvent event, String node, long time, Optional<ReplicaEvent.Restored> origin) {
+        /** Names the node and how it got its state. */
+        String replica() {
+            return node + origin.map(restored -> " (" + describe(restored) + ")").orElse("");
+        }
+
+        private static String describe(ReplicaEvent.Restored restored) {
+            if (restored.index() == CommittedLog.START) {
+                return "restarted without a snapshot";
+            }
+            return (restored.installed() ? "installed a snapshot of index " : "restarted from index ") + restored.index();
+        }
+    }
+
+    ApplicationHistory(History history, BudgetMeter meter) {
+        Optional<Acknowledged> latest = Optional.empty();
+        Map<Integer, Optional<Acknowledged>> latestAtInvocation = new HashMap<>();
+        for (int i = 0; i < history.size(); i++) {
+            meter.checkTime();
+            Operation operation = history.get(i);
+            int other = history.pairOf(i);
+            if (!operation.ofClient()) {
+                continue;
+            }
+            if (operation.f().equals(ReplicaEvent.OBSERVE)) {
+                observe(operation);
+            } else if (operation.type() == Operation.Type.INVOKE) {
+                latestAtInvocation.put(operation.process(), latest);
+                sent(new OperationPair(operation, other == History.NONE ? null : history.get(other)));
+            } else if (operation.type() == Operation.Type.OK) {
+                OperationPair pair = new OperationPair(history.get(other), operation);
+                Optional<ServedCall> call = ApplicationCall.of(pair.invocation()).map(request -> new ServedCall(
+                        request, ApplicationReply.fromJson(operation.value()), pair, latestAtInvocation.getOrDefault(operation.process(), Optional.empty())));
+                call.ifPresent(served::add);
+                long index = call.filter(ServedCall::isCommand).map(command -> command.reply().to()).orElse(CommittedLog.START);
+                if (index > latest.map(Acknowledged::index).orElse(CommittedLog.START)) {
+                    latest = Optional.of(new Acknowledged(index, pair));
+                }
+            }
+        }
+        served.forEach(call -> lastResults.put(call.name(), "returned " + call.reply().response().describe()));
+        events.sort(Comparator.comparingLong(reported -> reported.event().index()));
+    }
+
+    private void sent(OperationPair pair) {
+        ApplicationCall.of(pair.invocation()).ifPresent(call -> {
+            if (call.route() == Route.WRITE) {
+                commandsSent.computeIfAbsent(ApplicationWire.hash(call.request().payload()), hash -> new ArrayList<>()).add(pair);
+            }
+            Operation completion = pair.completion();
+            if (pair.outcome() != Operation.Type.OK) {
+                boolean rejected = completion != null && completion.failedPrecondition();
+                lastResults.merge(call.request().name(), new Attempt(pair.invocation(), completion, 0).error(), (before, now) -> rejected ? now : before);
+            }
+        });
+    }
+
+    private void observe(Operation operation) {
+        String node = operation.source();
+        lastIndexes.putIfAbsent(node, CommittedLog.START);
+        if (operation.type() != Operation.Type.OK) {
+            return;
+        }
+        for (ReplicaEvent event : ReplicaEvent.fromJson(operation.value())) {
+            if (event instanceof ReplicaEvent.Restored restored) {
+                lastIndexes.put(node, event.index());
+                if (!started.add(node) || restored.index() != CommittedLog.START) {
+                    origins.put(node, restored);
+                }
+            }
+            lastIndexes.merge(node, event.index(), Math::max);
+            events.add(new NodeReported(event, node, operation.time(), Optional.ofNullable(origins.get(node))));
+        }
+    }
+
+    /** Returns a phrase such as {@code deposit(alice, 3) on n1 at 4.124 s}. */
+    static String describe(OperationPair call) {
+        Operation last = Objects.requireNonNullElse(call.completion(), call.invocation());
+        return requestOf(call).describe() + " " + last.origin() + Formats.at(last.time());
+    }
+
+    static ApplicationRequest requestOf(OperationPair call) {
+        return ApplicationCall.of(call.invocation()).orElseThrow().request();
+    }
+}

@@ -1,0 +1,162 @@
+package io.schism.api.spi.application;
+import io.schism.api.application.StateFields;
+import java.util.ArrayDeque;
+import io.schism.checkers.UsageException;
+import java.util.HashSet;
+import io.schism.checkers.ViolationCollector;
+import java.util.List;
+import io.schism.api.application.ApplicationResponse;
+import java.util.Optional;
+import io.schism.api.application.FieldDifference;
+import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.BudgetMeter;
+import io.schism.api.application.StandaloneReplica;
+import io.schism.api.application.ContractViolation;
+import java.util.Queue;
+import java.util.Set;
+import io.schism.api.application.ApplicationRequest;
+import io.schism.api.application.Application;
+import io.schism.api.application.CommittedEntry;
+
+import io.schism.api.spi.application.ApplicationHistory.NodeReported;
+import io.schism.api.spi.application.ApplicationHistory.ServedCall;
+import io.schism.checkers.Anomaly;
+import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
+
+/** Applies the agreed log to a fresh instance, and compares all that nodes and clients saw with it. Not thread-safe. */
+final class ReferenceCheck<S> {
+    /** One wrong field soon makes others wrong. */
+    private static final int MAX_FIELDS = 3;
+
+    private final Application<S> application;
+    private final ReferenceReplica<S> reference;
+    private final AgreedLog log;
+    private final ViolationCollector violations;
+    private final QueryWindows<S> queries;
+    private final Queue<NodeReported> events;
+    private final GuaranteeTally responses;
+    private final GuaranteeTally states;
+    private final GuaranteeTally statesAfterRestart;
+    private final GuaranteeTally statesAfterInstall;
+    private final Set<String> divergedFields = new HashSet<>();
+    private boolean invariantBroken;
+    private long index = CommittedLog.START;
+
+    ReferenceCheck(Application<S> application, ReferenceReplica<S> reference, ApplicationHistory history, AgreedLog log, ViolationCollector violations) {
+        this.application = application;
+        this.reference = reference;
+        this.log = log;
+        this.violations = violations;
+        events = new ArrayDeque<>(history.events);
+        responses = violations.guarantee("same-responses");
+        states = violations.guarantee("same-state");
+        statesAfterRestart = violations.guarantee("same-state-after-restart");
+        statesAfterInstall = violations.guarantee("same-state-after-snapshot-install");
+        queries = new QueryWindows<>(application, reference, history.served, log.end(), violations);
+    }
+
+    void run(BudgetMeter meter) {
+        try {
+            var unused = reference.call(StandaloneReplica::stateMachine);
+            Optional<ApplicationResponse> response = Optional.empty();
+            for (CommittedEntry entry : log.entries()) {
+                meter.checkTime();
+                compareThrough(entry.index() - 1, response);
+                index = entry.index();
+                response = reference.apply(entry);
+                if (entry.data().isPresent()) {
+                    checkInvariants();
+                }
+            }
+            compareThrough(log.end(), response);
+        } catch (ReferenceReplica.Stopped e) {
+            if (e.getCause() instanceof ContractViolation broken) {
+                addForCommand(ApplicationAnomaly.CONTRACT_BROKEN.of(broken.rule()), "Contract broken: " + broken.getMessage());
+            }
+            violations.unchecked("the state machine " + e.getMessage() + " when Schism ran it without a server, so "
+                    + (index == CommittedLog.START ? "nothing was compared" : "the log was not checked from index " + index));
+        } catch (BudgetMeter.BudgetExceededException e) {
+            violations.unchecked(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void checkInvariants() throws ReferenceReplica.Stopped {
+        if (!invariantBroken) {
+            Optional<String> broken = reference.call(replica -> application.brokenInvariant(replica.stateMachine()));
+            invariantBroken = broken.isPresent();
+            broken.ifPresent(invariant -> addForCommand(ApplicationAnomaly.INVARIANT_BROKEN.of(invariant),
+                    "Invariant broken at index " + index + ": \"" + invariant + "\" does not hold after " + command() + "."));
+        }
+    }
+
+    /** Reports a violation of the reference itself, at the time of the current command. */
+    private void addForCommand(Anomaly anomaly, String message) {
+        Optional<ServedCall> call = log.acknowledgedAt(index);
+        if (call.isEmpty() && !events.isEmpty()) {
+            add(anomaly, message, events.element());
+        } else {
+            violations.add(anomaly, message, call.map(served -> served.pair().operations()).orElse(List.of()), new AtIndex(index));
+        }
+    }
+
+    private void add(Anomaly anomaly, String message, NodeReported reported) {
+        violations.addOnNodes(anomaly, message, List.of(reported.node()), new AtIndex(reported.event().index()), reported.time());
+    }
+
+    private String command() {
+        return log.requestAt(index).map(ApplicationRequest::describe).orElse("the command");
+    }
+
+    /** Checks the indexes from the current one to the last before the next entry. They all have the same state. */
+    private void compareThrough(long last, Optional<ApplicationResponse> expected) throws ReferenceReplica.Stopped {
+        StateFields state = null;
+        while (!events.isEmpty() && events.element().event().index() <= last) {
+            NodeReported reported = events.remove();
+            if (reported.event() instanceof ReplicaEvent.StateCaptured captured) {
+                if (state == null) {
+                    state = reference.call(replica -> application.capture(replica.stateMachine()));
+                }
+                compareState(state, captured, reported);
+            } else if (reported.event() instanceof ReplicaEvent.Responded responded && responded.index() == index && expected.isPresent()) {
+                difference(expected.get(), responded.response()).ifPresent(difference -> add(ApplicationAnomaly.RESPONSE_DIVERGED.of(""),
+                        "Response diverged at index " + index + ": " + command() + " on " + reported.replica() + " returned " + difference + ".", reported));
+            }
+        }
+        Optional<ServedCall> call = log.acknowledgedAt(index);
+        if (call.isPresent() && expected.isPresent()) {
+            difference(expected.get(), call.get().reply().response()).ifPresent(difference -> addForCommand(ApplicationAnomaly.RESPONSE_DIVERGED.of(""),
+                    "Response diverged at index " + index + ": " + call.get().describe() + " returned " + difference + "."));
+        }
+        queries.check(index, last);
+    }
+
+    private Optional<String> difference(ApplicationResponse expected, ApplicationResponse actual) {
+        responses.checked();
+        Optional<ApplicationRequest> request = log.requestAt(index);
+        if (request.isPresent()) {
+            return application.difference(request.get().name(), expected, actual);
+        }
+        // The kind of command is unknown, so the responses must differ for each kind that can decode them.
+        Optional<String> found = Optional.of(actual.describe() + " instead of " + expected.describe());
+        for (String name : application.commandNames()) {
+            try {
+                found = found.flatMap(differs -> application.difference(name, expected, actual));
+            } catch (UsageException ignored) {
+                // It is the response to another kind.
+            }
+        }
+        return found;
+    }
+
+    private void compareState(StateFields expected, ReplicaEvent.StateCaptured captured, NodeReported reported) {
+        reported.origin().map(origin -> origin.installed() ? statesAfterInstall : statesAfterRestart).orElse(states).checked();
+        for (FieldDifference difference : expected.differences(captured.state())) {
+            if (divergedFields.size() < MAX_FIELDS && divergedFields.add(difference.field())) {
+                add(ApplicationAnomaly.STATE_DIVERGED.of(difference.field()),
+                        "State diverged at index " + Math.max(0, captured.index()) + ": on " + reported.replica() + ", " + difference.describe() + "."
+                                + difference.ignoreLine().map(line -> " If that is harmless, add " + line + ".").orElse(""),
+                        reported);
+            }
+        }
+    }
+}
