@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Bundles a generator, a client and checkers. Implementations are stateless; all configuration comes from the options.
- * Each workload has its own package with one public class, and is listed in
+ * Bundles a generator, a client and checkers. Implementations other than a {@link StatefulWorkload} are stateless;
+ * all configuration comes from the options. Each workload has its own package with one public class, and is listed in
  * {@link io.schism.workloads.catalog.Workloads}.
  */
 public interface Workload {

@@ -1,4 +1,5 @@
 package io.schism.core;
+import io.schism.api.application.Application;
 
 import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.ClusterClient;
@@ -98,6 +99,16 @@ public final class ClusterTest {
     /** Creates a test whose nodes Schism starts as local processes. */
     public static ClusterTest of(Database database) {
         return ofProvider(database instanceof DatabaseProvider provider ? provider : PlainProvider.of(() -> database));
+    }
+
+    /**
+     * Creates a test of your own state machine. Each node is a JVM with the test's class path, and the workload consists
+     * of the application's commands and queries. A failure of the Raft library alone does not fail the test.
+     *
+     * @throws UsageException if the application has no command
+     */
+    public static ClusterTest of(Application<?> application) {
+        return ofProvider(application.system());
     }
 
     /** Creates a test of the provider's system, whose nodes Schism starts as local processes. */

@@ -7,7 +7,8 @@ import io.schism.checkers.Anomaly;
 enum ApplicationAnomaly {
     STATE_DIVERGED,
     RESPONSE_DIVERGED,
-    INVARIANT_BROKEN,
+    STALE_READ,
+INVARIANT_BROKEN,
     CONTRACT_BROKEN,
     ENTRY_CHANGED;
 

@@ -1,4 +1,14 @@
 package io.schism.api.spi.application;
+
+import java.util.Optional;
+import java.util.List;
+import java.util.Map;
+import java.util.LinkedHashMap;
+import java.util.Objects;
+import io.schism.api.application.ApplicationRequest;
+import io.schism.api.application.Payload;
+import io.schism.checkers.history.Operation;
+import io.schism.statemachine.Route;
 import java.util.Objects;
 import java.util.Map;
 import java.util.LinkedHashMap;

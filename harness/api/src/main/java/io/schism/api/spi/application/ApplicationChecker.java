@@ -1,4 +1,10 @@
 package io.schism.api.spi.application;
+
+import java.util.Map;
+import io.schism.api.application.Application;
+import io.schism.checkers.Budget;
+import io.schism.checkers.Checker;
+import io.schism.checkers.CheckResult;
 import java.time.Duration;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.ViolationCollector;

@@ -1,15 +1,25 @@
 package io.schism.api.spi.application;
+import java.util.List;
+import io.schism.workloads.SessionWorkload;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.application.Application;
 
 /** A system whose nodes run a user's application. Its sessions are {@link ApplicationSession}s. */
 public interface ApplicationProvider extends DatabaseProvider, SystemWorkloads {
+    /** The name of the only workload. */
+    String WORKLOAD = "commands";
+
     /** Returns the application. */
     Application<?> application();
 
     @Override
     default String name() {
         return application().name();
+    }
+
+    @Override
+    default List<SessionWorkload> workloads() {
+        return List.of(new CommandWorkload(application()));
     }
 }

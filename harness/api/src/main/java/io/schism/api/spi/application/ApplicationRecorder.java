@@ -30,7 +30,10 @@ public final class ApplicationRecorder<S> {
     /** Periodic states add this many characters per log entry to the history, so a large state is captured rarely. */
     private static final int STATE_CHARS_PER_ENTRY = 100;
 
-    private static final int MAX_STATE_CHARS = 2_000_000;
+    /** The same in lock-step, where logs are short and shrinking needs every state. */
+private static final int STATE_CHARS_PER_STEP = 20_000;
+
+private static final int MAX_STATE_CHARS = 2_000_000;
 
     private final Application<S> application;
     private final S stateMachine;
@@ -130,7 +133,7 @@ public final class ApplicationRecorder<S> {
         }
         synchronized (this) {
             if (!restoring && delivered == index) {
-                nextCapture = index + 1 + size / STATE_CHARS_PER_ENTRY;
+                nextCapture = index + 1 + size / (sink instanceof EventJournal ? STATE_CHARS_PER_ENTRY : STATE_CHARS_PER_STEP);
                 sink.accept(event);
             }
         }

@@ -23,8 +23,8 @@ import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
  * Checks the responses to queries while a reference replica moves through the log. Not thread-safe.
  *
  * <p>Every response must match an index that its node held during the query; otherwise the application is at fault. The
- * response to a linearizable query must also match an index between its call and its return; otherwise the library let a
- * lagging node serve it.
+ * response to a linearizable query must also match an index between its call and its return. A stale one is the
+ * library's failure if the state machine had not yet received the missing command.
  */
 final class QueryWindows<S> {
     private final Application<S> application;
@@ -117,9 +117,10 @@ final class QueryWindows<S> {
                             + (reply.from() == reply.to() ? "." : ", and matches no other index since " + Math.max(0, reply.from()) + "."),
                     served.pair().operations(), new AtIndex(reply.to()));
         } else if (!query.matchesWindow) {
-            violations.add(Anomaly.STALE_READ,
+            boolean overtook = reply.to() >= query.required;
+violations.add(overtook ? ApplicationAnomaly.STALE_READ.of("") : Anomaly.STALE_READ,
                     "Stale read: " + served.describe() + " returned " + reply.response().describe() + " from index " + Math.max(0, reply.from()) + ", but "
-                            + ApplicationHistory.describe(served.preceding().orElseThrow().pair()) + " had already returned index " + query.required + ".",
+                            + ApplicationHistory.describe(served.preceding().orElseThrow().pair()) + " had already returned index " + query.required + "." + (overtook ? " The state machine had received that command, but had not finished it." : ""),
                     served.withPreceding(), new AtIndex(reply.from()));
         }
     }

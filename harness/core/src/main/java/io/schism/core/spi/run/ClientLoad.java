@@ -1,4 +1,5 @@
 package io.schism.core.spi.run;
+import io.schism.workloads.StatefulWorkload;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.event.RunEvent.OperationRecorded;
@@ -52,7 +53,8 @@ final class ClientLoad {
     ClientLoad(RunContext run) {
         this.run = run;
         this.configuration = run.configuration();
-        this.workload = configuration.selectedWorkload();
+        Workload selected = configuration.selectedWorkload();
+this.workload = selected instanceof StatefulWorkload stateful ? stateful.newRun() : selected;
         this.options = RunFacts.workload(configuration, run.system());
         this.finalPhase = new FinalPhaseFeed(workload.finalPhase(options));
         // Fail early if the workload rejects these options.
@@ -149,6 +151,13 @@ final class ClientLoad {
             current.stop();
         }
         return current != null;
+    }
+
+    /** Releases the workload, and throws a {@link UsageException} if the user's own code has failed. */
+    void finish() {
+        if (workload instanceof StatefulWorkload stateful) {
+            stateful.close();
+        }
     }
 
     private void ended(PhaseEnd end) {

@@ -80,7 +80,7 @@ public final class TestRun {
     /**
      * Executes the run and returns after teardown and checking.
      *
-     * @throws UsageException if a fault is unavailable; the run directory is then removed
+     * @throws UsageException if a fault is unavailable, which removes the run directory, or if the user's generator throws
      * @throws EnvironmentException if the cluster cannot be set up or does not become ready; the node logs remain in
      *     the run directory
      */
@@ -121,7 +121,8 @@ public final class TestRun {
         } catch (RuntimeException | Error failure) {
             run.abort(failure);
         }
-        CheckResult result = failFast.confirm(conclusion.check());
+        load.finish();
+CheckResult result = failFast.confirm(conclusion.check());
         return conclusion.write(configuration().limits().addTo(result), baseline, failedFast());
     }
 

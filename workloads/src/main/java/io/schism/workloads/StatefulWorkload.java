@@ -1,0 +1,15 @@
+package io.schism.workloads;
+
+/** A workload whose generators and clients share state, so that each run needs an instance of its own. */
+public interface StatefulWorkload extends Workload, AutoCloseable {
+    /** Returns the instance for one run. It holds no resources until a client is opened. */
+    StatefulWorkload newRun();
+
+    /**
+     * Releases the resources of the run.
+     *
+     * @throws UsageException if the user's code failed during the run, which then has no verdict
+     */
+    @Override
+    void close();
+}
