@@ -1,0 +1,21 @@
+package io.schism.api.application;
+import java.util.stream.IntStream;
+import io.schism.checkers.UsageException;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class PayloadTest {
+    @Test
+    void parsesItsOwnTextForEveryByte() {
+        byte[] bytes = new byte[256];
+        IntStream.range(0, bytes.length).forEach(value -> bytes[value] = (byte) value);
+        assertThat(Payload.parse(Payload.of(bytes).toString()).bytes()).isEqualTo(bytes);
+    }
+
+    @Test
+    void rejectsIncompleteEscape() {
+        assertThatThrownBy(() -> Payload.parse("ab%4")).isInstanceOf(UsageException.class).hasMessageContaining("character 3");
+    }
+}
