@@ -22,7 +22,9 @@ import java.io.UncheckedIOException;
 public final class StandaloneCheck {
     private static final int SEED_BOUND = 1_000_000;
 
-    private final Application<?> application;
+    private static final Duration SHRINK_LIMIT = Duration.ofSeconds(30);
+
+private final Application<?> application;
     private long seed = new SplittableRandom().nextInt(SEED_BOUND);
     private int cases = 500;
     private Duration timeLimit = Duration.ofSeconds(10);
@@ -54,7 +56,7 @@ public final class StandaloneCheck {
         return this;
     }
 
-    /** Sets the time after which no further case starts. Shrinking may take as long again. */
+    /** Sets the time after which no further case starts. Shrinking may take another 30 s. */
     public StandaloneCheck timeLimit(Duration limit) {
         timeLimit = limit;
         return this;
@@ -102,7 +104,7 @@ public final class StandaloneCheck {
         try {
             watchdog.run(() -> {
                 search.search(seed, cases, timeLimit);
-                search.shrink(timeLimit);
+                search.shrink(SHRINK_LIMIT);
             });
         } catch (Instance.Unsupported e) {
             stopped = Optional.of(e);

@@ -19,7 +19,7 @@ public final class StandaloneReport {
         CheckCounts counts = search.counts();
         failures = search.failures();
         unknownReasons = stopped.map(reason -> List.of(String.valueOf(reason.getMessage())))
-                .orElseGet(() -> counts.neverSucceeded(application));
+                .orElseGet(() -> failures.isEmpty() ? counts.neverSucceeded(application) : List.of());
         cause = failures.stream().flatMap(failure -> failure.thrown().stream()).findFirst()
                 .or(() -> stopped.map(Throwable::getCause));
 
