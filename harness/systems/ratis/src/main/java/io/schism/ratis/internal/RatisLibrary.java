@@ -46,6 +46,11 @@ public final class RatisLibrary<S extends StateMachine> implements RaftLibrary<S
     }
 
     @Override
+    public Application<?> control() {
+        throw new UnsupportedOperationException("applications do not run in a Ratis cluster yet");
+    }
+
+    @Override
     public DatabaseProvider system(Application<S> application) {
         throw new UnsupportedOperationException("applications do not run in a Ratis cluster yet");
     }
