@@ -1,4 +1,5 @@
 package io.schism.explore;
+import io.schism.api.application.Application;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
@@ -61,6 +62,16 @@ public final class Explorer {
     /** Returns an explorer of a system, such as an {@link io.schism.api.system.EmbeddedLibrary}. */
     public static <S extends DatabaseProvider & LockStep> Explorer of(S system) {
         return new Explorer(system);
+    }
+
+    /**
+     * Returns an explorer of your own state machine, on three voters by default. Failures of its Raft library are listed in the
+     * report, and do not fail the test. {@link #workload} and {@link #against} do not apply.
+     *
+     * @throws UsageException if the application has no command
+     */
+    public static Explorer of(Application<?> application) {
+        return new Explorer(application.system());
     }
 
     /**
@@ -137,7 +148,7 @@ public final class Explorer {
      * Searches for a failure, and returns the run directory if there is none, or only {@linkplain #against old} ones.
      *
      * @throws AssertionError if a failure is new or undecided, or the verdict is unknown; the message has the story and the path of the schedule
-     * @throws UsageException if the system rejects the settings
+     * @throws UsageException if the system rejects the settings, or a generator of an application throws
      * @throws UncheckedIOException if the run cannot be stored
      */
     public Path explore() {

@@ -60,6 +60,15 @@ public final class LogFollower<S> implements AutoCloseable {
         }
     }
 
+    /** Returns the class of the state machine, or empty if it cannot be created. */
+    public synchronized Optional<Class<?>> stateMachineClass() {
+        try {
+            return Optional.of(replica.call(opened -> opened.stateMachine().getClass()));
+        } catch (ReferenceReplica.Stopped e) {
+            return Optional.empty();
+        }
+    }
+
     private Optional<ApplicationRequest> draw(List<String> names, long seed, S state) {
         SplittableRandom random = new SplittableRandom(seed);
         Optional<ApplicationRequest> request = Optional.empty();

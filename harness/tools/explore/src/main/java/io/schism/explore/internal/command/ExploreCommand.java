@@ -1,4 +1,5 @@
 package io.schism.explore.internal.command;
+import io.schism.results.ReferenceEvidence;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.UsageException;
@@ -142,19 +143,23 @@ public final class ExploreCommand extends LockStepCommand {
         if (json) {
             out().println(Json.line(JsonOutput.of(result)));
         } else {
-            print(test, result);
+            print(test, result, target.application().isPresent());
         }
         return result.outcome();
     }
 
-    private void print(TestSpec test, Exploration.Result result) {
+    private void print(TestSpec test, Exploration.Result result, boolean isApplication) {
         RunOutcome outcome = result.outcome();
         printHeadline(
                 outcome,
                 ", seed " + outcome.record().info().seed(),
                 result.found().map(found -> found.reproducer().story()));
         result.found().ifPresent(this::printFailure);
-        result.comparison().ifPresent(comparison -> printComparison(comparison, result));
+        if (isApplication) {
+ result.comparison().ifPresent(comparison -> printLibrary(comparison, result));
+} else {
+ result.comparison().ifPresent(comparison -> printComparison(comparison, result));
+}
         SearchTotals totals = result.totals();
         row(
                 "search",
@@ -167,7 +172,7 @@ public final class ExploreCommand extends LockStepCommand {
                                 Formats.count(totals.operations(), "operation"))
                         + " in " + Formats.duration(result.searchTime().toNanos()));
         if (result.found().isEmpty() && totals.episodes() > 0) {
-            printThoroughness(result);
+            printThoroughness(result, isApplication);
         }
         if (result.unconfirmed() > 0) {
             row("unknown", Formats.count(result.unconfirmed(), "failure") + " could not be confirmed");
@@ -233,6 +238,16 @@ public final class ExploreCommand extends LockStepCommand {
         }
     }
 
+    private void printLibrary(ReferenceComparison comparison, Exploration.Result result) {
+        result.found().map(Investigation::comparison).filter(ReferenceEvidence.Sampled.class::isInstance)
+             .ifPresent(trials -> row("against", comparison.reference().describe() + ": " + trials.describe()));
+        comparison.undecided().forEach(undecided -> row("unknown", describe(undecided) + "; " + undecided.comparison().describe()));
+        if (!comparison.old().isEmpty()) {
+            row("library", "These failures are the library's own, and do not fail the run:");
+            comparison.old().forEach(old -> row("", describe(old)));
+        }
+    }
+
     private void printEpisodes(String label, String failures, long episodes) {
         if (episodes > 0) {
             row(label, failures + " in " + Formats.count(episodes, "episode") + "; see " + ReferenceComparison.FILE);
@@ -244,7 +259,20 @@ public final class ExploreCommand extends LockStepCommand {
                 + Formats.count(finding.episodes(), "episode") + ", " + finding.reproducer() + ")";
     }
 
-    private void printThoroughness(Exploration.Result result) {
+    /** Prints what was checked of an application, and returns what was not. */
+    private List<String> printApplicationChecks(SearchTotals totals) {
+        row("ok", describeCounts(totals.successes()));
+        row("checked", describeCounts(totals.workloadCases()));
+        row("", "crashes and progress, with " + Formats.count(totals.installs(), "installed snapshot"));
+        return List.of("membership changes");
+    }
+
+    private static String describeCounts(Map<String, Long> counts) {
+        return counts.entrySet().stream().map(count -> count.getKey() + " (" + Formats.count(count.getValue()) + ")").collect(Collectors.joining(", "));
+    }
+
+    /** Prints what was checked of a system, and returns what was not. */
+    private List<String> printSystemChecks(Exploration.Result result) {
         SearchTotals totals = result.totals();
         List<String> unused = totals.cases().entrySet().stream()
                 .filter(rule -> rule.getValue() == 0)
@@ -262,9 +290,7 @@ public final class ExploreCommand extends LockStepCommand {
             row(
                     "store",
                     Formats.count(totals.storeEpisodes(), "episode") + " checked "
-                            + totals.storeCases().entrySet().stream()
-                                    .map(cases -> cases.getKey() + " (" + Formats.count(cases.getValue()) + ")")
-                                    .collect(Collectors.joining(", ")));
+                            + describeCounts(totals.workloadCases()));
             missed.add(String.join(", ", result.missingFeatures()) + ", which this system lacks in lock-step");
         }
         if (totals.sharedClockEpisodes() == 0) {
@@ -273,6 +299,12 @@ public final class ExploreCommand extends LockStepCommand {
         if (!unused.isEmpty()) {
             missed.add("no case of " + String.join(", ", unused));
         }
+        return missed;
+    }
+
+    private void printThoroughness(Exploration.Result result, boolean isApplication) {
+        SearchTotals totals = result.totals();
+        List<String> missed = new ArrayList<>(isApplication ? printApplicationChecks(totals) : printSystemChecks(result));
         result.disksUnsupportedReason().ifPresent(reason -> missed.add("syncs and power failures: " + reason));
         missed.addAll(result.skipped());
         totals.firstGap()
@@ -354,7 +386,7 @@ public final class ExploreCommand extends LockStepCommand {
                     result.totals().storeEpisodes(),
                     result.totals().sharedClockEpisodes(),
                     result.totals().unsettled(),
-                    result.totals().storeCases(),
+                    result.totals().workloadCases(),
                     result.totals().cases(),
                     result.accepted(),
                     result.unconfirmed(),

@@ -1,4 +1,6 @@
 package io.schism.explore.internal.compare;
+import io.schism.explore.internal.search.ScheduleShrinker;
+import java.util.ArrayList;
 
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.engine.Episode;
@@ -55,6 +57,10 @@ public final class BuildComparison {
     private final Map<Symptom, FailureGroup> reproduced = new LinkedHashMap<>();
     private final Map<Symptom, Suspect> suspects = new LinkedHashMap<>();
     private final SplittableRandom random = new SplittableRandom(0);
+    
+    /** A failure of an application that needs no trials, until it is taken. */
+    private Optional<Hit> ofApplication = Optional.empty();
+
     private int nextIndex;
     private int ordinals;
     private boolean previousMismatched;
@@ -115,7 +121,7 @@ public final class BuildComparison {
         }
         previousMismatched = false;
         if (!violations.isEmpty()) {
-            replay(index, episode, violations);
+            classify(index, episode, violations);
         }
         if (isOpen()) {
             searchReference();
@@ -157,6 +163,22 @@ public final class BuildComparison {
             }
         }
         return takeNew(true);
+    }
+
+    private void classify(int index, Episode episode, List<Occurrence> violations) throws IOException {
+        List<Occurrence> open = new ArrayList<>(violations);
+        if (reference.isControl()) {
+            Attribution attribution = Attribution.of(episode, reference, catalog);
+            attribution.ofLibrary().forEach((violation, evidence) -> {
+                if (open.remove(violation)) {
+                    countReproduced(index, episode, List.of(violation), evidence);
+                }
+            });
+            ofApplication = open.stream().filter(attribution.ofApplication()::contains).findFirst().map(violation -> Hit.of(episode, violation));
+        }
+        if (!open.isEmpty() && ofApplication.isEmpty()) {
+            replay(index, episode, open);
+        }
     }
 
     private void replay(int index, Episode episode, List<Occurrence> violations) throws IOException {
@@ -203,7 +225,7 @@ public final class BuildComparison {
                             .map(found -> found.getValue().occurrence())
                             .toList();
             if (!unseen.isEmpty()) {
-                replay(index, episode.get(), unseen);
+                classify(index, episode.get(), unseen);
             }
         }
     }
@@ -294,7 +316,7 @@ public final class BuildComparison {
     }
 
     private boolean foundNew() {
-        return any(suspect -> suspect.status(false) == Status.NEW);
+        return ofApplication.isPresent() || any(suspect -> suspect.status(false) == Status.NEW);
     }
 
     private boolean any(Predicate<Suspect> condition) {
@@ -302,6 +324,12 @@ public final class BuildComparison {
     }
 
     private Optional<NewFailure> takeNew(boolean last) throws IOException {
+        if (ofApplication.isPresent()) {
+            Hit hit = ofApplication.get();
+            ofApplication = Optional.empty();
+            Hit shrunk = ScheduleShrinker.shrink(tested, hit, limits.running().within(limits.perShrink()));
+            return Optional.of(new NewFailure(shrunk, hit.episode().lines().size(), new ReferenceEvidence.NoReference()));
+        }
         Optional<Suspect> found = suspects.values().stream()
                 .filter(suspect -> suspect.status(last) == Status.NEW)
                 .findFirst();

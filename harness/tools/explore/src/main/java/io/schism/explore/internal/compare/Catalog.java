@@ -102,7 +102,7 @@ public final class Catalog {
         Map<String, String> versions = new HashMap<>(description);
         versions.put(VERSION, version);
         RunInfo info = new RunInfo(
-                episode.shape().kind().workload(),
+                episode.shape().kind().workload().id(),
                 system.name(),
                 RunInfo.LOCK_STEP,
                 episode.output().keySet().stream().map(Node::name).toList(),

@@ -74,7 +74,16 @@ public final class Reference implements AutoCloseable {
      */
     public Reference(
             LockStep system, Optional<String> program, Map<String, String> defaults, Map<String, String> tested) {
-        pool = new EpisodePool(system, program, 1);
+        this(new EpisodePool(system, program, 1), program, defaults, tested);
+    }
+
+    /** Returns the reference of an application: the same library and settings, with a minimal state machine. */
+    public static Reference controlOf(EpisodePool application) {
+        return new Reference(application.control(), Optional.empty(), Map.of(), Map.of());
+    }
+
+    private Reference(EpisodePool pool, Optional<String> program, Map<String, String> defaults, Map<String, String> tested) {
+        this.pool = pool;
         this.defaults = defaults;
         try {
             description = pool.describe(defaults);
@@ -87,7 +96,14 @@ public final class Reference implements AutoCloseable {
         boolean unchanged = !digest.isEmpty() && description.equals(tested);
         String software = description.getOrDefault("software", program.orElse("the default build")) + " "
                 + description.getOrDefault("version", "");
-        build = new ReferenceComparison.Build(software.strip(), digest, unchanged);
+        build = pool.application()
+   .map(control -> new ReferenceComparison.Build(control.library().name() + " with a minimal state machine", "", false))
+   .orElseGet(() -> new ReferenceComparison.Build(software.strip(), digest, unchanged));
+    }
+
+    /** Returns whether this is the {@linkplain #controlOf control} of an application. */
+    public boolean isControl() {
+        return pool.application().isPresent();
     }
 
     /** Returns the name and the digest of the build. */
@@ -104,7 +120,7 @@ public final class Reference implements AutoCloseable {
         if (!build.unchanged()) {
             pool.open(Optional.of(pool.servers(defaults)));
             Episode first = run(
-                            new ClusterShape(voters, 0, false, defaults),
+                            new ClusterShape(voters, 0, false, defaults, StoreLimits.usualKind(pool.servers(defaults))),
                             Stepper.Script.of(List.of(ScheduleStep.of(StepKind.HEAL))),
                             () -> true)
                     .orElseThrow();
@@ -150,7 +166,7 @@ public final class Reference implements AutoCloseable {
     /** Names the build whose episodes this one replays, so that their {@code park} steps can be translated. */
     void compareWith(EpisodePool testedBuild) {
         tested = Optional.of(testedBuild);
-        alignment = ParkTranslation.align(testedBuild.servers(defaults), pool.servers(defaults));
+        alignment = isControl() ? Optional.empty() : ParkTranslation.align(testedBuild.servers(defaults), pool.servers(defaults));
     }
 
     /** See {@link EpisodePool#onStuck}. */
@@ -210,7 +226,21 @@ public final class Reference implements AutoCloseable {
     Optional<Episode> run(Episode original, Stepper.Script script, BooleanSupplier proceed) throws IOException {
         Stepper.Script translated =
                 alignment.isPresent() ? new ParkTranslation(alignment.get(), original, script) : script;
-        return run(original.shape(), translated, proceed);
+        return run(original.shape(), isControl() ? new WithRejections(original, script) : translated, proceed);
+    }
+
+    /** Keeps the commands out of the control's log that the application kept out of its own. */
+    private record WithRejections(Episode original, Stepper.Script steps) implements Stepper.Script {
+        @Override
+        public int nodeSeed() {
+            return steps.nodeSeed();
+        }
+
+        @Override
+        public void play(Stepper cluster) throws IOException {
+            cluster.application().orElseThrow().rejectAsIn(original.history());
+            steps.play(cluster);
+        }
     }
 
     Optional<Episode> run(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed) throws IOException {

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+import java.util.Optional;
 
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -61,9 +62,21 @@ final class ClusterSetup {
         boolean formed = running.size() == shape.size()
                 && (shape.size() == 1 || running.get(0).leads());
         if (!formed && stepper.check().failures().isEmpty()) {
-            throw new IOException("the cluster did not form in lock-step; try schism test");
+            throw new IOException("the cluster did not form in lock-step: " + cause());
         }
         return formed;
+    }
+
+    /** Returns what is missing, with the first exception that a node has logged. */
+    private String cause() throws IOException {
+        String missing = stepper.running().size() < stepper.shape().size() ? "a node did not join" : "n1 did not become the leader";
+        for (SteppedNode node : cluster.nodes()) {
+            Optional<String> exception = StallLog.firstException(cluster.output(node, 0));
+            if (exception.isPresent()) {
+                return missing + ", and " + node.name() + " logged " + exception.get();
+            }
+        }
+        return missing + ", and no node logged an exception";
     }
 
     private void heartbeat(Node leader) throws IOException {

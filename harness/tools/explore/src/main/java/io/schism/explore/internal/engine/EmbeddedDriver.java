@@ -1,4 +1,13 @@
 package io.schism.explore.internal.engine;
+import io.schism.api.application.ApplicationCodec;
+import io.schism.api.spi.application.ApplicationContext;
+import io.schism.api.spi.application.ReplicaEvent;
+import io.schism.api.spi.application.ApplicationSession;
+import io.schism.api.spi.application.ApplicationCall;
+import io.schism.api.application.Application;
+
+import io.schism.workloads.client.Outcome;
+import io.schism.statemachine.Transport;
 
 import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.EmbeddedServers;
@@ -96,7 +105,8 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
     public boolean start(Node node, List<Node> running) throws IOException {
         Files.createDirectories(cluster.dataDirectory(node));
         RewritingLoader loader = loaders.next(servers, loading);
-        Member member = new Member(node, loader, cluster.launch(node, loader, slack()));
+        VirtualProcess process = cluster.launch(node, loader, slack());
+Member member = servers instanceof ApplicationServers ? new ApplicationMember(node, loader, process) : new Member(node, loader, process);
         members.put(node, member);
         processes.add(member.process);
         member.process.spawn("main", member::start);
@@ -146,12 +156,27 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
                         member.execute(request, command -> member.started().write(command, id)));
             } catch (RuntimeException e) {
                 member.process.abortIfOutOfMemory(e);
-                listener.failed(
-                        e instanceof StoreException known
-                                ? known
-                                : new StoreException(StoreException.Kind.UNAVAILABLE, e.toString(), null));
+                listener.failed(asStoreException(e));
             }
         });
+    }
+
+    /** Sends a command or a query of the application. */
+    void call(Node node, ApplicationCall call, Consumer<Outcome> receiver) {
+        Member member = member(node);
+        Transport transport = request -> {
+            try {
+                return member.serve(request, member.started()::write);
+            } catch (RuntimeException e) {
+                member.process.abortIfOutOfMemory(e);
+                throw asStoreException(e.getCause() instanceof StoreException cause ? cause : e);
+            }
+        };
+        member.process.spawn("client", () -> receiver.accept(new ApplicationSession(transport).execute(call)));
+    }
+
+    private static StoreException asStoreException(RuntimeException e) {
+        return e instanceof StoreException known ? known : new StoreException(StoreException.Kind.UNAVAILABLE, e.toString(), null);
     }
 
     @Override
@@ -236,9 +261,9 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
     }
 
     /** One run of a node. Its methods run on the node's threads. */
-    private final class Member implements EmbeddedNode.Context {
-        private final Node node;
-        private final ClassLoader loader;
+    private class Member implements EmbeddedNode.Context {
+        final Node node;
+final ClassLoader loader;
         private final VirtualProcess process;
         private final List<PolledWatches> streams = new ArrayList<>();
         private @Nullable EmbeddedNode started;
@@ -307,14 +332,18 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         }
 
         private StoreResponse execute(StoreRequest request, Function<byte[], CompletableFuture<byte[]>> write) {
-            EmbeddedNode server = started();
-            try (StateMachineClient client = new StateMachineClient(name(), bytes -> switch (Route.of(bytes)) {
-                case WRITE -> join(write.apply(bytes));
-                case READ -> join(server.read(bytes));
-                case LOCAL -> server.readLocal(bytes);
-            })) {
+            try (StateMachineClient client = new StateMachineClient(name(), bytes -> serve(bytes, write))) {
                 return client.require(RevisionedStore.class).execute(request);
             }
+        }
+
+        private byte[] serve(byte[] request, Function<byte[], CompletableFuture<byte[]>> write) {
+            EmbeddedNode server = started();
+            return switch (Route.of(request)) {
+                case WRITE -> join(write.apply(request));
+                case READ -> join(server.read(request));
+                case LOCAL -> server.readLocal(request);
+            };
         }
 
         private <T> T join(CompletableFuture<T> result) {
@@ -411,6 +440,27 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         @Override
         public void closeOnCrash(AutoCloseable resource) {
             process.own(resource);
+        }
+    }
+
+    private final class ApplicationMember extends Member implements ApplicationContext {
+        private @Nullable Application<?> copy;
+
+        ApplicationMember(Node node, ClassLoader loader, VirtualProcess process) {
+            super(node, loader, process);
+        }
+
+        @Override
+        public Application<?> application() {
+            if (copy == null) {
+                copy = ApplicationCodec.decode(ApplicationCodec.encode(((ApplicationServers) servers).application()), loader);
+            }
+            return copy;
+        }
+
+        @Override
+        public void record(ReplicaEvent event) {
+            cluster.application.orElseThrow().record(node, event);
         }
     }
 

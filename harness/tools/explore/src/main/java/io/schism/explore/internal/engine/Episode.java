@@ -125,17 +125,20 @@ public record Episode(
 
     /**
      * Returns the model with which the stored history can be checked again. Empty if it has nothing to compare, or TTLs, which
-     * the numbers of steps cannot measure.
+     * the numbers of steps cannot measure, or if only its application can check it.
      */
     public Optional<String> model() {
-        boolean checkable = shape.kind().store()
+        if (shape.kind().application()) {
+ return Optional.empty();
+}
+ boolean checkable = shape.kind().store()
                 ? result.allGuarantees().stream()
                                 .anyMatch(guarantee -> guarantee.id().equals("watch-events") && guarantee.tested())
                         && !(shape.kind().sharedClock()
                                 && history.operations().stream()
                                         .anyMatch(operation -> operation.f().equals("grant")))
                 : SteppedClients.isCheckable(history);
-        return checkable ? Optional.of(shape.kind().workload()) : Optional.empty();
+        return checkable ? Optional.of(shape.kind().workload().id()) : Optional.empty();
     }
 
     /** Returns whether a thread has parked at each place at which one did in the first steps of another episode. */

@@ -1,4 +1,7 @@
 package io.schism.explore.internal.engine;
+import io.schism.checkers.Budget;
+import io.schism.checkers.Checker;
+import io.schism.checkers.CombinedChecker;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -28,10 +31,16 @@ final class EpisodeCheck {
         log.trace.forEach(rules);
         ProtocolReport protocol = rules.report();
         Optional<StoreHistory> ofStore = cluster.store.map(all -> all.history);
-        History history = ofStore.map(StoreHistory::history).orElseGet(cluster.clients::history);
+        History history = cluster.application.map(ApplicationClients::history).or(() -> ofStore.map(StoreHistory::history)).orElseGet(cluster.clients::history);
+ Checker checker = cluster.application.map(ApplicationClients::checker).or(() -> ofStore.map(StoreHistory::checker)).orElse(Episode.HISTORY_CHECKER);
         List<CheckResult> parts = new ArrayList<>(List.of(protocol.result(ProtocolMode.AUTO)));
-        parts.addAll(ofStore.map(StoreHistory::results).orElseGet(() -> List.of(cluster.clients.consistency())));
-        parts.addAll(List.of(cluster.clients.replicas(), systemHealth(cluster)));
+        if (cluster.application.isPresent()) {
+            parts.add(CombinedChecker.checkSafely(checker, history, Budget.ofDefaults().withThreads(1)));
+        } else {
+            parts.addAll(ofStore.map(StoreHistory::results).orElseGet(() -> List.of(cluster.clients.consistency())));
+            parts.add(cluster.clients.replicas());
+        }
+        parts.add(systemHealth(cluster));
         log.stuck.ifPresent(stuck -> parts.add(0, CheckResult.unknown("lock-step", stuck.describe())));
         CheckResult result = CheckResult.compose("explore", parts);
         Map<Node, String> output = new LinkedHashMap<>();
@@ -52,7 +61,7 @@ final class EpisodeCheck {
                 log.milestones,
                 log.powerFailures,
                 history,
-                ofStore.map(StoreHistory::checker).orElse(Episode.HISTORY_CHECKER),
+                checker,
                 log.trace,
                 log.roles,
                 output,

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+import io.schism.explore.internal.schedule.ScheduleStep;
 
 import io.schism.api.system.LockStep.Request;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
@@ -20,6 +21,7 @@ final class FinalHeal {
 
     private final Stepper stepper;
     private final SteppedCluster cluster;
+private final ScheduleStep step;
     private final List<Invocation> writes = new ArrayList<>();
     private final List<Invocation> reads = new ArrayList<>();
     private final Set<Node> members = new TreeSet<>();
@@ -28,12 +30,21 @@ final class FinalHeal {
     private Optional<Invocation> acknowledged = Optional.empty();
     private long acknowledgedTime;
 
-    FinalHeal(Stepper stepper, SteppedCluster cluster) {
+/** How many commands of an application each member must apply. */
+private int commands;
+
+    FinalHeal(Stepper stepper, SteppedCluster cluster, ScheduleStep step) {
+this.step = step;
         this.stepper = stepper;
         this.cluster = cluster;
     }
 
-    void run(boolean campaigns) throws IOException {
+    void run() throws IOException {
+        if (cluster.application.isPresent() && ApplicationClients.lacksRequest(step)) {
+            // No generator has a command in this state.
+            new Settling(stepper, cluster).run();
+            return;
+        }
         AdminEffects effects = new AdminEffects(cluster);
         FairRounds rounds = new FairRounds(stepper, cluster);
         while (rounds.next()) {
@@ -51,7 +62,7 @@ final class FinalHeal {
                     new StoreAudit(stepper, cluster, cluster.store.get()).conclude();
                 }
                 // Last, because it can depose the leader.
-                if (campaigns) {
+                if (step.argument().equals("campaign")) {
                     effects.checkCampaigns(stepper);
                 }
                 return;
@@ -75,7 +86,8 @@ final class FinalHeal {
                     .filter(node -> node.leads() && number % 2 == 0)
                     .findFirst()
                     .orElse(running.get(number / 2 % running.size()));
-            writes.add(stepper.call(StepKind.WRITE, target));
+            String command = cluster.application.isPresent() ? step.argument() : "";
+writes.add(stepper.call(ScheduleStep.of(StepKind.WRITE, target.name()).with(command), target));
         }
         Optional<Invocation> write = acknowledgedWrite();
         if (write.isEmpty()) {
@@ -87,6 +99,7 @@ final class FinalHeal {
             return;
         } else if (acknowledged.isEmpty()) {
             acknowledged = write;
+commands = cluster.application.map(all -> all.commandsAt(writer.name())).orElse(0);
             acknowledgedTime = cluster.log.now();
             members.addAll(cluster.members(writer));
             behind.addAll(members);
@@ -94,7 +107,7 @@ final class FinalHeal {
             forgetRemovedMembers();
         }
         for (SteppedNode node : stepper.running()) {
-            if (node.running() && behind.contains(node.name())) {
+            if (cluster.application.isEmpty() && node.running() && behind.contains(node.name())) {
                 // Learners serve only local reads. One linearizable read shows whether a write was lost.
                 reads.add(stepper.call(
                         node.equals(writer) && !node.removalRequested ? StepKind.READ : StepKind.READ_LOCAL, node));
@@ -127,7 +140,8 @@ final class FinalHeal {
         }
         long element = ((Request.Append) acknowledged.get().request).element();
         reads.stream().filter(read -> read.elements().contains(element)).forEach(read -> behind.remove(read.node));
-        return behind.isEmpty();
+        cluster.application.ifPresent(all -> behind.removeIf(node -> all.commandsAt(node) >= commands));
+return behind.isEmpty();
     }
 
     private void reportStall(FairRounds rounds) throws IOException {

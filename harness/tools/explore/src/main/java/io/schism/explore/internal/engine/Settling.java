@@ -125,8 +125,8 @@ final class Settling {
         if (stalls.isEmpty()) {
             stalls = unanswered(leader, followers);
         }
-        if (!stalls.isEmpty()) {
-            return stalls;
+        // The queries of an application are steps of their own.
+if (!stalls.isEmpty() || cluster.application.isPresent()) { return stalls;
         }
         if (reads.isEmpty() && !followers.isEmpty()) {
             stableSince = rounds.count();
@@ -163,7 +163,10 @@ final class Settling {
 
     /** Returns how many writes or revisions a node has applied, or 0 if it does not say. */
     private int writesAt(SteppedNode node) throws IOException {
-        Invocation previous = localReads.get(node.name());
+        if (cluster.application.isPresent()) {
+return cluster.application.get().commandsAt(node.name());
+}
+Invocation previous = localReads.get(node.name());
         Optional<Invocation> latest = read(node, true);
         latest.ifPresent(call -> localReads.put(node.name(), call));
         if (cluster.store.isPresent()) {
@@ -203,7 +206,7 @@ final class Settling {
                 stalls.add(new Stall(
                         kindOf(call.request),
                         call.node,
-                        call.node + " did not respond to " + SteppedClients.name(call.request)));
+                        call.node + " did not respond to " + call.describe()));
             }
         }
         for (StoreClients.Attempt attempt :

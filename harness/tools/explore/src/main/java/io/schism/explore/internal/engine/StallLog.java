@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+import java.util.Optional;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.results.Incident.LoggedError;
@@ -30,6 +31,11 @@ final class StallLog {
         collect(during, true, latest);
         List<LoggedError> errors = new ArrayList<>(latest.values());
         return errors.subList(Math.max(0, errors.size() - MAX_EXCEPTIONS), errors.size());
+    }
+
+    /** Returns the first exception in a log, in one line. */
+    static Optional<String> firstException(String log) {
+        return EXCEPTION.matcher(log).results().findFirst().map(found -> CrashReport.printable(found.group()));
     }
 
     private static void collect(String log, boolean duringHeal, Map<String, LoggedError> latest) {

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+import io.schism.api.spi.application.ApplicationCall;
 
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Response;
@@ -51,6 +52,10 @@ final class SteppedClients {
         final int process;
         final Node node;
         final Request request;
+
+        /** What is sent in place of a write or read of the list. {@link ApplicationClients} records it. */
+        Optional<ApplicationCall> applicationCall = Optional.empty();
+
         Optional<Response> response = Optional.empty();
 
         /** The term that the node led at the invocation, otherwise -1. */
@@ -76,6 +81,10 @@ final class SteppedClients {
             return response.map(Response::elements).orElse(List.of());
         }
 
+        String describe() {
+            return applicationCall.map(call -> call.request().describe()).orElseGet(() -> name(request));
+        }
+
         private boolean isLinearizableRead() {
             return request instanceof Request.Read read && !read.local();
         }
@@ -99,10 +108,14 @@ final class SteppedClients {
         return added.contains(node);
     }
 
-    Invocation invoke(Node node, Request request) {
+    Invocation invoke(Node node, Request request, Optional<ApplicationCall> applicationCall) {
         Invocation call = new Invocation(invocations++, node, request);
         open.add(call);
         call.addedBefore = Set.copyOf(added);
+call.applicationCall = applicationCall;
+if (applicationCall.isPresent()) {
+return call;
+}
         if (request instanceof Request.Append append) {
             elements = append.element();
         }
@@ -120,6 +133,9 @@ final class SteppedClients {
     void complete(Invocation call, Response response) {
         open.remove(call);
         call.response = Optional.of(response);
+if (call.applicationCall.isPresent()) {
+return;
+}
         if (!call.succeeded()) {
             log.reacted(name(call.request) + " returns an error");
             record(

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+import io.schism.api.spi.application.ApplicationCall;
 
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.process.CrashReport;
@@ -83,6 +84,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     final LockStep.Servers servers;
     final Optional<StoreClients> store;
+final Optional<ApplicationClients> application;
     private boolean sharesClock;
     private Node reacting = ClusterShape.node(1);
 
@@ -111,7 +113,8 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                         driver.store().orElseThrow(),
                         servers.storeSupport().orElseThrow()))
                 : Optional.empty();
-        log.leaderLeases = servers.needsSharedClock();
+        application = servers instanceof ApplicationServers running ? Optional.of(new ApplicationClients(running.application(), log)) : Optional.empty();
+log.leaderLeases = servers.needsSharedClock();
         beginEpoch(0);
     }
 
@@ -218,6 +221,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         node.gate.disable();
         driver.stopped(node.name());
         clients.abandon(node.name());
+application.ifPresent(all -> all.abandon(node.name()));
         store.ifPresent(all -> all.abandon(node.name()));
     }
 
@@ -300,11 +304,17 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     }
 
     Invocation invoke(SteppedNode node, Request request) throws IOException {
-        Invocation call = clients.invoke(node.name(), request);
+        return invoke(node, request, Optional.empty());
+    }
+
+    Invocation invoke(SteppedNode node, Request request, Optional<ApplicationCall> applicationCall) throws IOException {
+        Invocation call = clients.invoke(node.name(), request, applicationCall);
         call.ledTerm = node.leads() ? node.state().term() : -1;
         invocations.add(call);
         Consumer<LockStep.Response> client = response -> responses.put(call, response);
-        if (store.isPresent() && (request instanceof Request.Append || request instanceof Request.Read)) {
+        if (applicationCall.isPresent()) {
+            prompt(node, () -> application.orElseThrow().send((EmbeddedDriver) driver, call, client));
+        } else if (store.isPresent() && (request instanceof Request.Append || request instanceof Request.Read)) {
             prompt(node, () -> store.get().sendToList(node.name(), request, client));
         } else {
             prompt(node, () -> driver.invoke(node.name(), request, client));
@@ -427,7 +437,8 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         }
         sent.clear();
         store.ifPresent(all -> all.history.flush());
-        responses.forEach(clients::complete);
+        application.ifPresent(ApplicationClients::flush);
+responses.forEach(clients::complete);
         responses.clear();
     }
 
@@ -466,8 +477,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                 node.gate.disable();
                 node.crashPoint.disarm();
             }
-        }
-
-        workspace.clear(List.copyOf(nodes.keySet()), onDisks);
+        } finally {
+application.ifPresent(ApplicationClients::close);
+}
+workspace.clear(List.copyOf(nodes.keySet()), onDisks);
     }
 }

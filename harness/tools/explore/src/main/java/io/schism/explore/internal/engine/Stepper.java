@@ -219,6 +219,11 @@ public final class Stepper {
         return cluster.store;
     }
 
+    /** Returns the clients of the application, if the episode runs one. */
+    public Optional<ApplicationClients> application() {
+        return cluster.application;
+    }
+
     /** Returns the arguments that a {@code maintain} step can have. */
     public List<String> maintenance() {
         return cluster.servers.maintenance();
@@ -253,10 +258,11 @@ public final class Stepper {
      * Applies a step, and returns it with its recording; empty if it does not apply in the current state. A step that
      * gets stuck returns empty too, but becomes the last line of the episode.
      */
-    public Optional<Line> apply(ScheduleStep step) throws IOException {
+    public Optional<Line> apply(ScheduleStep chosen) throws IOException {
         if (cluster.log.stuck.isPresent()) {
             return Optional.empty();
         }
+        ScheduleStep step = application().map(all -> all.spellOut(chosen)).orElse(chosen);
         cluster.log.beginStep();
         cluster.threads.beginStep(step);
         boolean applied = attempt(() -> perform(step));
@@ -294,9 +300,12 @@ public final class Stepper {
 
     /** Sends a write or a read as a part of the current step, and delivers all messages. */
     Invocation call(StepKind kind, SteppedNode node) throws IOException {
-        ScheduleStep step = ScheduleStep.of(kind, node.name());
+        return call(ScheduleStep.of(kind, node.name()), node);
+    }
+
+    Invocation call(ScheduleStep step, SteppedNode node) throws IOException {
         unrolled.add(step);
-        Invocation call = cluster.invoke(node, cluster.clients.request(step));
+        Invocation call = cluster.invoke(node, cluster.clients.request(step), ApplicationClients.callOf(step));
         drain();
         return call;
     }
@@ -327,7 +336,7 @@ public final class Stepper {
     private boolean dispatch(ScheduleStep step) throws IOException {
         if (step.kind() == StepKind.HEAL) {
 
-            new FinalHeal(this, cluster).run(!step.argument().isEmpty());
+            new FinalHeal(this, cluster, step).run();
 
             return true;
         } else if (step.kind() == StepKind.SETTLE) {
@@ -441,7 +450,7 @@ public final class Stepper {
         Request request = cluster.clients.request(step);
         Optional<Node> newcomer = step.newcomer();
         List<Node> members = step.nodes().subList(0, step.nodes().size() - (newcomer.isPresent() ? 1 : 0));
-        if (!cluster.supports(request)
+        if (!cluster.supports(request) || (application().isPresent() && ApplicationClients.lacksRequest(step))
                 || cluster.clients.openAt(node.name()) >= MAX_OPEN_REQUESTS
                 || newcomer.flatMap(cluster::find).isPresent()
                 || !members.stream().allMatch(this::hasStarted)) {
@@ -458,7 +467,7 @@ public final class Stepper {
             leaving.removalRequested = true;
             leaving.crashPoint.disarm();
         }
-        var unused = cluster.invoke(node, request);
+        var unused = cluster.invoke(node, request, ApplicationClients.callOf(step));
         return true;
     }
 

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
@@ -29,9 +30,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Says what a system or a kind of episode cannot do in the {@code store} workload. */
+/** Says what a system or a kind of episode cannot do in a workload. */
 public final class StoreLimits {
     private StoreLimits() {}
+
+    /** Returns the simplest kind of episode that these servers can run. */
+    public static EpisodeKind usualKind(LockStep.Servers servers) {
+        return new EpisodeKind(servers instanceof ApplicationServers ? EpisodeWorkload.APPLICATION : EpisodeWorkload.LIST_APPEND, servers.needsSharedClock());
+    }
 
     /** Returns the names of the features that no episode on these servers uses. */
     public static List<String> missing(LockStep.Servers servers) {
@@ -58,6 +64,10 @@ public final class StoreLimits {
             throw new UsageException(
                     "these settings rely on bounded clock drift; add clock=shared to the cluster line");
         }
+        if (kind.application() != (servers instanceof ApplicationServers)) {
+            throw new UsageException(kind.application() ? "this system is no application; use another workload"
+               : "an application runs only its own commands; use the workload application");
+        }
         if (kind.store() && servers.storeSupport().isEmpty()) {
             throw new UsageException("this system has no store workload in lock-step; use list-append");
         }
@@ -73,6 +83,10 @@ public final class StoreLimits {
     static Optional<String> problem(LockStep.Servers servers, EpisodeKind kind, ScheduleStep step) {
         if (step.kind() == StepKind.HOLD_SYNC && !step.argument().isEmpty() && servers instanceof EmbeddedServers) {
             return Optional.of("a native server; remove \"state\", since hold-sync holds all syncs of a Java node");
+        } else if (!kind.application() && step.applicationRequest().isPresent()) {
+            return Optional.of("an application; remove the command or query from it");
+        } else if (kind.application() && (step.kind().needsStore() || step.kind() == StepKind.WRITE_LARGE || step.kind() == StepKind.RESTORE)) {
+            return Optional.of("Schism's own state machine; remove it");
         } else if (!step.kind().needsStore()) {
             return Optional.empty();
         } else if (!kind.store()) {

@@ -39,7 +39,7 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
     private final Library library;
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
 
-    private record Source(Class<?> nodeClass, List<Path> classPath, List<String> preempted) {}
+    private record Source(Class<?> nodeClass, ClassLoader fallback, List<Path> classPath, List<String> preempted) {}
 
     /** The class files of a source, each of which is rewritten once for all threads. Thread-safe. */
     private static final class Library {
@@ -49,7 +49,7 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
         final Map<String, Optional<byte[]>> rewritten = new ConcurrentHashMap<>();
 
         Library(Source source) {
-            fallback = source.nodeClass().getClassLoader();
+            fallback = source.fallback();
             List<URL> urls = new ArrayList<>();
             for (Path entry : source.classPath()) {
                 try {
@@ -87,8 +87,13 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
      * @param preempted see {@link io.schism.api.system.EmbeddedServers#preemptedClasses}
      */
     public RewritingLoader(Class<?> nodeClass, List<Path> classPath, List<String> preempted) {
+        this(nodeClass, nodeClass.getClassLoader(), classPath, preempted);
+    }
+
+    /** Creates a loader that reads class files from another loader than that of the node's class. */
+    public RewritingLoader(Class<?> nodeClass, ClassLoader fallback, List<Path> classPath, List<String> preempted) {
         super("lock-step", getPlatformClassLoader());
-        library = LIBRARIES.computeIfAbsent(new Source(nodeClass, classPath, preempted), Library::new);
+        library = LIBRARIES.computeIfAbsent(new Source(nodeClass, fallback, classPath, preempted), Library::new);
     }
 
     CallRewriter rewriter() {

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.run;
+import java.util.stream.Stream;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.Binaries;
@@ -67,7 +68,11 @@ public final class Exploration {
             SearchFocus focus,
             Optional<String> against,
             boolean acceptsOld,
-            Optional<Set<ExtraSteps>> extraSteps) {}
+            Optional<Set<ExtraSteps>> extraSteps) {
+        private Options acceptingOld() {
+            return new Options(voters, timeLimit, shrinkLimit, seed, focus, against, true, extraSteps);
+        }
+    }
 
     /**
      * The result of a search.
@@ -95,7 +100,8 @@ public final class Exploration {
     /** Creates a search. {@code progress} receives one-line messages. */
     public Exploration(LockStepTarget target, Options options, Consumer<String> progress) {
         this.target = target;
-        this.options = options;
+        // The old failures of an application are those of its library.
+this.options = target.application().isPresent() ? options.acceptingOld() : options;
         this.progress = new SearchProgress(progress);
     }
 
@@ -122,17 +128,18 @@ public final class Exploration {
     /**
      * Runs the search. A failure of the harness makes it unknown, unless it has found a violation.
      *
-     * @throws UsageException if the system rejects the options; nothing has been created then
+     * @throws UsageException if the system rejects the options; nothing has been created then. Also if a generator of an
+     *     application throws.
      */
     public Result execute() throws IOException {
-        SettingSpace variants = target.lockStep().lockStepSettings(target.settings());
         EpisodePool pool = new EpisodePool(
                 target.lockStep(),
                 target.program(),
                 target.settings(),
                 Runtime.getRuntime().availableProcessors());
 
-        options.focus().requireSupport(pool.servers(variants.usual()));
+        SettingSpace variants = pool.settingSpace();
+options.focus().requireSupport(pool.servers(variants.usual()));
         Reference reference = selectReference(pool, variants.usual());
         requireExtraSteps(pool, variants.usual());
         LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.usual());
@@ -162,6 +169,10 @@ public final class Exploration {
         } catch (IOException | UsageException | OutOfMemoryError e) {
             // A rejected drawn setting makes the run unknown. After a usage error, a campaign would skip lock-step.
             problem = Optional.of(Heap.exhaustion(e).orElse(String.valueOf(e.getMessage())));
+            if (e instanceof UsageException mistake && target.application().isPresent() && failures.found().isEmpty()) {
+                var unused = conclude(run, failures, problem);
+                throw mistake;
+            }
         }
         return new Result(
                 conclude(run, failures, problem),
@@ -205,6 +216,12 @@ public final class Exploration {
 
     /** Returns the reference that the user named, or else the release that the build derives from; null if there is none. */
     private @Nullable Reference selectReference(EpisodePool pool, Map<String, String> settings) {
+        if (target.application().isPresent()) {
+            if (options.against().isPresent()) {
+                throw new UsageException("an application is compared with a minimal state machine, not with another build; remove --against, and accept known failures with --baseline");
+            }
+            return Reference.controlOf(pool);
+        }
         Map<String, String> tested = pool.describe(settings);
         Function<Optional<String>, Reference> select = program -> new Reference(
                 target.lockStep(), program, settings, target.settings().isEmpty() ? tested : Map.of());
@@ -253,14 +270,15 @@ public final class Exploration {
         Optional<String> doubt = problem.or(() -> missingReference)
                 .or(() -> failures.unconfirmed().stream().findFirst())
                 .or(() -> failures.listing().flatMap(FailureListing::doubt))
-                .or(failures.inconclusive()::doubt)
+                .or(failures.inconclusive()::doubt).or(this::neverSucceeded)
                 .or(() -> sought.map(
                         guarantee -> "the search looked only for violations of " + guarantee + ", and found none"))
                 .or(() -> progress.stopped()
                         ? Optional.of("the search was stopped before its time limit")
                         : Optional.empty());
         InconclusiveEpisodes.Summary inconclusive = failures.inconclusive().summary();
-        String summary = "no " + (accepted.isEmpty() && !hasOld ? "" : "new ") + "violation in "
+        boolean isApplication = target.application().isPresent();
+String summary = "no " + (accepted.isEmpty() && (!hasOld || isApplication) ? "" : "new ") + "violation " + (isApplication ? "by the application " : "") + "in "
                 + Formats.count(totals.episodes(), "episode") + ", " + Formats.count(totals.steps(), "step") + " and "
                 + Formats.count(totals.elections(), "election")
                 + (inconclusive.episodes() == 0
@@ -282,6 +300,17 @@ public final class Exploration {
                         inconclusive,
                         totals.cases(),
                         accepted));
+    }
+
+    /** Names the commands and queries of an application that no episode has tested. */
+    private Optional<String> neverSucceeded() {
+        Map<String, Long> successes = progress.totals().successes();
+        List<String> names = target.application().stream()
+                .flatMap(application -> Stream.concat(application.commandNames().stream(), application.queryNames().stream()))
+                .filter(name -> successes.getOrDefault(name, 0L) == 0)
+                .toList();
+        return names.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", names) + " never succeeded in "
+            + Formats.count(progress.totals().episodes(), "episode") + "; generate requests that the state machine accepts, or search for longer");
     }
 
     /** The details of the result {@code search}. */

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.run;
+import io.schism.explore.internal.compare.Attribution;
 
 import io.schism.api.system.SettingSpace;
 import io.schism.checkers.Verdict;
@@ -96,7 +97,7 @@ final class FailureSearch {
     /** Searches for a new failure. An old one must not hide it, so it ends no search. */
     void searchAgainst(Reference reference, RandomSearch search, SettingSpace variants) throws IOException {
         reference.open(options.voters().orElse(3));
-        if (options.acceptsOld() && !reference.build().unchanged()) {
+        if (options.acceptsOld() && !reference.build().unchanged() && !reference.isControl()) {
             // Some servers log such errors routinely, so only a difference between two builds counts.
             search.checkLogs();
         }
@@ -124,7 +125,8 @@ final class FailureSearch {
             // Kept first, so that the failure stands even if the reference breaks now.
             found = Optional.of(
                     new Investigation(run, failure.hit(), failure.originalSteps(), failure.comparison(), List.of()));
-            List<Occurrence> old = reference.violationsIn(failure.hit().episode());
+            Episode episode = failure.hit().episode();
+List<Occurrence> old = reference.isControl() ? List.copyOf(Attribution.of(episode, reference, catalog).ofLibrary().keySet()) : reference.violationsIn(episode);
             investigate(failure.hit(), failure.originalSteps(), failure.comparison(), old, search);
         } else if (!reference.intact()) {
             throw new IOException("the reference was replaced during the search; run it again");

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.run;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SettingSpace;
@@ -107,7 +108,7 @@ public final class GuidedSearch {
                 .filter(family -> clues.faults().stream().anyMatch(fault -> fault.is(family)))
                 .flatMap(family -> stepsLike(family).stream())
                 .collect(Collectors.toSet());
-        return new SearchFocus(requests.isEmpty() ? Optional.empty() : Optional.of(EpisodeKind.STORE), requests, steps);
+        return new SearchFocus(requests.isEmpty() ? Optional.empty() : Optional.of(EpisodeWorkload.STORE), requests, steps);
     }
 
     /** Every episode has partitions, delays and lost messages. */

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.run;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -92,14 +93,18 @@ final class LockStepRun {
         directory = RunStore.at(target.runs()).create(info);
     }
 
-    /** Stores the test that repeats a search. */
+    Path path() {
+return directory.path();
+}
+
+/** Stores the test that repeats a search. */
     void storeTest(Exploration.Options search) {
         directory.writeTest(info.test()
                 .with(TestKey.SYSTEM, info.system())
                 .withOptional(TestKey.NODES, search.voters().stream().boxed().findFirst())
                 .with(TestKey.TIME_LIMIT, search.timeLimit())
                 .with(TestKey.SEED, search.seed())
-                .withOptional(TestKey.WORKLOAD, search.focus().workload())
+                .withOptional(TestKey.WORKLOAD, search.focus().workload().map(EpisodeWorkload::id))
                 .withOptional(TestKey.AGAINST, search.against())
                 .resolvedAgainst(Path.of("")));
     }

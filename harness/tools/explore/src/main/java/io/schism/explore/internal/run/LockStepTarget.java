@@ -1,4 +1,6 @@
 package io.schism.explore.internal.run;
+import io.schism.api.application.Application;
+import io.schism.api.spi.application.ApplicationProvider;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
@@ -29,6 +31,11 @@ public record LockStepTarget(
         List<String> commandLine) {
     LockStep lockStep() {
         return (LockStep) system;
+    }
+
+    /** Returns the user's application, if that is what the system runs. */
+    public Optional<Application<?>> application() {
+        return system instanceof ApplicationProvider provider ? Optional.of(provider.application()) : Optional.empty();
     }
 
     /** Returns other settings, overridden by the user's. */

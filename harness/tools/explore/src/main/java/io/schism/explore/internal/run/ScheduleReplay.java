@@ -1,4 +1,9 @@
 package io.schism.explore.internal.run;
+import java.util.Set;
+import io.schism.explore.internal.compare.Attribution;
+import java.util.stream.Collectors;
+
+import io.schism.explore.internal.compare.Reference;
 
 import io.schism.api.bugs.KnownBugs;
 import io.schism.checkers.Anomaly;
@@ -98,13 +103,25 @@ public final class ScheduleReplay {
             LockStepRun run = new LockStepRun(target, "replay", 0, pool, settings);
             Optional<Played> played = Optional.empty();
             Optional<String> problem = Optional.empty();
-            try {
-                pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
+            List<Occurrence> old = new ArrayList<>(schedule.old());
+try { pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
                 played = Optional.of(play(pool, shape));
+old.addAll(ofLibrary(pool, played.get().episode()));
             } catch (IOException e) {
                 problem = Optional.of(String.valueOf(e.getMessage()));
             }
-            return conclude(run, played, problem);
+            return conclude(run, played, old, problem);
+        }
+    }
+
+    /** Returns the violations in an application's episode that are those of its library. */
+    private Set<Occurrence> ofLibrary(EpisodePool pool, Episode episode) throws IOException {
+        if (pool.application().isEmpty() || episode.violations().isEmpty()) {
+            return Set.of();
+        }
+        try (Reference control = Reference.controlOf(pool)) {
+            control.open(episode.shape().voters());
+            return Attribution.of(episode, control, new Catalog(target.system(), pool, control)).ofLibrary().keySet();
         }
     }
 
@@ -132,7 +149,7 @@ public final class ScheduleReplay {
                         + reaction + "\"");
     }
 
-    private Result conclude(LockStepRun run, Optional<Played> played, Optional<String> problem) throws IOException {
+    private Result conclude(LockStepRun run, Optional<Played> played, List<Occurrence> old, Optional<String> problem) throws IOException {
 
         Optional<Episode> episode = played.map(Played::episode);
         Optional<Divergence> divergence = played.flatMap(Played::divergence);
@@ -148,14 +165,17 @@ public final class ScheduleReplay {
         if (result.verdict() == Verdict.VALID) {
             result = result.withReason("no violation; " + recording.reason());
         } else if (result.verdict() == Verdict.INVALID
-                && episode.filter(shown -> schedule.old().containsAll(shown.violations()))
+                && episode.filter(shown -> old.containsAll(shown.violations()))
                         .isPresent()) {
-            result = result.withReason("only violations that the schedule lists as old; " + recording.reason());
+            String excused = target.application().isPresent()
+  ? "of the library (" + episode.orElseThrow().failures().stream().map(failure -> failure.anomaly().id()).collect(Collectors.joining(", ")) + ")"
+  : "that the schedule lists as old";
+ result = result.withReason("only violations " + excused + "; " + recording.reason());
         } else if (result.verdict() == recording.verdict()) {
             result = result.withReason(recording.reason());
         }
         RunOutcome outcome =
-                run.conclude(episode, result, List.of(TIME_NOTE), LockStepRun.reproduced(episode, schedule.old()));
+                run.conclude(episode, result, List.of(TIME_NOTE), LockStepRun.reproduced(episode, old));
         Optional<Hit> failure = episode.flatMap(
                 shown -> failureToDescribe(shown, outcome.verdict().rejected()));
         Map<String, String> build = outcome.record().info().versions();

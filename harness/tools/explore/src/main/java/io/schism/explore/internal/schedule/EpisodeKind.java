@@ -3,21 +3,19 @@ package io.schism.explore.internal.schedule;
 /**
  * What the clients of an episode send, and how its clocks relate. Immutable.
  *
- * @param store whether it runs the {@code store} workload instead of {@code list-append}
  * @param sharedClock whether all nodes follow one clock, instead of clocks that drift without bound
  */
-public record EpisodeKind(boolean store, boolean sharedClock) {
-    /** The name of the workload that appends to one list. */
-    public static final String LIST_APPEND = "list-append";
-
-    /** The name of the workload with transactions, watches and leases. */
-    public static final String STORE = "store";
-
+public record EpisodeKind(EpisodeWorkload workload, boolean sharedClock) {
     /** The kind of a schedule that names none. */
-    public static final EpisodeKind DEFAULT = new EpisodeKind(false, false);
+    public static final EpisodeKind DEFAULT = new EpisodeKind(EpisodeWorkload.LIST_APPEND, false);
 
-    /** Returns the name of the workload. */
-    public String workload() {
-        return store ? STORE : LIST_APPEND;
+    /** Returns whether the workload is {@code store}. */
+    public boolean store() {
+        return workload == EpisodeWorkload.STORE;
+    }
+
+    /** Returns whether the nodes run a user's state machine. */
+    public boolean application() {
+        return workload == EpisodeWorkload.APPLICATION;
     }
 }

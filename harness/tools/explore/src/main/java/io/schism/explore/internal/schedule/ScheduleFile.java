@@ -32,7 +32,7 @@ public record ScheduleFile(
     private static final Pattern SYSTEM = Pattern.compile("system +([\\w.-]+)");
     private static final Pattern CLUSTER =
             Pattern.compile("cluster +voters=(\\d{1,3})(?: +learners=(\\d{1,3}))?(?: +disks=(on|off))?"
-                    + "(?: +workload=(store|list-append))?(?: +clock=(shared|independent))?");
+                    + "(?: +workload=(store|list-append|application))?(?: +clock=(shared|independent))?");
     private static final Pattern VIOLATION = Pattern.compile("(?:old|shows) +(\\d{1,6}) +(.+)");
     private static final Pattern SETTING = Pattern.compile("set +([\\w.-]+)=(.*)");
 
@@ -71,7 +71,7 @@ public record ScheduleFile(
         comments.stream().flatMap(String::lines).forEach(comment -> text.add("# " + comment));
         text.add("system " + system);
         text.add("cluster voters=" + shape.voters() + " learners=" + shape.learners() + " disks="
-                + (shape.disks() ? "on" : "off") + (shape.kind().store() ? " workload=store" : "")
+                + (shape.disks() ? "on" : "off") + (shape.kind().workload() == EpisodeWorkload.LIST_APPEND ? "" : " workload=" + shape.kind().workload().id())
                 + (shape.kind().sharedClock() ? " clock=shared" : ""));
         shape.settings().forEach((name, value) -> text.add("set " + name + "=" + value));
         old.forEach(violation -> text.add("old " + violation.step() + " " + violation.anomaly()));
@@ -173,7 +173,7 @@ public record ScheduleFile(
                             "on".equals(shape.group(3)),
                             Map.of(),
                             new EpisodeKind(
-                                    EpisodeKind.STORE.equals(shape.group(4)), "shared".equals(shape.group(5)))));
+                                    shape.group(4) == null ? EpisodeWorkload.LIST_APPEND : EpisodeWorkload.named(shape.group(4)), "shared".equals(shape.group(5)))));
                 }
                 case "old" -> old.add(occurrence(header(VIOLATION, line, true, "old STEP ANOMALY")));
                 case "shows" ->

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.schedule;
+import io.schism.api.application.ApplicationRequest;
 
 import io.schism.checkers.UsageException;
 import io.schism.checkers.store.StoreRequest;
@@ -62,7 +63,7 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
             if (!kind.accepts(step.argument())) {
                 throw new UsageException(kind.id() + " has the form " + step.with(kind.example()));
             }
-            return step.request().map(RequestText::format).map(step::with).orElse(step);
+            return step.request().map(RequestText::format).or(() -> step.applicationRequest().map(CommandText::format)).map(step::with).orElse(step);
         }
         Matcher delivery = DELIVERY.matcher(String.join(" ", words));
         if (!delivery.matches()) {
@@ -97,6 +98,11 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
         return kind == StepKind.REQUEST || kind == StepKind.RETRY
                 ? Optional.of(RequestText.parse(argument))
                 : Optional.empty();
+    }
+
+    /** Returns the command or query of an application that this step spells out, if it does. */
+    public Optional<ApplicationRequest> applicationRequest() {
+        return CommandText.parse(argument);
     }
 
     /** Returns the first word of the argument. */

@@ -21,14 +21,14 @@ public enum StepKind {
     TIMEOUT(1),
     /** Advances A's clock by more than an election timeout at once. */
     PAUSE(1),
-    /** Asks A to append a new number to the list. */
-    WRITE(1),
+    /** Asks A to append a new number to the list, or sends it a command of an application; see {@link CommandText}. */
+ WRITE(1, CommandText.OPTIONAL, CommandText.EXAMPLE),
     /** Like {@link #WRITE}, with an entry that fills a message. */
     WRITE_LARGE(1),
     /** Asks A for a linearizable read. */
-    READ(1),
+    READ(1, CommandText.OPTIONAL, CommandText.EXAMPLE),
     /** Asks A for its own state. */
-    READ_LOCAL(1),
+    READ_LOCAL(1, CommandText.OPTIONAL, CommandText.EXAMPLE),
     /** Sends A a store request or opens a watch; see {@link RequestText}. */
     REQUEST(1, "[a-z-]+ \\{.*\\}", "get {\"key\":\"k00\"}"),
     /** Sends A another attempt of an earlier write. */
@@ -92,9 +92,9 @@ public enum StepKind {
     SETTLE(0),
     /**
      * Drops all waiting messages, then runs all nodes fairly until each has served a new write. With {@code campaign}, each
-     * new voter must then start an election.
+     * new voter must then start an election. For an application, the argument is the command to write.
      */
-    HEAL(0, "(campaign)?", "campaign");
+    HEAL(0, "campaign|" + CommandText.OPTIONAL, "campaign");
 
     private final int nodes;
 

@@ -1,4 +1,6 @@
 package io.schism.explore.internal.search;
+import io.schism.api.application.Application;
+import io.schism.explore.internal.engine.SteppedApplication;
 
 import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.EmbeddedServers;
@@ -64,7 +66,7 @@ public final class EpisodePool implements AutoCloseable {
      */
     public EpisodePool(LockStep system, Optional<String> program, Map<String, String> overrides, int size) {
         this.overrides = Map.copyOf(overrides);
-        this.system = system;
+        this.system = SteppedApplication.wrap(system);
         this.program = program;
         this.size = size;
         threads = Executors.newFixedThreadPool(size, DaemonThread.named("schism-episode"));
@@ -75,8 +77,18 @@ public final class EpisodePool implements AutoCloseable {
         this(system, program, Map.of(), size);
     }
 
+    /** Returns the application that the nodes run, unless they run Schism's own state machine. */
+    public Optional<Application<?>> application() {
+        return system instanceof SteppedApplication stepped ? Optional.of(stepped.application()) : Optional.empty();
+    }
+
+    /** Returns a new pool of one thread for the control of the {@link #application}, with the same library and settings. */
+    public EpisodePool control() {
+        return new EpisodePool(((SteppedApplication) system).control(), program, overrides, 1);
+    }
+
     /** Returns the settings that episodes draw from. */
-    SettingSpace settingSpace() {
+    public SettingSpace settingSpace() {
         return system.lockStepSettings(overrides);
     }
 
@@ -257,7 +269,9 @@ public final class EpisodePool implements AutoCloseable {
                 throw new IOException(Heap.exhaustion(e).orElse(e.getMessage()), e);
             } else if (e.getCause() instanceof IOException failure) {
                 throw failure;
-            }
+} else if (e.getCause() instanceof UsageException mistake) {
+throw mistake;
+}
             throw new CompletionException(e.getCause());
         }
     }

@@ -51,7 +51,7 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
         this.cluster = cluster;
         this.random = random;
         network = new RandomNetwork(cluster.messages(), random);
-        weights = new StepWeights(random);
+        weights = new StepWeights(random, cluster.shape().kind());
         crashesOnChange = weights.includes(StepKind.CRASH) ? oneOf(0.01, 0.03, 0.1) : 0;
         requestsOnElection = oneOf(0.1, 0.5);
         readsOnCommit = oneOf(0, 0, 0.5);
@@ -68,12 +68,8 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
     /** Applies random steps until the episode has the given length, and then heals the cluster. */
     static void play(Stepper cluster, RandomGenerator random, int length, Set<ExtraSteps> extras, SearchFocus focus)
             throws IOException {
-        Policy policy =
-                switch (random.nextInt(4)) {
-                    case 0 -> new SingleSteps(cluster, random, extras);
-                    case 1 -> new WholeOperations(cluster, random, extras);
-                    default -> new Rounds(cluster, random, extras);
-                };
+        cluster.application().ifPresent(application -> application.seed(random.nextLong()));
+Policy policy = draw(cluster, random, extras);
         policy.weights.include(focus.steps());
         Optional<StoreTraffic> traffic =
                 cluster.store().map(store -> new StoreTraffic(policy, cluster, store, focus.requests()));
@@ -85,6 +81,21 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
             policy.next();
         }
         policy.finish();
+    }
+
+    private static Policy draw(Stepper cluster, RandomGenerator random, Set<ExtraSteps> extras) {
+        if (cluster.application().isPresent()) {
+            return switch (random.nextInt(6)) {
+                case 0 -> new SingleSteps(cluster, random, extras);
+                case 1 -> new Rounds(cluster, random, extras);
+                default -> new ApplicationOperations(cluster, random, extras);
+            };
+        }
+        return switch (random.nextInt(4)) {
+            case 0 -> new SingleSteps(cluster, random, extras);
+            case 1 -> new WholeOperations(cluster, random, extras);
+            default -> new Rounds(cluster, random, extras);
+        };
     }
 
     /** A check can repair what the next would find, and takes time, so an episode has only some of them. */
@@ -100,6 +111,18 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
         }
         boolean grown = cluster.nodeCount() > cluster.shape().voters();
         cluster.apply(ScheduleStep.of(StepKind.HEAL).with(grown ? "campaign" : ""));
+        if (cluster.application().isPresent()) {
+            queryAll();
+        }
+    }
+
+    /** Sends every running node queries of the application, which show state that is not in its fields. */
+    final void queryAll() throws IOException {
+        for (SteppedNode node : cluster.running()) {
+            do {
+                cluster.apply(ScheduleStep.of(StepKind.READ_LOCAL, node.name()));
+            } while (chance(0.5));
+        }
     }
 
     /** Restarts every node before any can help another, and reads before the next write. */

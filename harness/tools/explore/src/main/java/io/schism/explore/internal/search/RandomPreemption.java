@@ -28,7 +28,10 @@ final class RandomPreemption {
     /** After this many visits, the probability has halved. */
     private static final int FREQUENT = 2;
 
-    private static final List<StepKind> PROMPTS =
+    /** A state machine has far fewer sites than a library. */
+private static final int APPLICATION_FACTOR = 5;
+
+private static final List<StepKind> PROMPTS =
             List.of(StepKind.TIMEOUT, StepKind.TIMEOUT, StepKind.WRITE, StepKind.READ, StepKind.TICK);
 
     private final Policy policy;
@@ -48,8 +51,9 @@ final class RandomPreemption {
         this.cluster = cluster;
         double rate = extras.contains(ExtraSteps.PREEMPTION) ? policy.oneOf(0, 0.02, 0.06) : 0;
         if (rate > 0) {
+double scaled = cluster.application().isPresent() ? APPLICATION_FACTOR * rate : rate;
             long seed = policy.random.nextLong();
-            cluster.parkWhere(node -> chooser(node.state().role(), seed, rate));
+            cluster.parkWhere(node -> chooser(node.state().role(), seed, scaled));
         }
     }
 

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.search;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
@@ -112,7 +113,7 @@ public final class ScheduleShrinker {
     private List<ShrinkTrial> simplerClusters() {
         ClusterShape shape = current.shape();
         List<ShrinkTrial> trials = new ArrayList<>();
-        if (shape.kind().store()) {
+        if (shape.kind().workload() != EpisodeWorkload.LIST_APPEND) {
             trials.add(current.onOneNode());
         }
         trials.add(current.replacing(StepKind.WRITE_LARGE, StepKind.WRITE));

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.search;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import io.schism.api.system.LockStep;
 import io.schism.checkers.UsageException;
@@ -19,37 +20,31 @@ import java.util.random.RandomGenerator;
  * @param requests the families of store requests to send most often
  * @param steps the kinds of step that every episode takes
  */
-public record SearchFocus(Optional<String> workload, Set<Family> requests, Set<StepKind> steps) {
+public record SearchFocus(Optional<EpisodeWorkload> workload, Set<Family> requests, Set<StepKind> steps) {
     /** The default mix. */
     public static final SearchFocus NONE = of(Optional.empty());
 
-    /** Throws a {@link UsageException} if lock-step has no such workload. */
     public SearchFocus {
-        if (!workload.stream().allMatch(Set.of(EpisodeKind.STORE, EpisodeKind.LIST_APPEND)::contains)) {
-            throw new UsageException("--workload " + workload.orElseThrow()
-                    + " does not run in lock-step; use store or list-append, or schism test");
-        }
-        requests = Set.copyOf(requests);
+ requests = Set.copyOf(requests);
         steps = Set.copyOf(steps);
     }
 
-    /** Returns the mix of one workload, or of all. */
+    /** Returns the mix of one workload, or of all. Throws a {@link UsageException} if lock-step has no such workload. */
     public static SearchFocus of(Optional<String> workload) {
-        return new SearchFocus(workload, Set.of(), Set.of());
+        return new SearchFocus(workload.map(EpisodeWorkload::named), Set.of(), Set.of());
     }
 
     /** Throws a {@link UsageException} if the servers lack the workload. */
     public void requireSupport(LockStep.Servers servers) {
-        StoreLimits.require(servers, new EpisodeKind(workload.equals(Optional.of(EpisodeKind.STORE)), true), List.of());
+        workload.ifPresent(named -> StoreLimits.require(servers, new EpisodeKind(named, true), List.of()));
     }
 
     /** Independent clocks allow more orders of timeouts, so an episode shares one only for the sake of leases. */
     EpisodeKind draw(LockStep.Servers servers, RandomGenerator random) {
         boolean store = servers.storeSupport().isPresent()
-                && workload.map(EpisodeKind.STORE::equals).orElseGet(() -> random.nextInt(3) == 0);
+                && workload.map(EpisodeWorkload.STORE::equals).orElseGet(() -> random.nextInt(3) == 0);
         boolean leases = store && servers.storeSupport().orElseThrow().has(LeaseStore.class);
-        return new EpisodeKind(
-                store,
+        return new EpisodeKind(store ? EpisodeWorkload.STORE : StoreLimits.usualKind(servers).workload(),
                 servers.needsSharedClock() || (leases && (requests.contains(Family.LEASE) || random.nextInt(4) > 0)));
     }
 }

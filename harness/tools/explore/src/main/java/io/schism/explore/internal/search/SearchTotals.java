@@ -1,4 +1,8 @@
 package io.schism.explore.internal.search;
+import io.schism.api.spi.application.ApplicationChecker;
+import io.schism.api.spi.application.ReplicaEvent;
+import io.schism.checkers.history.Operation;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -16,8 +20,10 @@ public final class SearchTotals {
     private final Map<StepKind, Long> steps = new EnumMap<>(StepKind.class);
     private final Map<String, Long> cases = new LinkedHashMap<>();
 
-    private final Map<String, Long> storeCases = new TreeMap<>();
-    private long episodes;
+    private final Map<String, Long> workloadCases = new TreeMap<>();
+    private final Map<String, Long> successes = new TreeMap<>();
+private long installs;
+private long episodes;
     private long elections;
     private long shutdowns;
     private long unsettled;
@@ -31,18 +37,21 @@ public final class SearchTotals {
     public synchronized void add(Episode episode) {
         episodes++;
         sharedClockEpisodes += episode.shape().kind().sharedClock() ? 1 : 0;
-        if (episode.shape().kind().store()) {
-            storeEpisodes++;
+        storeEpisodes += episode.shape().kind().store() ? 1 : 0;
+if (episode.shape().kind().workload() != EpisodeWorkload.LIST_APPEND) {
             episode.result().parts().stream()
                     .filter(part -> !part.checker().equals(ProtocolReport.NAME))
                     .flatMap(part -> part.allGuarantees().stream())
                     .filter(Guarantee::tested)
-                    .forEach(guarantee -> storeCases.merge(guarantee.id(), guarantee.checked(), Long::sum));
+                    .forEach(guarantee -> workloadCases.merge(guarantee.id(), guarantee.checked(), Long::sum));
         }
         elections += episode.elections();
         shutdowns += episode.shutdowns();
         unsettled += episode.unsettled();
         operations += episode.history().invocations();
+        if (episode.shape().kind().application()) {
+            addApplication(episode);
+        }
         episode.counts().forEach((kind, count) -> steps.merge(kind, count, Long::sum));
         ProtocolReport protocol = episode.protocol();
         protocol.cases().forEach((rule, count) -> cases.merge(rule, count, Long::sum));
@@ -51,6 +60,30 @@ public final class SearchTotals {
             partlyChecked++;
             firstGap = firstGap.or(() -> protocol.notChecked().stream().findFirst());
         }
+    }
+
+    private void addApplication(Episode episode) {
+        episode.result().parts().stream()
+                .filter(part -> part.checker().equals(ApplicationChecker.NAME))
+                .flatMap(part -> part.details(ApplicationChecker.Successes.class).stream())
+                .forEach(details -> details.successes().forEach((name, count) -> successes.merge(name, count, Long::sum)));
+        for (Operation operation : episode.history().operations()) {
+            if (operation.f().equals(ReplicaEvent.OBSERVE) && operation.type() == Operation.Type.OK) {
+                // An observation is no request of a client.
+                operations--;
+                installs += ReplicaEvent.fromJson(operation.value()).stream().filter(event -> event instanceof ReplicaEvent.Restored restored && restored.installed()).count();
+            }
+        }
+    }
+
+    /** Returns how often each command and query of an application succeeded, by name. */
+    public synchronized Map<String, Long> successes() {
+        return new TreeMap<>(successes);
+    }
+
+    /** Returns how often a running state machine of an application installed a snapshot. */
+    public synchronized long installs() {
+        return installs;
     }
 
     /** Returns the number of episodes. */
@@ -68,9 +101,9 @@ public final class SearchTotals {
         return sharedClockEpisodes;
     }
 
-    /** Returns how often each guarantee of the store was checked, by id, if it ever was. */
-    public synchronized Map<String, Long> storeCases() {
-        return new TreeMap<>(storeCases);
+    /** Returns how often each guarantee of the store or the application was checked, by id, if it ever was. */
+    public synchronized Map<String, Long> workloadCases() {
+        return new TreeMap<>(workloadCases);
     }
 
     /** Returns the number of steps, including those within {@code heal}. */

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.search;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
@@ -71,7 +72,7 @@ final class StoreTraffic {
                 .capabilities(store.support().capabilities())
                 .extras(store.support().features())
                 .build();
-        requests = ((RequestSource.Factory) Workloads.named(EpisodeKind.STORE))
+        requests = ((RequestSource.Factory) Workloads.named(EpisodeWorkload.STORE.id()))
                 .requests(options, cluster.length() == 0 ? 1 : FIRST_OF_CONTINUATION, sharedClock);
         Family main = sharedClock && policy.chance(0.6)
                 ? Family.LEASE

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  * between. The other policies interrupt so much that their clusters rarely get a long log, a series of membership changes,
  * or the files that recovery has to cope with.
  */
-final class WholeOperations extends Policy {
+sealed class WholeOperations extends Policy permits ApplicationOperations {
     private static final int MAX_DELIVERIES = 40;
     private static final int MAX_REPEATS = 12;
 
@@ -80,7 +80,7 @@ final class WholeOperations extends Policy {
         }
     }
 
-    private void elect() throws IOException {
+    final void elect() throws IOException {
         SteppedNode candidate = drawNode(StepKind.TIMEOUT);
         if (!hasCandidate() || chance(0.3)) {
             network.isolate(Set.of());
@@ -91,7 +91,7 @@ final class WholeOperations extends Policy {
     }
 
     /** A tick lets a node write its state, and a snapshot keeps it from replaying the log that would repair that state. */
-    private void restart() throws IOException {
+    final void restart() throws IOException {
         StepKind kind = anyOf(RESTARTS);
         for (SteppedNode node : chance(0.25) ? cluster.running() : List.of(anyOf(cluster.runningOrAll()))) {
             for (StepKind preparation : List.of(StepKind.TICK, StepKind.COMPACT)) {
@@ -105,12 +105,12 @@ final class WholeOperations extends Policy {
         }
     }
 
-    private void heartbeat() throws IOException {
+    final void heartbeat() throws IOException {
         apply(StepKind.TICK, anyNode(1, SteppedNode::leads).name());
         flow();
     }
 
-    private void flow() throws IOException {
+    final void flow() throws IOException {
         for (int i = chance(haste) ? random.nextInt(8) : MAX_DELIVERIES; i > 0 && !cluster.ended(); i--) {
             List<Held> heads = network.deliverable();
             if (heads.isEmpty()) {

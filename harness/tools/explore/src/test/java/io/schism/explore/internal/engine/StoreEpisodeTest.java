@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -129,7 +130,7 @@ class StoreEpisodeTest {
     void rejectsAStepThatItCannotPlay(boolean store, String step, String hint) {
         LockStep.Servers servers = new LeasedStore().lockStep(SystemOptions.local(Map.of(), Optional.empty()));
 
-        assertThatThrownBy(() -> StoreLimits.require(servers, new EpisodeKind(store, false), steps(step)))
+        assertThatThrownBy(() -> StoreLimits.require(servers, new EpisodeKind(store ? EpisodeWorkload.STORE : EpisodeWorkload.LIST_APPEND, false), steps(step)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(hint);
     }
@@ -147,7 +148,7 @@ class StoreEpisodeTest {
     private static Episode play(EpisodePool pool, String flaw, String steps) throws IOException {
         pool.open(Optional.empty());
         return pool.run(
-                        new ClusterShape(1, 0, false, Map.of("flaw", flaw), new EpisodeKind(true, true)),
+                        new ClusterShape(1, 0, false, Map.of("flaw", flaw), new EpisodeKind(EpisodeWorkload.STORE, true)),
                         Stepper.Script.of(steps(steps)),
                         () -> true)
                 .orElseThrow();

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.search;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,7 +33,7 @@ class PolicyTest {
             }
             policy.apply(StepKind.READ, ClusterShape.node(1));
         };
-        EpisodeKind register = new EpisodeKind(false, false);
+        EpisodeKind register = new EpisodeKind(EpisodeWorkload.LIST_APPEND, false);
 
         assertThat(anomalies(new ToyStore(), register, "amnesia", operate)).isNotEmpty();
         assertThat(anomalies(new ToyStore(), register, "none", operate)).isEmpty();
@@ -44,7 +45,7 @@ class PolicyTest {
             new LeaseHolder(policy).run();
             policy.cluster.apply(ScheduleStep.of(StepKind.SETTLE));
         };
-        EpisodeKind leases = new EpisodeKind(true, true);
+        EpisodeKind leases = new EpisodeKind(EpisodeWorkload.STORE, true);
 
         assertThat(anomalies(new LeasedStore(), leases, "unrenewed", hold)).contains("lease-expired-early");
         assertThat(anomalies(new LeasedStore(), leases, "none", hold)).isEmpty();

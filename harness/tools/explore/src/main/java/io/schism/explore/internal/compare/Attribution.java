@@ -1,0 +1,52 @@
+package io.schism.explore.internal.compare;
+import io.schism.api.spi.application.ApplicationChecker;
+import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import java.util.List;
+import java.util.Map;
+import io.schism.explore.internal.engine.Episode;
+import java.io.IOException;
+import io.schism.checkers.SystemFailure;
+import java.util.Optional;
+import io.schism.results.ReferenceEvidence;
+
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.explore.internal.schedule.Occurrence;
+
+/**
+ * Divides the violations in an application's episode between the application and its library, after playing the same steps
+ * on the {@linkplain Reference#controlOf control}. Any other violation, such as a stall that the control lacks, needs the
+ * trials of a {@link BuildComparison}.
+ *
+ * @param ofLibrary the library's violations, each with the evidence for that
+ */
+public record Attribution(List<Occurrence> ofApplication, Map<Occurrence, ReferenceEvidence> ofLibrary) {
+    /** Attributes the violations of an episode, using an open control. */
+    public static Attribution of(Episode episode, Reference control, Catalog catalog) throws IOException {
+        Reference.Outcome replay = control.replay(episode);
+        boolean sameReactions = replay.episode().lines().equals(episode.lines());
+        List<Occurrence> ofApplication = new ArrayList<>();
+        Map<Occurrence, ReferenceEvidence> ofLibrary = new LinkedHashMap<>();
+        for (Occurrence violation : episode.violations()) {
+            Hit hit = Hit.of(episode, violation);
+            if (replay.violations().contains(violation)) {
+                ofLibrary.put(violation, new ReferenceEvidence.Reproduced());
+            } else if (blamesApplication(violation.anomaly())) {
+                ofApplication.add(violation);
+            } else if (hit.failure().checker().equals(ProtocolReport.NAME)) {
+                ofLibrary.put(violation, new ReferenceEvidence.SameBuild());
+            } else if (!sameReactions && catalog.symptomOf(hit).explained()) {
+                // A known bug is no excuse if the control went through the same states without it.
+                ofLibrary.put(violation, new ReferenceEvidence.KnownInReference());
+            }
+        }
+        return new Attribution(ofApplication, ofLibrary);
+    }
+
+    /** Threads are parked only in the application's code, so the control cannot repeat the steps to a deadlock. */
+    private static boolean blamesApplication(Anomaly anomaly) {
+        return ApplicationChecker.blamesApplication(anomaly) || anomaly.systemFailure().equals(Optional.of(SystemFailure.DEADLOCK));
+    }
+}

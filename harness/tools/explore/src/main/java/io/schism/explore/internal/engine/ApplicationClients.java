@@ -1,0 +1,198 @@
+package io.schism.explore.internal.engine;
+import io.schism.api.spi.application.ApplicationChecker;
+import java.util.HashMap;
+import java.util.random.RandomGenerator;
+import java.util.TreeMap;
+import java.util.LinkedHashMap;
+import java.util.SplittableRandom;
+import io.schism.checkers.history.ErrorKind;
+import java.util.List;
+import io.schism.workloads.client.StoreException;
+import io.schism.nemesis.control.Node;
+import io.schism.api.spi.application.ReplicaEvent;
+import java.util.Objects;
+import io.schism.explore.internal.schedule.CommandText;
+import java.util.Optional;
+import io.schism.api.system.LockStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.api.spi.application.ApplicationReply;
+import io.schism.statemachine.Route;
+import io.schism.checkers.history.History;
+import java.util.ArrayList;
+import java.util.NavigableSet;
+import io.schism.api.spi.application.ApplicationCall;
+import io.schism.api.application.Application;
+import java.util.function.Consumer;
+import io.schism.api.spi.application.LogFollower;
+import java.util.Map;
+import java.util.TreeSet;
+import io.schism.checkers.history.Operation;
+import org.jspecify.annotations.Nullable;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.results.RecordedCall;
+import io.schism.checkers.Checker;
+
+import io.schism.workloads.client.Outcome;
+import io.schism.api.system.LockStep.Response;
+import io.schism.explore.internal.engine.SteppedClients.Invocation;
+
+/** The history of an application's episode: its commands and queries, and what its nodes have recorded. Not thread-safe. */
+public final class ApplicationClients implements AutoCloseable {
+    /** The process that observes the nodes. Each call has one of its own after it. */
+    private static final int OBSERVER = 0;
+
+    private static final Map<StepKind, Route> ROUTES = Map.of(StepKind.WRITE, Route.WRITE, StepKind.HEAL, Route.WRITE, StepKind.READ, Route.READ, StepKind.READ_LOCAL, Route.LOCAL);
+
+    private final Application<?> application;
+    private final EpisodeLog log;
+    private final LogFollower<?> follower;
+    private final List<Operation> operations = new ArrayList<>();
+    private final Map<Node, List<ReplicaEvent>> events = new TreeMap<>();
+
+    /** The open calls, each with its outcome once that has arrived. */
+    private final Map<Invocation, Optional<Outcome>> open = new LinkedHashMap<>();
+
+    private final NavigableSet<Long> commandIndexes = new TreeSet<>();
+    private final Map<Node, Long> appliedIndexes = new HashMap<>();
+
+    /** The calls of the episode that this one {@linkplain #rejectAsIn follows}, until they are repeated. */
+    private final List<RecordedCall> original = new ArrayList<>();
+
+    private RandomGenerator seeds = new SplittableRandom(0);
+
+    ApplicationClients(Application<?> application, EpisodeLog log) {
+        this.application = application;
+        this.log = log;
+        follower = new LogFollower<>(application);
+    }
+
+    /** Sets the seed of the generators. */
+    public void seed(long seed) {
+        seeds = new SplittableRandom(seed);
+    }
+
+    /** Rejects the commands that another state machine rejected before its log, so that both logs get the same entries. */
+    public void rejectAsIn(History history) {
+        original.addAll(RecordedCall.of(history));
+    }
+
+    /** Adds a generated request to a step that needs one and has none. Returns it unchanged if every generator skips. */
+    ScheduleStep spellOut(ScheduleStep step) {
+        Route route = ROUTES.get(step.kind());
+        if (route == null || step.applicationRequest().isPresent()) {
+            return step;
+        }
+        return follower.generate(route, seeds.nextLong()).map(call -> step.with(CommandText.format(call.request()))).orElse(step);
+    }
+
+    /** Returns whether a step of an application needs a request and has none. */
+    static boolean lacksRequest(ScheduleStep step) {
+        return ROUTES.containsKey(step.kind()) && step.applicationRequest().isEmpty();
+    }
+
+    /** Returns the call that a step spells out. */
+    static Optional<ApplicationCall> callOf(ScheduleStep step) {
+        return step.applicationRequest().map(request -> new ApplicationCall(Objects.requireNonNull(ROUTES.get(step.kind())), request));
+    }
+
+    /** Sends a call. For the checks of progress, it succeeds if the state machine has responded, even with a rejection. */
+    void send(EmbeddedDriver driver, Invocation invocation, Consumer<Response> client) {
+        ApplicationCall call = invocation.applicationCall.orElseThrow();
+        recordInvocation(invocation.process + 1, invocation.node, call.f(), call.json());
+        open.put(invocation, Optional.empty());
+        Consumer<Outcome> receiver = outcome -> {
+            open.replace(invocation, Optional.of(outcome));
+            boolean served = outcome.type() == Operation.Type.OK || outcome.errorKind() == ErrorKind.PRECONDITION_FAILED;
+            client.accept(new Response(served ? Optional.empty() : Optional.of(String.valueOf(outcome.error())), List.of()));
+        };
+        if (wasRejected(invocation.node, call)) {
+            receiver.accept(Outcome.fail("rejected by the application"));
+        } else {
+            driver.call(invocation.node, call, receiver);
+        }
+    }
+
+    private boolean wasRejected(Node node, ApplicationCall call) {
+        Optional<RecordedCall> same = original.stream()
+                .filter(other -> node.name().equals(other.invocation().node()) && call.json().equals(other.invocation().value()))
+                .findFirst();
+        same.ifPresent(original::remove);
+        return same.map(RecordedCall::completion).filter(completion -> completion.errorKind() == ErrorKind.PRECONDITION_FAILED).isPresent();
+    }
+
+    /** Takes an event of a node, which enters the history at the next {@link #flush}. */
+    void record(Node node, ReplicaEvent event) {
+        events.computeIfAbsent(node, first -> new ArrayList<>()).add(event);
+    }
+
+    /** Adds the events to the history, and then the outcomes that they led to. */
+    void flush() {
+        events.forEach((node, recorded) -> {
+            recorded.forEach(event -> follow(node, event));
+            recordInvocation(OBSERVER, node, ReplicaEvent.OBSERVE, null);
+            recordCompletion(OBSERVER, node, ReplicaEvent.OBSERVE, Outcome.ok(ReplicaEvent.toJson(recorded)));
+        });
+        events.clear();
+        open.forEach((invocation, arrived) -> arrived.ifPresent(outcome -> complete(invocation, outcome)));
+        open.values().removeIf(Optional::isPresent);
+    }
+
+    private void complete(Invocation invocation, Outcome outcome) {
+        ApplicationCall call = invocation.applicationCall.orElseThrow();
+        boolean ok = outcome.type() == Operation.Type.OK;
+        recordCompletion(invocation.process + 1, invocation.node, call.f(), ok ? outcome : outcome.withValue(call.json()));
+        // The recording omits the response, so that it still holds once the state machine is fixed.
+        log.reacted(call.request().name() + (ok ? " returns" : " fails"));
+        if (ok && call.route() == Route.WRITE) {
+            log.milestone(invocation.node + " acknowledged " + call.request().describe() + " at index " + ApplicationReply.fromJson(outcome.value()).from());
+        }
+    }
+
+    private void follow(Node node, ReplicaEvent event) {
+        follower.accept(event);
+        if (event instanceof ReplicaEvent.EntryDelivered delivered) {
+            appliedIndexes.put(node, delivered.entry().index());
+            delivered.entry().data().ifPresent(command -> commandIndexes.add(delivered.entry().index()));
+        } else if (event instanceof ReplicaEvent.Restored restored) {
+            appliedIndexes.put(node, restored.index());
+            if (restored.index() > 0) {
+                log.milestone(node + (restored.installed() ? " installed the snapshot" : " recovered its state") + " at index " + restored.index());
+            }
+        }
+    }
+
+    /** Ends the open calls of a node that has stopped. */
+    void abandon(Node node) {
+        open.replaceAll((invocation, outcome) -> invocation.node.equals(node) && outcome.isEmpty()
+                ? Optional.of(Outcome.of(new StoreException(StoreException.Kind.UNAVAILABLE, "connection closed", null), invocation.request instanceof LockStep.Request.Read))
+                : outcome);
+        flush();
+        appliedIndexes.remove(node);
+    }
+
+    private void recordInvocation(int process, Node node, String f, @Nullable Object value) {
+        operations.add(new Operation(operations.size(), log.now(), process, Operation.Type.INVOKE, f, null, value, null, node.name()));
+    }
+
+    private void recordCompletion(int process, Node node, String f, Outcome outcome) {
+        operations.add(new Operation(operations.size(), log.now(), process, outcome.type(), f, null, outcome.value(), outcome.error(), node.name(), outcome.errorKind()));
+    }
+
+    /** Returns how many commands a node's state machine has been given, including those in its snapshot. */
+    int commandsAt(Node node) {
+        return commandIndexes.headSet(appliedIndexes.getOrDefault(node, -1L), true).size();
+    }
+
+    History history() {
+        return History.of(operations);
+    }
+
+    Checker checker() {
+        return ApplicationChecker.ofEpisode(application);
+    }
+
+    @Override
+    public void close() {
+        follower.close();
+    }
+}

@@ -1,0 +1,91 @@
+package io.schism.explore.internal.engine;
+import io.schism.api.system.LockStep;
+import java.nio.file.Path;
+import java.util.Set;
+import io.schism.api.system.EmbeddedNode;
+import io.schism.api.system.SteppedStore;
+import io.schism.api.system.NodeIsolation;
+import java.util.Optional;
+import java.time.Duration;
+import io.schism.api.system.EmbeddedServers;
+import java.util.Map;
+import io.schism.api.application.Application;
+import java.util.List;
+
+/**
+ * The servers of a library, with the application that they run. Thread-safe.
+ *
+ * @param classes finds the class files of both
+ * @param preemptedClasses those of the application, since the library's races are not under test
+ */
+record ApplicationServers(EmbeddedServers library, Application<?> application, ClassLoader classes, List<String> preemptedClasses) implements EmbeddedServers {
+    @Override
+    public Optional<SteppedStore.Support> storeSupport() {
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean supports(LockStep.Request request) {
+        return library.supports(request);
+    }
+
+    @Override
+    public Class<? extends EmbeddedNode> nodeClass() {
+        return library.nodeClass();
+    }
+
+    @Override
+    public List<Path> classPath() {
+        return library.classPath();
+    }
+
+    @Override
+    public Map<String, String> nodeSettings() {
+        return library.nodeSettings();
+    }
+
+    @Override
+    public NodeIsolation isolation() {
+        return library.isolation();
+    }
+
+    @Override
+    public boolean pureJavaStorage() {
+        return library.pureJavaStorage();
+    }
+
+    @Override
+    public Map<String, String> description() {
+        return library.description();
+    }
+
+    @Override
+    public Duration tick() {
+        return library.tick();
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return library.electionTimeout();
+    }
+
+    @Override
+    public boolean skipsMissedTicks() {
+        return library.skipsMissedTicks();
+    }
+
+    @Override
+    public Set<LockStep.Guarantee> guarantees() {
+        return library.guarantees();
+    }
+
+    @Override
+    public boolean needsSharedClock() {
+        return library.needsSharedClock();
+    }
+
+    @Override
+    public Decoder raftDecoder() {
+        return library.raftDecoder();
+    }
+}
