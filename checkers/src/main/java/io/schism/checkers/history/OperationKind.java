@@ -38,11 +38,16 @@ public enum OperationKind {
     }
 
     /**
-     * Returns the kind of an operation. A transaction is a read if all of its steps, in every branch, are reads.
+     * Returns the kind of an operation. If its value is a map with the Boolean {@code readOnly}, that decides.
+     * A transaction is a read if all of its steps, in every branch, are reads.
      *
      * @param invocation the invocation; the completion of a transaction may not contain its steps
      */
     public static OperationKind of(Operation invocation) {
+        if (invocation.value() instanceof Map<?, ?> request
+                && request.get(GeneratedCall.READ_ONLY) instanceof Boolean readOnly) {
+            return readOnly ? READ : WRITE;
+        }
         String f = invocation.f();
         if (BOOKKEEPING_NAMES.contains(f)) {
             return BOOKKEEPING;
@@ -65,7 +70,7 @@ public enum OperationKind {
 
     /** Returns whether an operation is a write without a precondition, such as a put. */
     public static boolean isUnconditionalWrite(Operation invocation) {
-        return UNCONDITIONAL_WRITES.contains(invocation.f());
+        return UNCONDITIONAL_WRITES.contains(invocation.f()) && !GeneratedCall.isValueOf(invocation);
     }
 
     /** Returns whether an operation is a list of micro-operations with a read, or with a write if not {@code read}. */

@@ -1,5 +1,6 @@
 package io.schism.checkers.linear;
 
+import io.schism.checkers.history.GeneratedCall;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -433,8 +434,10 @@ record ViolationReason(
             int pair = history.pairOf(invocation);
             Operation last = pair == History.NONE ? request : history.get(pair);
             boolean hasArgument = request.value() != null && !QUERIES.contains(request.f());
-            return request.f() + (hasArgument ? " " + argument(request) : "") + " " + last.origin() + " (" + keyPrefix
-                    + "operation " + last.index() + ")";
+            String argument = GeneratedCall.of(request.value())
+                    .map(call -> call.argument() == null ? "" : " " + value(call.argument()))
+                    .orElseGet(() -> hasArgument ? " " + argument(request) : "");
+            return request.f() + argument + " " + last.origin() + " (" + keyPrefix + "operation " + last.index() + ")";
         }
 
         /** Describes an earlier call: {@code write 3 on n2 (operation 7) had already succeeded at 12.100 s}. */
@@ -448,7 +451,9 @@ record ViolationReason(
         String outcome(int invocation) {
             Operation request = history.get(invocation);
             Operation response = history.get(history.pairOf(invocation));
-            boolean hasResult = QUERIES.contains(request.f())
+            boolean hasResult = GeneratedCall.of(request.value())
+                            .map(GeneratedCall::readOnly)
+                            .orElse(QUERIES.contains(request.f()))
                     || (response.value() != null && !response.value().equals(request.value()));
             String success = hasResult ? "returned " + value(response.value()) : "succeeded";
             return (response.failedPrecondition() ? "found another value" : success)

@@ -13,6 +13,7 @@ import io.schism.api.system.ContractReport;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
+import io.schism.api.workload.ModelWorkload;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
@@ -35,6 +36,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
 
@@ -63,14 +65,16 @@ public final class ClusterTest {
             .faults("none");
     private final Map<String, String> settings = new LinkedHashMap<>();
     /** Creates the workload for a key prefix. */
-    private Function<String, SessionWorkload> specification;
+    private Function<String, SessionWorkload> workloads;
+
+    private Optional<ModelWorkload<?, ?>> ownWorkload = Optional.empty();
 
     private Duration timeLimit = Duration.ofSeconds(10);
     private long seed = 1L + new Random().nextInt(SEEDS);
 
     private ClusterTest(DatabaseProvider system) {
         this.system = system;
-        this.specification = specificationOf(
+        this.workloads = workloadsOf(
                 system, SystemWorkloads.of(system).workloads().get(0).name());
     }
 
@@ -116,7 +120,7 @@ public final class ClusterTest {
         return new ClusterTest(provider);
     }
 
-    private static Function<String, SessionWorkload> specificationOf(DatabaseProvider system, String name) {
+    private static Function<String, SessionWorkload> workloadsOf(DatabaseProvider system, String name) {
         SessionWorkload workload =
                 name.equals(NoWorkload.NAME) ? new NoWorkload() : SystemWorkloads.named(system, name);
         return prefix -> ClientWorkloads.withPrefix(workload, prefix);
@@ -130,22 +134,15 @@ public final class ClusterTest {
      * @throws UsageException if the name is unknown
      */
     public ClusterTest workload(String name) {
-        this.specification = specificationOf(system, name);
+        this.workloads = workloadsOf(system, name);
+        this.ownWorkload = Optional.empty();
         return this;
     }
 
-    /**
-     * Checks linearizability against a plain Java class that serves as the sequential specification. Each key is a
-     * separate instance.
-     *
-     * <p>The public instance methods of the class are the operations, including inherited ones. They must not be
-     * overloaded, and their parameters may be {@code long}, {@code int}, {@code boolean} or {@code String}. The class
-     * needs a no-argument constructor, {@code equals} and {@code hashCode}.
-     *
-     * @throws UsageException if the class does not meet these requirements
-     */
-    public ClusterTest specification(Class<?> sequential) {
-        this.specification = ClientWorkloads.specifiedBy(sequential);
+    /** Selects a workload of your own operations, generators and model. */
+    public ClusterTest workload(ModelWorkload<?, ?> own) {
+        this.workloads = own::withKeyPrefix;
+        this.ownWorkload = Optional.of(own);
         return this;
     }
 
@@ -275,11 +272,13 @@ public final class ClusterTest {
     private RunConfiguration configuration() {
         // A long-running cluster still holds the keys of earlier runs, which may have used the same seed.
         String prefix = "run" + seed + "." + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX) + "-";
-        SessionWorkload workload = specification.apply(prefix);
+        SessionWorkload workload = workloads.apply(prefix);
         if (system instanceof ClusterProvider cluster
                 && cluster.alreadyRunning()
                 && !(workload instanceof NoWorkload)
-                && !ClientWorkloads.usesOperations(workload)) {
+                && !ownWorkload
+                        .map(ModelWorkload::hasIndependentKeys)
+                        .orElse(ClientWorkloads.usesOperations(workload))) {
             throw new UsageException("workload (" + workload.name()
                     + ") needs an empty cluster; start the cluster for each test instead of sharing it");
         }
@@ -319,7 +318,7 @@ public final class ClusterTest {
         ContractReport report = Doctor.checkContract(
                 options.system(system)
                         .settings(settings)
-                        .workload(specification.apply("contract-"))
+                        .workload(workloads.apply("contract-"))
                         .build(),
                 progress::add,
                 result -> {});

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.ClusterClient;
+import io.schism.api.workload.ModelWorkload;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.core.spi.plugin.ClusterEnvironment;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -136,19 +138,30 @@ class ClusterTestIT {
     }
 
     @Test
-    void checksAgainstSpecificationClass() {
-        assertThat(test(new Stacks(false))
-                        .specification(Stack.class)
-                        .run()
-                        .result()
-                        .verdict())
-                .isEqualTo(Verdict.VALID);
+    void checksOwnWorkloadThroughTheSystemsClient() {
+        ModelWorkload<ClusterClient, List<Long>> stack = ModelWorkload.of("stack", List.<Long>of(), ClusterClient.class)
+                .write(
+                        "push",
+                        any -> (long) any.upTo(4),
+                        (client, key, number) -> client.invoke("push", List.of(key, number)),
+                        (numbers, number) -> Stream.concat(Stream.of(number), numbers.stream())
+                                .toList())
+                .update(
+                        "pop",
+                        (client, key) -> client.invoke("pop", List.of(key)),
+                        numbers -> numbers.stream().skip(1).toList(),
+                        numbers -> numbers.stream().findFirst());
+
+        test(new Stacks(false)).workload(stack).verify();
         assertThat(test(new Stacks(true))
-                        .specification(Stack.class)
+                        .workload(stack.independentKeys())
                         .run()
                         .result()
                         .verdict())
                 .isEqualTo(Verdict.INVALID);
+        assertThatThrownBy(
+                        () -> test(new Stacks(false)).running().workload(stack).run())
+                .hasMessageContaining("needs an empty cluster");
     }
 
     @Test
@@ -189,29 +202,6 @@ class ClusterTestIT {
 
     private ClusterTest test(Cluster cluster) {
         return ClusterTest.of(cluster).timeLimit(Duration.ofSeconds(4)).runs(runs);
-    }
-
-    /** A stack whose pop returns null when it is empty. */
-    static final class Stack {
-        private final Deque<Long> numbers = new ArrayDeque<>();
-
-        public void push(long number) {
-            numbers.push(number);
-        }
-
-        public @Nullable Long pop() {
-            return numbers.poll();
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Stack stack && List.copyOf(numbers).equals(List.copyOf(stack.numbers));
-        }
-
-        @Override
-        public int hashCode() {
-            return List.copyOf(numbers).hashCode();
-        }
     }
 
     /** A single node with one stack per key. The seeded bug pops the oldest element. */

@@ -4,6 +4,7 @@ import io.schism.api.cluster.Cluster;
 import io.schism.api.process.ProcessCluster;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.api.workload.ModelWorkload;
 import io.schism.checkers.Verdict;
 import io.schism.core.ClusterTest;
 import io.schism.core.RunningCluster;
@@ -146,7 +147,8 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
         ClusterTest test = AnnotationSupport.findAnnotation(context.getRequiredTestMethod(), FaultTest.class)
                 .map(own -> test(system, own.faults(), own.timeLimit(), own.set(), own.seed())
                         .workload("none"))
-                .orElseGet(() -> test(consistencyTest(context).orElseThrow(), system));
+                .orElseGet(
+                        () -> test(consistencyTest(context).orElseThrow(), system, context.getRequiredTestInstance()));
         String className = context.getRequiredTestClass().getSimpleName();
         if (isShared(context)) {
             requireShareable(clusterField, context);
@@ -174,13 +176,21 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
         return system instanceof Database database ? ClusterTest.of(database) : ClusterTest.of((Cluster) system);
     }
 
-    private static ClusterTest test(ConsistencyTest annotation, Object system) {
+    private static ClusterTest test(ConsistencyTest annotation, Object system, Object instance) {
         ClusterTest test = test(
                         system, annotation.faults(), annotation.timeLimit(), annotation.set(), annotation.seed())
                 .rate(annotation.rate());
-        return annotation.specification() == Void.class
-                ? test.workload(annotation.workload())
-                : test.specification(annotation.specification());
+        List<Field> fields = ReflectionSupport.findFields(
+                instance.getClass(), field -> field.getType() == ModelWorkload.class, HierarchyTraversalMode.BOTTOM_UP);
+        for (Field field : fields) {
+            Object value = ReflectionSupport.tryToReadFieldValue(field, instance)
+                    .toOptional()
+                    .orElse(null);
+            if (value instanceof ModelWorkload<?, ?> own && own.name().equals(annotation.workload())) {
+                return test.workload(own);
+            }
+        }
+        return test.workload(annotation.workload());
     }
 
     private static ClusterTest test(Object system, String[] faults, String timeLimit, String[] settings, long seed) {

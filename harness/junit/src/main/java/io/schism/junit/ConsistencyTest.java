@@ -3,6 +3,7 @@ package io.schism.junit;
 import io.schism.api.cluster.Cluster;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.api.workload.ModelWorkload;
 import io.schism.core.ClusterTest;
 import io.schism.core.RunningCluster;
 import java.lang.annotation.Documented;
@@ -43,13 +44,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Test
 @ExtendWith(ConsistencyExtension.class)
 public @interface ConsistencyTest {
-    /** Name of the workload to run; see {@link ClusterTest#workload}. */
-    String workload() default "register";
-
     /**
-     * Sequential specification to check against. Overrides {@link #workload}; see {@link ClusterTest#specification}.
+     * Name of the workload to run: a {@link ModelWorkload} in a field of the test class, or one that
+     * {@link ClusterTest#workload(String)} accepts.
      */
-    Class<?> specification() default Void.class;
+    String workload() default "register";
 
     /** Faults to inject; see {@link ClusterTest#faults}. */
     String[] faults() default {};

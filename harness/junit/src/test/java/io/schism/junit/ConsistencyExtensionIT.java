@@ -10,6 +10,7 @@ import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Killable;
 import io.schism.api.process.ProcessCluster;
 import io.schism.api.process.ProcessNode;
+import io.schism.api.workload.ModelWorkload;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.ClusterTest;
@@ -52,6 +53,12 @@ class ConsistencyExtensionIT {
                 .hasMessageContaining("✗ process ")
                 .hasMessageContaining("/report.html")
                 .hasMessageContaining("the same test with seed = 7");
+    }
+
+    @Test
+    void runsTheWorkloadOfAField() {
+        assertThat(execute(OwnWorkload.class).getFailures().get(0).getException())
+                .hasMessageContainingAll("INVALID  constant", "peek → 1");
     }
 
     @Test
@@ -304,6 +311,15 @@ class ConsistencyExtensionIT {
 
         @ConsistencyTest(timeLimit = "2s", seed = 7)
         void isLinearizable() {}
+    }
+
+    static class OwnWorkload {
+        final Cluster cluster = new Memory(false);
+        final ModelWorkload<Integer, Integer> constant =
+                ModelWorkload.of("constant", 0, node -> 1).read("peek", (client, key) -> client, state -> state);
+
+        @ConsistencyTest(workload = "constant", timeLimit = "1s")
+        void test() {}
     }
 
     @ConsistencyTest(timeLimit = "1s")

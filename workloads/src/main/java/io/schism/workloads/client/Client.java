@@ -15,7 +15,10 @@ public interface Client extends AutoCloseable {
      */
     Outcome invoke(Operation invocation);
 
-    /** Returns whether the operation has no side effects, which makes any store error a definite failure. */
+    /**
+     * Returns whether the operation has no side effects, which makes any store error a definite failure. Statistics use
+     * only the history; see {@link io.schism.checkers.history.OperationKind#of}.
+     */
     boolean readOnly(Operation invocation);
 
     /** Releases the client's resources. Does nothing by default. */

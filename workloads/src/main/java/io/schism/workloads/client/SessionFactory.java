@@ -1,5 +1,7 @@
 package io.schism.workloads.client;
 
+import java.util.Optional;
+
 /** Opens sessions to the system under test. Thread-safe. */
 public interface SessionFactory {
     /** Returns the number of nodes. Session {@code i} is pinned to node {@code i mod nodes}. */
@@ -12,4 +14,12 @@ public interface SessionFactory {
      * @param node the zero-based node number
      */
     Session open(int node);
+
+    /**
+     * Returns what a workload needs to reach a node without a session, or empty if there is nothing of this type. A run
+     * supplies a {@code ClientContext}.
+     */
+    default <T> Optional<T> context(int node, Class<T> type) {
+        return Optional.empty();
+    }
 }

@@ -1,13 +1,15 @@
 package io.schism.api.application;
-import java.util.Collections;
+
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Objects;
-import java.util.SplittableRandom;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
-
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -41,6 +43,20 @@ public final class Choices {
         this.preferred = preferred;
     }
 
+    /**
+     * Calls a generator with the choices of a seed, and returns its value; empty if it skips the request.
+     *
+     * @throws NullPointerException if the generator returns null
+     */
+    public static <T> Optional<T> draw(long seed, Function<Choices, T> generator) {
+        try {
+            return Optional.of(
+                    Objects.requireNonNull(generator.apply(new Choices(seed, List.of())), "it returned null"));
+        } catch (Skipped skipped) {
+            return Optional.empty();
+        }
+    }
+
     /** Returns one of six short, lowercase names. */
     public String name() {
         return of(NAMES);
@@ -55,11 +71,12 @@ public final class Choices {
     public int between(int min, int max) {
         assume(min <= max);
         RandomGenerator draw = new SplittableRandom(random.nextLong());
-        int value = switch (draw.nextInt(10)) {
-            case 0 -> min;
-            case 1 -> max;
-            default -> (int) draw.nextLong(min, max + 1L);
-        };
+        int value =
+                switch (draw.nextInt(10)) {
+                    case 0 -> min;
+                    case 1 -> max;
+                    default -> (int) draw.nextLong(min, max + 1L);
+                };
         drawn.add(Integer.toString(value));
         return value;
     }

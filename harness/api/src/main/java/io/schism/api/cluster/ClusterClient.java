@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>{@code unique-ids}</td><td>{@code generate}</td><td>the identifier</td></tr>
  * <tr><td>{@code fencing}</td><td>{@code acquire} lock name: acquire the lock, then release it</td>
  * <td>the fencing token, a number</td></tr>
- * <tr><td>a specification class</td><td>the method name, with a key and the method's arguments</td>
- * <td>the method's return value</td></tr>
  * </table>
  *
  * <p>Keys are strings that are unique to each run, so data from earlier runs does not interfere. Numeric arguments are

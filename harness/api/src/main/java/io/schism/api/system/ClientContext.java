@@ -5,6 +5,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.SessionFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -24,6 +25,12 @@ public record ClientContext(
         return new ClientContext(environment, node, environment.clientAddress(node), Optional.empty(), timeout);
     }
 
+    /** Returns the address as it appears in a URL, such as {@code 127.0.0.1:2379}. */
+    public String hostAndPort() {
+        String host = address.getHostString();
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+    }
+
     /** Returns a copy for a client of the given workload. */
     public ClientContext forWorkload(String name) {
         return new ClientContext(environment, node, address, Optional.of(name), timeout);
@@ -40,8 +47,10 @@ public record ClientContext(
      */
     public static SessionFactory sessions(
             Database database, Environment environment, String workload, Duration callTimeout) {
-        return new PinnedSessionFactory<>(
-                environment.nodes(),
-                node -> database.connect(of(environment, node, callTimeout).forWorkload(workload)));
+        List<Node> nodes = List.copyOf(environment.nodes());
+        return new PinnedSessionFactory(
+                database,
+                nodes.size(),
+                node -> of(environment, nodes.get(node), callTimeout).forWorkload(workload));
     }
 }

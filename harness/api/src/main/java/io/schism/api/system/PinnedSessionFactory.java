@@ -2,32 +2,28 @@ package io.schism.api.system;
 
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.SessionFactory;
-import java.util.List;
-import java.util.Objects;
-import java.util.function.Function;
+import java.util.Optional;
+import java.util.function.IntFunction;
 
 /**
  * Opens sessions that are each pinned to one node. Thread-safe.
  *
- * @param <N> the type that identifies a node, such as its address
+ * @param contexts returns the current context of a zero-based node
  */
-final class PinnedSessionFactory<N> implements SessionFactory {
-    private final List<N> nodes;
-    private final Function<N, Session> opener;
-
-    /** Creates a factory that uses {@code opener} to open a session to a node. */
-    PinnedSessionFactory(List<N> nodes, Function<N, Session> opener) {
-        this.nodes = List.copyOf(nodes);
-        this.opener = Objects.requireNonNull(opener, "opener");
-    }
-
-    @Override
-    public int nodes() {
-        return nodes.size();
-    }
+record PinnedSessionFactory(Database database, int nodes, IntFunction<ClientContext> contexts)
+        implements SessionFactory {
 
     @Override
     public Session open(int node) {
-        return opener.apply(nodes.get(Math.floorMod(node, nodes.size())));
+        return database.connect(contextOf(node));
+    }
+
+    @Override
+    public <T> Optional<T> context(int node, Class<T> type) {
+        return Optional.of(contextOf(node)).filter(type::isInstance).map(type::cast);
+    }
+
+    private ClientContext contextOf(int node) {
+        return contexts.apply(Math.floorMod(node, nodes));
     }
 }

@@ -51,7 +51,11 @@ public interface SystemWorkloads {
      * @throws UsageException if there is none; the message lists the provider's workloads
      */
     static SessionWorkload named(DatabaseProvider provider, String name) {
-        List<SessionWorkload> all = of(provider).workloads();
+        return named(provider, of(provider).workloads(), name);
+    }
+
+    /** Like {@link #named(DatabaseProvider, String)}, but searches the given workloads. */
+    static SessionWorkload named(DatabaseProvider provider, List<SessionWorkload> all, String name) {
         return all.stream()
                 .filter(workload -> workload.name().equals(name))
                 .findFirst()

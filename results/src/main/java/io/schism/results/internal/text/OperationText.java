@@ -1,5 +1,6 @@
 package io.schism.results.internal.text;
 
+import io.schism.checkers.history.GeneratedCall;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.store.StoreText;
@@ -27,6 +28,12 @@ public final class OperationText {
         Object response = completion == null ? null : completion.value();
         if (request instanceof Map<?, ?> call && call.containsKey("choices") && call.containsKey("payload")) {
             return truncate(call.get("name") + "(" + call.get("choices") + ")") + (succeeded ? " → " + value(response) : "");
+        }
+        GeneratedCall generated = GeneratedCall.of(request).orElse(null);
+        if (generated != null) {
+            boolean hasResult = succeeded && (response != null || generated.readOnly());
+            return plain(invocation.f(), generated.argument(), false, null)
+                    + (hasResult ? " → " + value(response) : "");
         }
         Optional<String> store = request instanceof Map
                 ? StoreText.of(invocation.f(), request, succeeded ? response : null)

@@ -9,12 +9,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Selects the workloads of a user's system from the capabilities of its client. */
 public final class ClientWorkloads {
     private static final String DEFAULT = "register";
+
+    /** The built-in workloads that any user-defined system can run. */
+    private static final List<String> NAMES =
+            List.of("register", "set", "counter", "append", "wr", "unique-ids", FencingWorkload.NAME);
 
     private ClientWorkloads() {}
 
@@ -24,7 +27,7 @@ public final class ClientWorkloads {
      * @param prefix the prefix of every key
      */
     public static List<SessionWorkload> operations(String prefix) {
-        return Specification.NAMES.stream().map(name -> operation(name, prefix)).toList();
+        return NAMES.stream().map(name -> operation(name, prefix)).toList();
     }
 
     /**
@@ -33,8 +36,7 @@ public final class ClientWorkloads {
      * selecting one reports the missing capability.
      */
     public static List<SessionWorkload> of(Set<Class<?>> capabilities) {
-        // A long-running cluster still holds the keys of earlier runs.
-        String prefix = "run" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX) + "-";
+        String prefix = newPrefix();
         Map<String, SessionWorkload> byName = new LinkedHashMap<>();
         Stream.of(
                         supported(Workloads.all(), capabilities),
@@ -58,6 +60,11 @@ public final class ClientWorkloads {
                 .toList();
     }
 
+    /** Returns a key prefix for a run that starts now. A long-running cluster still holds the keys of earlier runs. */
+    public static String newPrefix() {
+        return "run" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX) + "-";
+    }
+
     public static boolean usesOperations(SessionWorkload workload) {
         return workload.requiredCapabilities().contains(ClusterClient.class);
     }
@@ -75,18 +82,9 @@ public final class ClientWorkloads {
      * @param prefix the prefix of every key
      */
     public static SessionWorkload withPrefix(SessionWorkload workload, String prefix) {
-        return usesOperations(workload) && Specification.NAMES.contains(workload.name())
+        return usesOperations(workload) && NAMES.contains(workload.name())
                 ? operation(workload.name(), prefix)
                 : workload;
-    }
-
-    /**
-     * Returns a function from a key prefix to a workload that checks linearizability against a plain Java class.
-     *
-     * @throws UsageException if the class cannot serve as a sequential specification
-     */
-    public static Function<String, SessionWorkload> specifiedBy(Class<?> sequential) {
-        return Specification.of(sequential)::workload;
     }
 
     /**
@@ -95,6 +93,12 @@ public final class ClientWorkloads {
      * @throws UsageException if none has this name
      */
     public static SessionWorkload operation(String name, String prefix) {
-        return Specification.named(name).workload(prefix);
+        if (!NAMES.contains(name)) {
+            throw new UsageException("workload (" + name + ") is not available for user-defined clusters; use one of "
+                    + String.join(", ", NAMES) + ", or write a ModelWorkload");
+        }
+        return name.equals(FencingWorkload.NAME)
+                ? new FencingWorkload(prefix)
+                : new NamedWorkload(Workloads.named(name), prefix);
     }
 }

@@ -1,4 +1,4 @@
-/** Adapts users' clients and sequential specifications to workloads. */
+/** Adapts users' clients to workloads. */
 @NullMarked
 package io.schism.api.spi.client;
 

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,7 +108,7 @@ final class CheckerChoice {
     static boolean isSystemSpecific(Plugins plugins, @Nullable String name) {
         return name != null
                 && find(plugins, name).isPresent()
-                && Workloads.all().stream()
+                && Stream.concat(Workloads.all().stream(), plugins.userWorkloads().stream())
                         .noneMatch(workload -> workload.name().equals(name));
     }
 

@@ -215,7 +215,8 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
         List<SessionWorkload> systemWorkloads = plugins.findSystem(info.system())
                 .map(system -> SystemWorkloads.of(system).workloads())
                 .orElseGet(() -> ClientWorkloads.operations(""));
-        return Stream.concat(systemWorkloads.stream(), Workloads.all().stream())
+        return Stream.of(systemWorkloads, plugins.userWorkloads(), Workloads.all())
+                .flatMap(List::stream)
                 .filter(workload -> workload.name().equals(info.workload()))
                 .findFirst();
     }

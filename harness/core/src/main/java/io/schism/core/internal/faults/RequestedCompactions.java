@@ -2,6 +2,7 @@ package io.schism.core.internal.faults;
 
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.checkers.history.GeneratedCall;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Compact;
@@ -39,7 +40,7 @@ final class RequestedCompactions {
         Set<Integer> compacting = ConcurrentHashMap.newKeySet();
         EventStream.Subscription operations = events.subscribeDirect(OperationRecorded.class, event -> {
             Operation operation = event.operation();
-            if (!operation.ofClient() || !operation.f().equals("compact")) {
+            if (!operation.ofClient() || !operation.f().equals("compact") || GeneratedCall.isValueOf(operation)) {
                 return;
             }
             if (operation.type() == Operation.Type.INVOKE) {

@@ -125,6 +125,11 @@ public record Preload(long revision) {
             public Session open(int node) {
                 return new HidingSession(sessions.open(node), revision);
             }
+
+            @Override
+            public <T> Optional<T> context(int node, Class<T> type) {
+                return sessions.context(node, type);
+            }
         };
     }
 

@@ -13,6 +13,7 @@ import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
+import io.schism.checkers.history.GeneratedCall;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replica.Observation;
 import io.schism.checkers.spi.Formats;
@@ -77,7 +78,9 @@ public final class UnansweredWrites {
 
     private void acceptWrite(Operation operation) {
         if (operation.type() == Operation.Type.INVOKE) {
-            pending.put(operation.process(), operation);
+            if (!GeneratedCall.isValueOf(operation)) {
+                pending.put(operation.process(), operation);
+            }
             return;
         }
         Operation invocation = pending.remove(operation.process());

@@ -53,7 +53,7 @@ public final class RunOptions {
         }
         Plugins registry = Objects.requireNonNullElseGet(plugins, Plugins::installed);
         DatabaseProvider system = selectedSystem(registry);
-        SessionWorkload workload = selectedWorkload(system);
+        SessionWorkload workload = selectedWorkload(registry, system);
         EnvironmentProvider environment = selectedEnvironment(registry);
         Containers containers = new Containers(
                 test.find(TestKey.IMAGE),
@@ -116,13 +116,13 @@ public final class RunOptions {
                 .orElseGet(registry::defaultSystem);
     }
 
-    private SessionWorkload selectedWorkload(DatabaseProvider type) {
+    private SessionWorkload selectedWorkload(Plugins registry, DatabaseProvider type) {
         if (customWorkload != null) {
             return customWorkload;
         }
         return test.find(TestKey.WORKLOAD)
                 .or(() -> TestDefaults.of(type).defaultWorkload(test.get(TestKey.SET)))
-                .map(name -> SystemWorkloads.named(type, name))
+                .map(name -> registry.workload(type, name))
                 .orElseGet(() -> SystemWorkloads.of(type).workloads().get(0));
     }
 

@@ -2,7 +2,6 @@ package io.schism.core.spi.options;
 
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.UsageException;
@@ -53,7 +52,7 @@ public final class TestNames {
         used.find(TestKey.ENV.name()).ifPresent(name -> name.check(() -> plugins.environment(test.get(TestKey.ENV))));
         used.find(TestKey.WORKLOAD.name()).ifPresent(name -> {
             DatabaseProvider system = new RunOptions().with(test).selectedSystem(plugins);
-            name.check(() -> SystemWorkloads.named(system, name.text()));
+            name.check(() -> plugins.workload(system, name.text()));
         });
         used.find(TestKey.FAULTS.name())
                 .filter(list -> !FAULT_MODES.contains(test.get(TestKey.FAULTS)))

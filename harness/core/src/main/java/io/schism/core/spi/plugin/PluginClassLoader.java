@@ -6,6 +6,7 @@ import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.net.MalformedURLException;
 import java.net.URL;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -38,6 +40,8 @@ final class PluginClassLoader extends URLClassLoader {
 
     /** The class path as the user gave it. */
     final String path;
+
+    private final List<String> loadErrors = new ArrayList<>();
 
     private PluginClassLoader(String path, List<Path> pluginEntries, List<Path> libraries) {
         super(
@@ -113,22 +117,38 @@ final class PluginClassLoader extends URLClassLoader {
         }
     }
 
-    /**
-     * Returns the plug-in's concrete classes that match the filter and have a no-argument constructor.
-     *
-     * @throws UsageException if there are none and some class failed to load
-     */
+    /** Returns the plug-in's concrete classes that match the filter and have a no-argument constructor. */
     List<Class<?>> instantiable(Predicate<Class<?>> filter) {
+        return classes(type -> filter.test(type) && isInstantiable(type));
+    }
+
+    private static boolean isInstantiable(Class<?> type) {
+        return !Modifier.isAbstract(type.getModifiers())
+                && Stream.of(type.getDeclaredConstructors())
+                        .anyMatch(constructor -> constructor.getParameterCount() == 0);
+    }
+
+    /** Returns the plug-in's fields of a type that are static, or belong to a class with a no-argument constructor. */
+    List<Field> fields(Class<?> type) {
+        return classes(owner -> !fields(owner, type).isEmpty()).stream()
+                .flatMap(owner -> fields(owner, type).stream())
+                .toList();
+    }
+
+    private static List<Field> fields(Class<?> owner, Class<?> type) {
+        return Stream.of(owner.getDeclaredFields())
+                .filter(field ->
+                        field.getType() == type && (Modifier.isStatic(field.getModifiers()) || isInstantiable(owner)))
+                .toList();
+    }
+
+    private List<Class<?>> classes(Predicate<Class<?>> filter) {
         List<Class<?>> found = new ArrayList<>();
-        List<String> loadErrors = new ArrayList<>();
         for (Path entry : pluginEntries) {
             for (String name : read(entry, PluginClassLoader::classNamesUnder)) {
                 try {
                     Class<?> type = Class.forName(name, false, this);
-                    if (filter.test(type)
-                            && !Modifier.isAbstract(type.getModifiers())
-                            && Stream.of(type.getDeclaredConstructors())
-                                    .anyMatch(constructor -> constructor.getParameterCount() == 0)) {
+                    if (filter.test(type)) {
                         found.add(type);
                     }
                 } catch (ClassNotFoundException | LinkageError | SecurityException e) {
@@ -136,11 +156,12 @@ final class PluginClassLoader extends URLClassLoader {
                 }
             }
         }
-        if (found.isEmpty() && !loadErrors.isEmpty()) {
-            throw new UsageException("--plugin contains no usable system: " + loadErrors.get(0)
-                    + "; put its dependencies in a lib directory next to it, or run mvn dependency:copy-dependencies");
-        }
         return found;
+    }
+
+    /** Describes the first class that a search has skipped because it failed to load. */
+    Optional<String> loadError() {
+        return loadErrors.stream().findFirst();
     }
 
     /** Returns whether the plug-in's own code has a {@code META-INF/services} directory. */

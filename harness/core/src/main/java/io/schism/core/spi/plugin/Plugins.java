@@ -4,10 +4,12 @@ import io.schism.api.cluster.Cluster;
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.client.ClientProgramProvider;
+import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
+import io.schism.api.workload.ModelWorkload;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.catalog.FaultProvider;
@@ -32,18 +34,20 @@ import org.jspecify.annotations.Nullable;
  * that looks up a plug-in by name.
  */
 public final class Plugins {
-    private static final Plugins INSTALLED = new Plugins(Plugins.class.getClassLoader(), List.of());
+    private static final Plugins INSTALLED = new Plugins(Plugins.class.getClassLoader(), List.of(), List.of());
 
     private final ClassLoader loader;
     private final List<DatabaseProvider> unlisted;
+    private final List<ModelWorkload<?, ?>> userWorkloads;
     private @Nullable Providers providers;
 
     private record Providers(
             List<DatabaseProvider> systems, List<DatabaseProvider> userSystems, List<FaultProvider> faults) {}
 
-    private Plugins(ClassLoader loader, List<DatabaseProvider> unlisted) {
+    private Plugins(ClassLoader loader, List<DatabaseProvider> unlisted, List<ModelWorkload<?, ?>> userWorkloads) {
         this.loader = loader;
         this.unlisted = List.copyOf(unlisted);
+        this.userWorkloads = List.copyOf(userWorkloads);
     }
 
     /** Loads the providers on first use. That opens every jar, which a command such as {@code check} rarely needs. */
@@ -91,8 +95,20 @@ public final class Plugins {
      * @throws java.util.ServiceConfigurationError if a listed class cannot be instantiated
      */
     public static Plugins load(ClassLoader loader, List<DatabaseProvider> unlisted) {
-        Plugins plugins = new Plugins(loader, unlisted);
+        return load(loader, unlisted, List.of());
+    }
+
+    static Plugins load(ClassLoader loader, List<DatabaseProvider> unlisted, List<ModelWorkload<?, ?>> workloads) {
+        Plugins plugins = new Plugins(loader, unlisted, workloads);
         plugins.providers();
+        for (ModelWorkload<?, ?> own : workloads) {
+            if (plugins.workloads().stream()
+                            .filter(other -> other.name().equals(own.name()))
+                            .count()
+                    > 1) {
+                throw new UsageException("two workloads have the name " + own.name() + "; rename yours");
+            }
+        }
         return plugins;
     }
 
@@ -253,12 +269,35 @@ public final class Plugins {
                                 "--system " + name + " is not known" + Spelling.hint(name, systemNames())));
     }
 
-    /** Returns the built-in workloads, followed by those of each system. Names can repeat. */
+    /** Returns the built-in workloads, followed by those of each system and of the user. Names can repeat. */
     public List<SessionWorkload> workloads() {
-        return Stream.concat(
-                        Workloads.all().stream(),
-                        systems().stream().flatMap(system -> SystemWorkloads.of(system).workloads().stream()))
-                .toList();
+        return withUserWorkloads(Stream.concat(
+                Workloads.all().stream(),
+                systems().stream().flatMap(system -> SystemWorkloads.of(system).workloads().stream())));
+    }
+
+    /** Returns the workloads that {@code --workload} accepts for a system: its own, and then the user's. */
+    public List<SessionWorkload> workloads(DatabaseProvider system) {
+        return withUserWorkloads(SystemWorkloads.of(system).workloads().stream());
+    }
+
+    /** Returns the workloads of {@code --plugin}, which belong to no system. */
+    public List<SessionWorkload> userWorkloads() {
+        String prefix = ClientWorkloads.newPrefix();
+        return userWorkloads.stream().map(own -> own.withKeyPrefix(prefix)).toList();
+    }
+
+    private List<SessionWorkload> withUserWorkloads(Stream<SessionWorkload> others) {
+        return Stream.concat(others, userWorkloads().stream()).toList();
+    }
+
+    /**
+     * Returns the workload with the given name for a system.
+     *
+     * @throws UsageException if there is none
+     */
+    public SessionWorkload workload(DatabaseProvider system, String name) {
+        return SystemWorkloads.named(system, workloads(system), name);
     }
 
     /**
@@ -288,7 +327,7 @@ public final class Plugins {
     /**
      * Returns the installed plug-ins together with those on the given path. A {@link DatabaseProvider}, a public
      * {@link Database} or a {@link Cluster} with a no-argument constructor is found without an entry in
-     * {@code META-INF/services}.
+     * {@code META-INF/services}, and so is a {@link ModelWorkload} in a field.
      *
      * @param path jars or class directories, separated as in a class path
      * @throws UsageException if the path provides nothing or a class cannot be instantiated

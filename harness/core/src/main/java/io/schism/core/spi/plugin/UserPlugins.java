@@ -3,28 +3,45 @@ package io.schism.core.spi.plugin;
 import io.schism.api.cluster.Cluster;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.api.workload.ModelWorkload;
 import io.schism.checkers.UsageException;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.ServiceConfigurationError;
 
 /** Loads the user's own classes for the {@code --plugin} option. */
 final class UserPlugins {
+    private static final String ADD_DEPENDENCIES =
+            "put its dependencies in a lib directory next to it, or run mvn dependency:copy-dependencies";
+
     private UserPlugins() {}
 
     /** Implements {@link Plugins#withUsers}. */
     static Plugins load(String path) {
         PluginClassLoader classes = PluginClassLoader.of(path);
         try {
-            Plugins plugins = Plugins.load(
-                    classes,
-                    classes.instantiable(UserPlugins::isSystem).stream()
-                            .map(UserPlugins::provider)
-                            .toList());
-            if (plugins.userSystems().isEmpty() && !classes.listsServices()) {
-                throw new UsageException("--plugin (" + path + ") contains no system; add a public class with"
-                        + " a no-argument constructor that extends ProcessCluster or implements Database");
+            List<DatabaseProvider> systems = classes.instantiable(UserPlugins::isSystem).stream()
+                    .map(UserPlugins::provider)
+                    .toList();
+            List<ModelWorkload<?, ?>> workloads = new ArrayList<>();
+            values(classes, ModelWorkload.class).forEach(workloads::add);
+            Optional<String> loadError = classes.loadError();
+            if (systems.isEmpty() && workloads.isEmpty() && loadError.isPresent()) {
+                throw new UsageException(
+                        "--plugin contains no usable system or workload: " + loadError.get() + "; " + ADD_DEPENDENCIES);
+            }
+            Plugins plugins = Plugins.load(classes, systems, workloads);
+            if (plugins.userSystems().isEmpty() && workloads.isEmpty() && !classes.listsServices()) {
+
+                throw new UsageException(
+                        "--plugin (" + path + ") contains no system or workload; add a public class with"
+                                + " a no-argument constructor that extends ProcessCluster or implements Database,"
+                                + " or a ModelWorkload field");
             }
             var unused = plugins.faults(); // rejects duplicate names
             return plugins;
@@ -50,6 +67,28 @@ final class UserPlugins {
         return Database.class.isAssignableFrom(type)
                 ? PlainProvider.of(() -> instantiate(type.asSubclass(Database.class)))
                 : new ClusterProvider(Database.nameOf(type), instantiate(type.asSubclass(Cluster.class)), false);
+    }
+
+    /** Returns the distinct values of the plug-in's fields of a type. */
+    private static <T> List<T> values(PluginClassLoader classes, Class<T> type) {
+        return classes.fields(type).stream()
+                .flatMap(field -> valueOf(field).stream())
+                .map(type::cast)
+                .distinct()
+                .toList();
+    }
+
+    private static Optional<Object> valueOf(Field field) {
+        String name = field.getDeclaringClass().getName() + "." + field.getName();
+        try {
+            field.setAccessible(true);
+            return Optional.ofNullable(
+                    field.get(Modifier.isStatic(field.getModifiers()) ? null : instantiate(field.getDeclaringClass())));
+        } catch (ExceptionInInitializerError e) {
+            throw new UsageException(name + " cannot be initialized: " + e.getCause(), e);
+        } catch (IllegalAccessException | LinkageError e) {
+            throw new UsageException(name + " cannot be loaded (" + e + "); " + ADD_DEPENDENCIES, e);
+        }
     }
 
     private static <T> T instantiate(Class<T> type) {

@@ -5,6 +5,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.checkers.history.GeneratedCall;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.core.internal.recognition.Excerpt;
@@ -96,6 +97,9 @@ public final class UnsavedWrites {
                 continue;
             }
             Operation invocation = history.get(history.pairOf(i));
+            if (GeneratedCall.isValueOf(invocation)) {
+                continue; // A user's operation of this name need not modify anything.
+            }
             if (invocation.time() > loss.stalled() && completion.time() < loss.dead()) {
                 findings.add(
                         Anomaly.of("unsynced-write"),

@@ -97,6 +97,35 @@ class UserPluginsTest {
     }
 
     @Test
+    void offersWorkloadFieldsToEverySystemUnlessTheirNamesCollide() throws IOException {
+        compileWorkload("First", "static");
+        Plugins plugins = UserPlugins.load(classes.toString());
+
+        assertThat(plugins.workload(plugins.system("my-store"), "mine")
+                        .description()
+                        .clients())
+                .isEqualTo("call peek");
+
+        compileWorkload("Second", "final");
+        assertThatThrownBy(() -> UserPlugins.load(classes.toString()))
+                .hasMessageStartingWith("two workloads have the name mine");
+    }
+
+    private void compileWorkload(String owner, String modifier) throws IOException {
+        Path source = Files.writeString(classes.resolve(owner + ".java"), """
+                import io.schism.api.workload.ModelWorkload;
+                class %s {
+                    %s ModelWorkload<?, ?> mine =
+                            ModelWorkload.of("mine", 0, node -> "client").read("peek", (client, key) -> 0, n -> n);
+                }
+                """.formatted(owner, modifier));
+        String path = System.getProperty("java.class.path");
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-d", classes.toString(), "-cp", path, source.toString()))
+                .isZero();
+    }
+
+    @Test
     void rejectsAPathWithoutPlugIns(@TempDir Path empty) {
         assertThatThrownBy(() -> UserPlugins.load(empty.toString())).hasMessageContaining("contains no system");
     }

@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
@@ -338,7 +337,7 @@ public final class RunShrinker {
     }
 
     private Optional<SessionWorkload> workload(String name) {
-        return SystemWorkloads.of(options.plugins().system(incident.system())).workloads().stream()
+        return options.plugins().workloads(options.plugins().system(incident.system())).stream()
                 .filter(workload -> workload.name().equals(name))
                 .findFirst();
     }

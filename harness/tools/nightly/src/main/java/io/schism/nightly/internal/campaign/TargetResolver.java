@@ -250,7 +250,7 @@ final class TargetResolver {
         TestSpec options = entry.test().without(TestKey.TARGET_NAME);
         List<SessionWorkload> requestedWorkloads = matrix.workloads().isEmpty()
                 ? SystemWorkloads.of(type).nightlyWorkloads()
-                : SystemWorkloads.of(type).workloads().stream()
+                : matrix.plugins().workloads(type).stream()
                         .filter(workload -> matrix.workloads().contains(workload.name()))
                         .toList();
         FaultCatalog catalog = matrix.plugins().faults();
