@@ -13,7 +13,8 @@ import java.util.Objects;
     @JsonSubTypes.Type(value = ReferenceEvidence.NoReference.class, name = "no-reference"),
     @JsonSubTypes.Type(value = ReferenceEvidence.SameBuild.class, name = "same-build"),
     @JsonSubTypes.Type(value = ReferenceEvidence.KnownInReference.class, name = "known-in-reference"),
-    @JsonSubTypes.Type(value = ReferenceEvidence.Reproduced.class, name = "reproduced"),
+    @JsonSubTypes.Type(value = ReferenceEvidence.OfLibrary.class, name = "of-library"),
+@JsonSubTypes.Type(value = ReferenceEvidence.Reproduced.class, name = "reproduced"),
     @JsonSubTypes.Type(value = ReferenceEvidence.Sampled.class, name = "sampled"),
     @JsonSubTypes.Type(value = ReferenceEvidence.Regression.class, name = "regression")
 })
@@ -42,6 +43,14 @@ public sealed interface ReferenceEvidence {
         @Override
         public String describe() {
             return "a known bug of the reference";
+        }
+    }
+
+    /** An application is under test, but the failure is one of its Raft library. */
+    record OfLibrary() implements ReferenceEvidence {
+        @Override
+        public String describe() {
+            return "a failure of the Raft library, not of the application";
         }
     }
 

@@ -1,4 +1,6 @@
 package io.schism.core;
+import java.util.stream.Collectors;
+import io.schism.results.RunVerdict;
 import io.schism.api.application.Application;
 
 import io.schism.api.cluster.Cluster;
@@ -243,10 +245,15 @@ public final class ClusterTest {
      * The outcome of a test. Immutable.
      *
      * @param directory the run directory
-     * @param result the combined result of the checkers
+     * @param verdict decides the test; it tells an application's failures from those of its Raft library
      * @param record all recorded data of the run
      */
-    public record Outcome(Path directory, CheckResult result, RunRecord record) {}
+    public record Outcome(Path directory, RunVerdict verdict, RunRecord record) {
+        /** Returns the combined result of the checkers. */
+        public CheckResult result() {
+            return verdict.result();
+        }
+    }
 
     /** Runs the test and returns its outcome, whatever the verdict. */
     public Outcome run() {
@@ -256,7 +263,7 @@ public final class ClusterTest {
                     "workload (none) checks nothing by itself; choose another, or run your own code with start()");
         }
         RunOutcome outcome = new TestRun(configuration, line -> {}).execute();
-        return new Outcome(outcome.directory(), outcome.result(), outcome.record());
+        return new Outcome(outcome.directory(), outcome.verdict(), outcome.record());
     }
 
     /**
@@ -302,7 +309,7 @@ public final class ClusterTest {
     }
 
     static void requireValid(Outcome outcome) {
-        if (outcome.result().verdict() != Verdict.VALID) {
+        if (outcome.verdict().verdict() != Verdict.VALID) {
             throw new AssertionError(explanation(outcome));
         }
     }
@@ -334,7 +341,13 @@ public final class ClusterTest {
      * report.
      */
     public static String explanation(Outcome outcome) {
-        return ConsoleSummary.ofFailure(
-                outcome.record(), outcome.directory().toAbsolutePath().toString());
+        String summary = ConsoleSummary.ofFailure(outcome.record(), outcome.directory().toAbsolutePath().toString());
+        RunVerdict verdict = outcome.verdict();
+        if (verdict.accepted().isEmpty()) {
+            return summary;
+        }
+        return verdict.verdict().name() + "  " + verdict.reason() + "\n"
+                + verdict.accepted().stream().map(decision -> decision.describe() + "\n").collect(Collectors.joining())
+                + "\nWith the library's failures, the run is:\n" + summary;
     }
 }

@@ -277,7 +277,7 @@ public final class RunningCluster implements AutoCloseable {
         finished = true;
         closeInstances();
         RunOutcome outcome = run.finish();
-        return new ClusterTest.Outcome(outcome.directory(), outcome.result(), outcome.record());
+        return new ClusterTest.Outcome(outcome.directory(), outcome.verdict(), outcome.record());
     }
 
     /**

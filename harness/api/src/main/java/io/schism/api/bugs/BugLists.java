@@ -20,7 +20,7 @@ final class BugLists {
     }
 
     private static List<KnownBug> parse(DatabaseProvider provider) {
-        String name = provider.name() + ".yaml";
+        String name = KnownBugs.of(provider).sharedList().orElse(provider.name()) + ".yaml";
         try {
             return KnownBug.parse(KnownBugs.resource(provider, name).orElse("")).stream()
                     .map(bug -> withTest(provider, bug)

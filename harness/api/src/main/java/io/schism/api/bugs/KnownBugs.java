@@ -32,6 +32,11 @@ public interface KnownBugs {
     /** Any other build. */
     String CUSTOM = "custom";
 
+    /** Returns the name of another system whose list of bugs applies to this one; empty by default. */
+    default Optional<String> sharedList() {
+        return Optional.empty();
+    }
+
     /** Returns the conditions that data cannot express, by the names that entries give as {@code matcher}. */
     default Map<String, Predicate<Violation>> matchers() {
         return Map.of();

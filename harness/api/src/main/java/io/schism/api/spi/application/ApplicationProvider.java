@@ -1,4 +1,6 @@
 package io.schism.api.spi.application;
+import java.util.Optional;
+import io.schism.api.bugs.KnownBugs;
 import java.util.List;
 import io.schism.workloads.SessionWorkload;
 import io.schism.api.system.DatabaseProvider;
@@ -6,7 +8,7 @@ import io.schism.api.system.SystemWorkloads;
 import io.schism.api.application.Application;
 
 /** A system whose nodes run a user's application. Its sessions are {@link ApplicationSession}s. */
-public interface ApplicationProvider extends DatabaseProvider, SystemWorkloads {
+public interface ApplicationProvider extends DatabaseProvider, SystemWorkloads, KnownBugs {
     /** The name of the only workload. */
     String WORKLOAD = "commands";
 
@@ -16,6 +18,11 @@ public interface ApplicationProvider extends DatabaseProvider, SystemWorkloads {
     @Override
     default String name() {
         return application().name();
+    }
+
+    @Override
+    default Optional<String> sharedList() {
+        return Optional.of(application().library().name());
     }
 
     @Override

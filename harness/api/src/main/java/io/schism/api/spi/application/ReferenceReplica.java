@@ -54,6 +54,7 @@ final class ReferenceReplica<S> implements AutoCloseable {
         thread = Executors.newSingleThreadExecutor(task -> {
             Thread daemon = new Thread(task, "reference-replica");
             daemon.setDaemon(true);
+daemon.setContextClassLoader(application.classLoader());
             return daemon;
         });
     }
@@ -109,15 +110,8 @@ final class ReferenceReplica<S> implements AutoCloseable {
             // Its results are complete.
         } finally {
             thread.shutdownNow();
-            Optional.ofNullable(directory).ifPresent(ReferenceReplica::delete);
+            Optional.ofNullable(directory).ifPresent(DirectoryTree::removeQuietly);
         }
     }
 
-    private static void delete(Path files) {
-        try {
-            DirectoryTree.remove(files);
-        } catch (IOException ignored) {
-            // A state machine that hangs may still be writing.
-        }
-    }
 }

@@ -175,7 +175,7 @@ public record RunSeries(
                                 outcome.directory().toString(),
                                 Terminal.OUT.supportsColor()));
         out.print(suggestion(test, outcome.record().info()));
-        if (baseline.isPresent() && !outcome.verdict().decisions().isEmpty()) {
+        if (!outcome.verdict().accepted().isEmpty() || (baseline.isPresent() && !outcome.verdict().decisions().isEmpty())) {
             printDecisions(outcome.verdict());
         }
     }

@@ -1,4 +1,7 @@
 package io.schism.core.internal.recognition;
+import io.schism.api.spi.application.ApplicationChecker;
+
+import io.schism.checkers.Anomaly;
 
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.bugs.Violation;
@@ -109,6 +112,9 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
 
     /** Returns the ways in which a bug can show as an anomaly in this cluster. */
     Stream<BugMatch> matches(KnownBug bug, String anomaly) {
+        if (bug.builtin() && ApplicationChecker.blamesApplication(Anomaly.of(anomaly))) {
+            return Stream.empty();
+        }
         return bug.matches().stream()
                 .filter(match ->
                         match.anomaly().matches(anomaly) && match.settings().matches(settings));

@@ -1,4 +1,5 @@
 package io.schism.core.spi.run;
+import io.schism.api.spi.application.ApplicationProvider;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
@@ -140,7 +141,7 @@ CheckResult result = failFast.confirm(conclusion.check());
                 @Nullable ReplicaWatch replicas = deployment.watchReplicas()) {
             run.progressLog().accept("running " + configuration().workload() + " " + deployment.describeFaults());
             cluster = new LiveCluster(run, deployment, recording, nemesis);
-            if (!baseline.entries().isEmpty()) {
+            if (!baseline.entries().isEmpty() || configuration().system() instanceof ApplicationProvider) {
                 failFast.reviewWith(violated -> recording
                         .checkSoFar(violated, configuration().system())
                         .verdict(baseline, problem -> {

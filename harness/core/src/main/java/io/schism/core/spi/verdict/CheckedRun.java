@@ -1,4 +1,8 @@
 package io.schism.core.spi.verdict;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.api.bugs.KnownBugs;
+import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.spi.application.ApplicationChecker;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Budget;
@@ -82,7 +86,7 @@ public record CheckedRun(
         }
 
         List<Failure> failures = recognized.failures().stream()
-                .map(failure -> failure.withComparison(comparisons.apply(failure)))
+                .map(failure -> failure.withComparison(isOfLibrary(failure) ? new ReferenceEvidence.OfLibrary() : comparisons.apply(failure)))
                 .toList();
         List<Decision> decisions = baseline.decide(
                 Fingerprint.target(record.info(), system),
@@ -91,6 +95,16 @@ public record CheckedRun(
                 LocalDate.now(ZoneId.systemDefault()));
         return new RunVerdict(
                 withHidden(bugs, failures), failures, decisions, recognized.label(), recognized.cause(), failedFast);
+    }
+
+    /** A crash or a stall counts against an application unless a known bug explains it. Lock-step has a control run instead. */
+    private boolean isOfLibrary(Failure failure) {
+        if (system.filter(ApplicationProvider.class::isInstance).isEmpty() || record.info().inLockStep()
+                || ApplicationChecker.blamesApplication(failure.anomaly())) {
+            return false;
+        }
+        return List.of(ApplicationChecker.NAME, ProtocolReport.NAME).contains(failure.checker())
+                || KnownBugs.listedBy(system.orElseThrow()).stream().anyMatch(bug -> bug.id().equals(failure.bug()));
     }
 
     /** Returns the result with a gap in each check that met a bug whose lasting damage can hide another. */

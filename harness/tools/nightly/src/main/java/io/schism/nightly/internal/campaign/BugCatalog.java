@@ -21,8 +21,7 @@ public final class BugCatalog {
 
     private BugCatalog(Plugins plugins) {
         this.plugins = plugins;
-        this.all = plugins.systems().stream()
-                .flatMap(system -> KnownBugs.listedBy(system).stream())
+        this.all = plugins.systems().stream().filter(system -> KnownBugs.of(system).sharedList().isEmpty()).flatMap(system -> KnownBugs.listedBy(system).stream())
                 .toList();
     }
 

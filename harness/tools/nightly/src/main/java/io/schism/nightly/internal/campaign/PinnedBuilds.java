@@ -1,4 +1,5 @@
 package io.schism.nightly.internal.campaign;
+import io.schism.api.spi.application.ApplicationProvider;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.SearchPath;
@@ -109,6 +110,13 @@ record PinnedBuilds(
         DatabaseProvider system = plugins.system(target.get(TestKey.SYSTEM));
         Optional<String> program = target.find(TestKey.BINARY);
         Build tested = Build.of(system, program, target.get(TestKey.SET));
+        if (system instanceof ApplicationProvider) {
+            // Another build of the library would run the same application, whose failures would then all be old.
+            if (named.isPresent() && !declined) {
+                throw new UsageException("--against compares builds of a library, but " + system.name() + " is an application; remove it");
+            }
+            return new PinnedBuilds(tested, Build.UNKNOWN, "", false, false, "");
+        }
         Optional<String> release = Binaries.of(system).releaseOf(program);
         // The user's hosts are under test too, and a reference on them would share their faults.
         Optional<String> against = target.has(TestKey.HOSTS) ? named : named.or(() -> release);
