@@ -1,4 +1,6 @@
 package io.schism.api.spi.application;
+import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.history.OperationPair;
 
 import java.util.Map;
 import io.schism.api.application.Application;
@@ -74,7 +76,9 @@ public final class ApplicationChecker implements Checker {
             return CheckResult.unknown(NAME, String.valueOf(e.getMessage()));
         }
         ViolationCollector violations = new ViolationCollector(NAME, budget);
-        parsed.events.forEach(reported -> addReportedProblem(reported, violations));
+        InjectedErrors errors = new InjectedErrors(history);
+        parsed.events.forEach(reported -> addReportedProblem(reported, errors, violations));
+        parsed.served.removeIf(call -> isExcusedQuery(call, errors, violations));
         AgreedLog log = new AgreedLog(parsed, violations);
         compare(application, parsed, log, violations, meter, Collections.min(List.of(budget.time(), ReferenceReplica.CALL_TIMEOUT)));
         Map<String, Long> successes = countSuccesses(parsed);
@@ -95,8 +99,17 @@ public final class ApplicationChecker implements Checker {
         }
     }
 
-    private static void addReportedProblem(NodeReported reported, ViolationCollector violations) {
-        if (reported.event() instanceof ReplicaEvent.ContractBroken broken) {
+    private static boolean isExcusedQuery(ServedCall call, InjectedErrors errors, ViolationCollector violations) {
+        OperationPair pair = call.pair();
+        return !call.isCommand() && call.reply().response().error()
+                && errors.excuse(pair.response().source(), pair.invocation().time(), pair.response().time(), violations.guarantee(QueryWindows.MATCHING));
+    }
+
+    private static void addReportedProblem(NodeReported reported, InjectedErrors errors, ViolationCollector violations) {
+        GuaranteeTally contract = violations.guarantee("library-contract");
+        if (reported.event() instanceof ReplicaEvent.EntryDelivered || reported.event() instanceof ReplicaEvent.Restored) {
+            contract.checked();
+        } else if (reported.event() instanceof ReplicaEvent.ContractBroken broken && !errors.excuse(reported.node(), reported.since(), reported.time(), contract)) {
             violations.addOnNodes(ApplicationAnomaly.CONTRACT_BROKEN.of(broken.rule()), "Contract broken on " + reported.node() + ": " + broken.message(),
                     List.of(reported.node()), new AtIndex(broken.index()), reported.time());
         } else if (reported.event() instanceof ReplicaEvent.Unrecorded unrecorded) {

@@ -37,7 +37,8 @@ final class ApplicationHistory {
     final Map<String, Long> lastIndexes = new TreeMap<>();
 
     private final Map<String, ReplicaEvent.Restored> origins = new HashMap<>();
-    private final Set<String> started = new HashSet<>();
+    private final Map<String, Long> lastPolls = new HashMap<>();
+private final Set<String> started = new HashSet<>();
 
     /**
      * A call with its reply.
@@ -70,10 +71,11 @@ final class ApplicationHistory {
     /**
      * An event of a node.
      *
+     * @param since when the node's previous events were requested, in nanoseconds
      * @param time when it was fetched, in nanoseconds
      * @param origin the node's last restart or installed snapshot
      */
-    record NodeReported(ReplicaEvent event, String node, long time, Optional<ReplicaEvent.Restored> origin) {
+    record NodeReported(ReplicaEvent event, String node, long since, long time, Optional<ReplicaEvent.Restored> origin) {
         /** Names the node and how it got its state. */
         String replica() {
             return node + origin.map(restored -> " (" + describe(restored) + ")").orElse("");
@@ -98,7 +100,7 @@ final class ApplicationHistory {
                 continue;
             }
             if (operation.f().equals(ReplicaEvent.OBSERVE)) {
-                observe(operation);
+                observe(operation, other == History.NONE ? operation : history.get(other));
             } else if (operation.type() == Operation.Type.INVOKE) {
                 latestAtInvocation.put(operation.process(), latest);
                 sent(new OperationPair(operation, other == History.NONE ? null : history.get(other)));
@@ -130,13 +132,14 @@ final class ApplicationHistory {
         });
     }
 
-    private void observe(Operation operation) {
+    private void observe(Operation operation, Operation invocation) {
         String node = operation.source();
         lastIndexes.putIfAbsent(node, CommittedLog.START);
         if (operation.type() != Operation.Type.OK) {
             return;
         }
-        for (ReplicaEvent event : ReplicaEvent.fromJson(operation.value())) {
+        long since = Objects.requireNonNullElse(lastPolls.put(node, invocation.time()), 0L);
+for (ReplicaEvent event : ReplicaEvent.fromJson(operation.value())) {
             if (event instanceof ReplicaEvent.Restored restored) {
                 lastIndexes.put(node, event.index());
                 if (!started.add(node) || restored.index() != CommittedLog.START) {
@@ -144,7 +147,7 @@ final class ApplicationHistory {
                 }
             }
             lastIndexes.merge(node, event.index(), Math::max);
-            events.add(new NodeReported(event, node, operation.time(), Optional.ofNullable(origins.get(node))));
+            events.add(new NodeReported(event, node, since, operation.time(), Optional.ofNullable(origins.get(node))));
         }
     }
 

@@ -27,6 +27,9 @@ import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
  * library's failure if the state machine had not yet received the missing command.
  */
 final class QueryWindows<S> {
+static final String MATCHING = "queries-match-state";
+
+
     private final Application<S> application;
     private final ReferenceReplica<S> reference;
     private final ViolationCollector violations;
@@ -59,7 +62,7 @@ final class QueryWindows<S> {
         this.application = application;
         this.reference = reference;
         this.violations = violations;
-        matching = violations.guarantee("queries-match-state");
+        matching = violations.guarantee(MATCHING);
         fresh = violations.guarantee("linearizable-queries");
         // By position in the history, the lowest log index among the commands that were sent from then on.
         NavigableMap<Long, Long> lowestIndex = new TreeMap<>();

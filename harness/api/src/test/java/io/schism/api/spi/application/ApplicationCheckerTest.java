@@ -1,4 +1,5 @@
 package io.schism.api.spi.application;
+import java.util.Map;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.CheckResult;
 import java.util.Optional;
@@ -31,7 +32,8 @@ import org.junit.jupiter.api.BeforeEach;
 class ApplicationCheckerTest {
     private static final Application<Adder> ADDER = AdderLibrary.application(directory -> new Adder());
 
-    private final List<Operation> history = new ArrayList<>();
+    private long now = -1;
+private final List<Operation> history = new ArrayList<>();
     private final ScriptedNode n1 = new ScriptedNode("n1", 0, 0);
     private final ScriptedNode n2 = new ScriptedNode("n2", 0, 0);
 
@@ -90,7 +92,7 @@ class ApplicationCheckerTest {
         }
 
         private void add(int process, Operation.Type type, String f, Object value, String error) {
-            history.add(new Operation(history.size(), -1, process, type, f, null, value, error, name));
+            history.add(new Operation(history.size(), now, process, type, f, null, value, error, name));
         }
     }
 
@@ -269,6 +271,39 @@ class ApplicationCheckerTest {
     void reportsContractViolationOfNode() {
         n2.recorder.violated(new ContractViolation("rule", "it is broken"));
         assertOnly("application-contract-broken (rule)", "on n2: it is broken");
+    }
+
+    @Test
+    void excusesFailureOnlyOnNodeWhoseDiskFails() {
+        diskFault("begun");
+        n2.recorder.violated(new ContractViolation("stopped", "no space left"));
+        n2.query(Route.LOCAL, () -> ApplicationResponse.ofError("no space left"));
+        assertValid();
+        n1.recorder.violated(new ContractViolation("rule", "it is broken"));
+        assertOnly("application-contract-broken (rule)", "on n1");
+    }
+
+    @Test
+    void excusesNoWrongStateWhileDiskFails() {
+        diskFault("begun");
+        new ScriptedNode("n2", 1, 0);
+        assertOnly("application-state-diverged (Adder.sum)", "on n2");
+    }
+
+    @Test
+    void excusesNoFailureLongAfterDiskHasRecovered() {
+        diskFault("begun");
+        diskFault("healed");
+        now = Duration.ofMinutes(1).toNanos();
+        n2.apply(2, 1);
+        n2.recorder.violated(new ContractViolation("rule", "it is broken"));
+        assertOnly("application-contract-broken (rule)", "on n2");
+    }
+
+    private void diskFault(String phase) {
+        now = 1;
+        Map<String, Object> fault = Map.of("id", 1L, "phase", phase, "variant", "full", "targets", List.of("n2"));
+        history.add(new Operation(history.size(), now, Operation.NEMESIS, Operation.Type.INFO, "disk", null, fault, null));
     }
 
     @Test
