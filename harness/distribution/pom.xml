@@ -36,6 +36,12 @@
       <artifactId>schism-ratis</artifactId>
     </dependency>
     <dependency>
+      <!-- Only the command line has a logging backend. A user's tests keep their own. -->
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-etcd</artifactId>
     </dependency>

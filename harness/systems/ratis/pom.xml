@@ -59,10 +59,8 @@
       <artifactId>ratis-metrics-default</artifactId>
     </dependency>
     <dependency>
-      <!-- Logging backend of Ratis nodes. The harness reads leader changes from their logs. -->
       <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
-      <scope>runtime</scope>
+      <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <!-- gRPC classes use these annotations; the compiler warns if they are missing. -->

@@ -88,6 +88,7 @@ public final class Main implements Runnable, Subcommand.Root {
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         System.setProperty("picocli.disable.closures", "true");
         System.setProperty("org.fusesource.jansi.Ansi.disable", "true");
+        LibraryLogs.configure();
 
         int exit = ExitCode.HARNESS.number();
         try {

@@ -87,10 +87,7 @@ final class RatisSystem
             JvmOptions.ALLOW_NATIVE_ACCESS,
             JvmOptions.ALLOW_UNSAFE,
             "-Djava.net.preferIPv4Stack=true",
-            "-Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled",
-            "-Dorg.slf4j.simpleLogger.defaultLogLevel=info",
-            "-Dorg.slf4j.simpleLogger.showDateTime=true",
-            "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd'T'HH:mm:ss.SSS");
+            "-Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled");
 
     private static final Pattern ROLE =
             Pattern.compile("changes role from +\\w+ to (LEADER|FOLLOWER|CANDIDATE) at term (\\d+)");

@@ -61,11 +61,6 @@ public final class EmbeddedRatis implements EmbeddedNode {
     /** Room for the rest of an entry with a large command, but not for another entry. */
     private static final int ENTRY_OVERHEAD_BYTES = 140;
 
-    private static final Map<String, String> SYSTEM_PROPERTIES = Map.of(
-            "org.apache.ratis.thirdparty.io.netty.transport.noNative", "true",
-            "org.slf4j.simpleLogger.defaultLogLevel", "info",
-            "org.slf4j.simpleLogger.log.org.apache.ratis.server.RaftServerConfigKeys", "warn",
-            "org.slf4j.simpleLogger.log.org.apache.ratis.grpc.GrpcConfigKeys", "warn");
 
     private Context context;
     private SteppedGrpc grpc;
@@ -142,7 +137,8 @@ public final class EmbeddedRatis implements EmbeddedNode {
     @Override
     public void start(Context newContext) throws IOException {
         context = newContext;
-        SYSTEM_PROPERTIES.forEach(System::setProperty);
+        NodeLog.installForLockStep();
+        System.setProperty("org.apache.ratis.thirdparty.io.netty.transport.noNative", "true");
         forgetCrashedServers();
         List<String> arguments =
                 new ArrayList<>(context.setting(ARGUMENTS).lines().toList());

@@ -38,6 +38,7 @@ public final class RatisNode implements Closeable {
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Thread.currentThread().setUncaughtExceptionHandler(RatisNode::exit);
+        NodeLog.install();
         NodeOptions options =
                 NodeOptions.parse(arguments.length == 1 ? awaitArguments(Path.of(arguments[0])) : List.of(arguments));
         if (options.proxyPort().isPresent()) {

@@ -1,0 +1,127 @@
+package io.schism.ratis.internal.node;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.reflect.Field;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.ILoggerFactory;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+import org.slf4j.event.Level;
+import org.slf4j.helpers.LegacyAbstractLogger;
+import org.slf4j.helpers.MessageFormatter;
+import org.slf4j.helpers.NOP_FallbackServiceProvider;
+
+/**
+ * Sends a node's SLF4J output to standard error, whichever binding and configuration its class path has. The harness reads
+ * leader changes from that output, and an application's own configuration may discard it. Thread-safe.
+ */
+final class NodeLog {
+    /** The value of {@code LoggerFactory.SUCCESSFUL_INITIALIZATION}. */
+    private static final int INITIALIZED = 3;
+
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS ", Locale.ROOT);
+
+    private static volatile boolean lockStep;
+    private static volatile boolean ownBinding;
+
+    private NodeLog() {}
+
+    /** Takes over the loggers that are created from now on. Call it before any class of Ratis is used. */
+    static void install() {
+        // The property slf4j.provider needs SLF4J 2.0.9, and a service entry would also apply to the user's tests.
+        try {
+            field("PROVIDER").set(null, new Provider());
+            field("INITIALIZATION_STATE").set(null, INITIALIZED);
+        } catch (ReflectiveOperationException e) {
+            ownBinding = true; // SLF4J 1 links its binding statically
+        }
+    }
+
+    /** Like {@link #install}, without timestamps, and without the configuration that Ratis logs at every start. */
+    static void installForLockStep() {
+        lockStep = true;
+        install();
+    }
+
+    private static Field field(String name) throws NoSuchFieldException {
+        Field field = LoggerFactory.class.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+
+    /** Repeats a message of Ratis that the harness needs, if the application's own binding is still in use. */
+    static void repeat(String message) {
+        if (ownBinding) {
+            print("INFO", NodeLog.class.getName(), message, null);
+        }
+    }
+
+    private static void print(String level, String logger, String message, @Nullable Throwable failure) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        out.print(lockStep ? "" : TIME.format(LocalDateTime.now(ZoneId.systemDefault())));
+        out.println("[" + Thread.currentThread().getName() + "] " + level + " " + logger + " - " + message);
+        if (failure != null) {
+            failure.printStackTrace(out);
+        }
+        System.err.print(text);
+        System.err.flush();
+    }
+
+    private static final class Provider extends NOP_FallbackServiceProvider {
+        @Override
+        public ILoggerFactory getLoggerFactory() {
+            return NodeLogger::new;
+        }
+    }
+
+    private static final class NodeLogger extends LegacyAbstractLogger {
+        private static final long serialVersionUID = 1L;
+
+        NodeLogger(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public boolean isTraceEnabled() {
+            return false;
+        }
+
+        @Override
+        public boolean isDebugEnabled() {
+            return false;
+        }
+
+        @Override
+        public boolean isInfoEnabled() {
+            return isErrorEnabled() && !(lockStep && name.endsWith("ConfigKeys"));
+        }
+
+        @Override
+        public boolean isWarnEnabled() {
+            return isErrorEnabled();
+        }
+
+        /** {@code RaftClient} logs every failed attempt as an error. The history records the outcome. */
+        @Override
+        public boolean isErrorEnabled() {
+            return !name.startsWith("org.apache.ratis.client.");
+        }
+
+        @Override
+        protected @Nullable String getFullyQualifiedCallerName() {
+            return null;
+        }
+
+        @Override
+        protected void handleNormalizedLoggingCall(
+                Level level, @Nullable Marker marker, String pattern, Object @Nullable [] arguments, @Nullable Throwable failure) {
+            print(level.name(), name, MessageFormatter.basicArrayFormat(pattern, arguments), failure);
+        }
+    }
+}
