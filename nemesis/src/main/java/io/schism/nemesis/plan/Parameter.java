@@ -63,6 +63,11 @@ public final class Parameter<T> {
         this.parser = Objects.requireNonNull(parser, "parser");
     }
 
+    /** Returns this parameter with another default, as written in a plan. */
+    public Parameter<T> withDefault(String value) {
+        return new Parameter<>(name, value, description, range, choices, parser);
+    }
+
     /** Creates a non-negative duration parameter. {@code defaultValue} is the default as written in a plan. */
     public static Parameter<Duration> duration(String name, String defaultValue, String description) {
         return new Parameter<>(

@@ -45,12 +45,9 @@ final class NodeRpc {
         throw unexpected(reply);
     }
 
-    /** Reads an arbitrary key as a health check. The key need not exist. */
-    static StoreResponse read(PinnedChannel channel) {
-        // The session is not closed, because the caller owns the channel.
-        return RatisSession.create(channel, false)
-                .require(RevisionedStore.class)
-                .execute(new StoreRequest.Get("healthy"));
+    /** Sends a read as a health check. Returns true, or throws a {@link StoreException}. */
+    static boolean ping(PinnedChannel channel) {
+        return call(channel, Request.ping()) instanceof Reply.Result;
     }
 
     /** Sends an admin request and returns the log index from the response. */

@@ -1,5 +1,10 @@
 package io.schism.ratis.internal;
 
+import java.net.URI;
+import java.net.URLClassLoader;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.JvmOptions;
 import io.schism.api.spi.process.Sha256;
@@ -71,8 +76,37 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
             return current();
         }
         RatisBuild build = of(RatisJars.select(program.get(), progress));
-        var unused = LINKED.computeIfAbsent(build, first -> first.link(program.get()));
+        var unused = LINKED.computeIfAbsent(build, first -> first.link("--binary: " + program.get()));
         return build;
+    }
+
+    /** Like {@link #select(Optional, Consumer)}, with the classes of an application. Its own Ratis is the default. */
+    static RatisBuild select(ClassLoader application, Optional<String> program, Consumer<String> progress) {
+        List<Path> entries = classPathOf(application);
+        Optional<RatisJars> own = RatisJars.on(entries);
+        RatisBuild ratis = own.map(RatisBuild::of).orElseGet(RatisBuild::current);
+        List<Path> preferred = List.of();
+        if (program.isPresent() && !(ratis.isRelease() && program.get().equals(ratis.version()))) {
+            ratis = of(RatisJars.select(program.get(), progress));
+            preferred = ratis.jars();
+        }
+        if (!ratis.isRelease() || !preferred.isEmpty()) {
+            var unused = LINKED.computeIfAbsent(ratis, first -> first.link("Ratis " + first.version()));
+        }
+        String classPath = Stream.concat(preferred.stream(), entries.stream()).map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        return new RatisBuild(ratis.version(), ratis.sha256(), ratis.isRelease(), preferred, classPath);
+    }
+
+    /** Returns the entries of a plug-in, followed by those of this JVM. */
+    private static List<Path> classPathOf(ClassLoader application) {
+        Set<Path> entries = new LinkedHashSet<>();
+        for (ClassLoader loader = application; loader != null; loader = loader.getParent()) {
+            if (loader instanceof URLClassLoader urls) {
+                Stream.of(urls.getURLs()).map(url -> Path.of(URI.create(url.toString()))).forEach(entries::add);
+            }
+        }
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)).map(entry -> Path.of(entry).toAbsolutePath()).forEach(entries::add);
+        return List.copyOf(entries);
     }
 
     static RatisBuild of(RatisJars selected) {
@@ -135,6 +169,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
         return Sha256.of(files.stream()
                 // That jar is large, and holds only gRPC, Netty and other libraries.
                 .filter(file -> !file.getFileName().toString().contains("ratis-thirdparty"))
+                .filter(file -> !RatisJars.isUnused(file))
                 .sorted(Comparator.comparing(Path::getFileName))
                 .distinct()
                 .toList());
@@ -149,7 +184,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
     }
 
     /** A node that cannot link would crash, which must not count against the build. Returns a class-data archive. */
-    private Path link(String program) {
+    private Path link(String subject) {
         try {
             Path archive = Files.createTempFile("schism-ratis", ".jsa");
             archive.toFile().deleteOnExit();
@@ -170,7 +205,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
                             .map(line -> line.replaceFirst("^Exception in thread \\S+ ", ""))
                             .findFirst()
                             .orElse("exit status " + result.exitCode());
-                    throw new UsageException("--binary: " + program + " is incompatible with Schism's node ("
+                    throw new UsageException(subject + " is incompatible with Schism's node ("
                             + reason.strip() + "); use a build with the API of Ratis "
                             + current().version()
                             + ", together with its ratis-thirdparty-misc jar");
@@ -182,7 +217,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
             }
             return archive;
         } catch (IOException e) {
-            throw new EnvironmentException("cannot try out " + program + " (" + e.getMessage() + ")", e);
+            throw new EnvironmentException(subject + " cannot be tried out (" + e.getMessage() + ")", e);
         }
     }
 }

@@ -123,6 +123,40 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
         }
     }
 
+    /** Returns whether a file is the jar of a module that a server does not need, such as {@code ratis-netty}. */
+    static boolean isUnused(Path file) {
+        Matcher jar = JAR.matcher(String.valueOf(file.getFileName()));
+        return jar.matches() && !REQUIRED.contains(jar.group(1)) && !List.of(METRICS, THIRD_PARTY).contains(jar.group(1));
+    }
+
+    /**
+     * Returns the first jar of each module on a class path, or empty if there is no jar of the server.
+     *
+     * @throws UsageException if their versions differ
+     */
+    static Optional<RatisJars> on(List<Path> classPath) {
+        Map<String, Path> files = new TreeMap<>();
+        Map<String, String> versions = new TreeMap<>();
+        for (Path entry : classPath) {
+            Matcher jar = JAR.matcher(String.valueOf(entry.getFileName()));
+            if (jar.matches() && !isUnused(entry)) {
+                files.putIfAbsent(jar.group(1), entry);
+                versions.putIfAbsent(jar.group(1), jar.group(2));
+            }
+        }
+        String version = versions.get("server");
+        if (version == null) {
+            return Optional.empty();
+        }
+        for (String module : REQUIRED) {
+            if (!versions.getOrDefault(module, version).equals(version)) {
+                throw new UsageException("the class path mixes ratis-server " + version + " with ratis-" + module + " "
+                        + versions.get(module) + "; declare both dependencies with the same version");
+            }
+        }
+        return Optional.of(new RatisJars(version, files, false));
+    }
+
     /** Returns whether one of these jars takes the place of an entry of Schism's own class path. */
     boolean replaces(Path entry) {
         Matcher jar = JAR.matcher(String.valueOf(entry.getFileName()));

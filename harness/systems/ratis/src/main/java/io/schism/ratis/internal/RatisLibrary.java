@@ -1,4 +1,6 @@
 package io.schism.ratis.internal;
+
+import io.schism.ratis.internal.node.StoreApplication;
 import java.util.List;
 import io.schism.api.application.RaftLibrary;
 import io.schism.api.application.StandaloneReplica;
@@ -47,11 +49,11 @@ public final class RatisLibrary<S extends StateMachine> implements RaftLibrary<S
 
     @Override
     public Application<?> control() {
-        throw new UnsupportedOperationException("applications do not run in a Ratis cluster yet");
+        return StoreApplication.control();
     }
 
     @Override
     public DatabaseProvider system(Application<S> application) {
-        throw new UnsupportedOperationException("applications do not run in a Ratis cluster yet");
+        return new RatisApplicationProvider(application);
     }
 }

@@ -42,6 +42,6 @@ final class RatisMembers implements CatchUpMembership.MemberApi<PinnedChannel> {
 
     @Override
     public boolean isServing(Node node, PinnedChannel connection) {
-        return NodeRpc.read(connection).revision() >= 0;
+        return NodeRpc.ping(connection);
     }
 }

@@ -1,5 +1,7 @@
 package io.schism.ratis.internal;
 
+import java.util.function.Function;
+
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
@@ -131,7 +133,7 @@ public final class RatisProvider
     public Servers lockStep(SystemOptions options) {
         Settings settings = RatisSettings.of(options.settings());
         return new SteppedRatis(
-                new RatisSystem(settings, RatisBuild.select(options.program(), options.progress())), settings);
+                new RatisSystem(settings, RatisBuild.select(options.program(), options.progress())));
     }
 
     @Override
@@ -141,11 +143,15 @@ public final class RatisProvider
 
     @Override
     public List<Packaging> packagings(List<String> programs, Consumer<String> progress) {
+        return packagingsOf(programs, program -> RatisBuild.select(program, progress));
+    }
+
+    static List<Packaging> packagingsOf(List<String> programs, Function<Optional<String>, RatisBuild> builds) {
         return (programs.isEmpty()
                         ? Stream.of(Optional.<String>empty())
                         : programs.stream().map(Optional::of))
                 .map(program ->
-                        Packaging.ofJava(RatisBuild.select(program, progress).classPath()))
+                        Packaging.ofJava(builds.apply(program).classPath()))
                 .toList();
     }
 

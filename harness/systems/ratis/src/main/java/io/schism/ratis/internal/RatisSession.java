@@ -1,5 +1,8 @@
 package io.schism.ratis.internal;
 
+import io.schism.workloads.client.Replica.Digest;
+import io.schism.api.spi.application.ApplicationSession;
+
 import io.schism.api.system.ClientContext;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.ratis.internal.store.NodeReport;
@@ -31,6 +34,11 @@ final class RatisSession {
      */
     static Session create(PinnedChannel channel, boolean retryWrites) {
         return new StateMachineClient(new RatisTransport(channel, retryWrites), new RatisReplica(channel));
+    }
+
+    /** Returns a session with a node of a user's application. It owns the channel and closes it. */
+    static Session ofApplication(PinnedChannel channel) {
+        return new ApplicationSession(new RatisTransport(channel, false));
     }
 
     /** Returns a session whose writes go through Ratis' own client. It owns the channel and closes it. */

@@ -21,6 +21,7 @@ final class RatisSnapshots implements SnapshotControl {
 
     private final OperatorClient<PinnedChannel> operator;
     private final Set<Node> joining;
+    private final boolean keyValueStore;
 
     /**
      * Creates the snapshot control for one cluster.
@@ -28,13 +29,17 @@ final class RatisSnapshots implements SnapshotControl {
      * @param joining the nodes that join an existing cluster on their next start; restoring a node removes it from this
      *     set
      */
-    RatisSnapshots(OperatorClient<PinnedChannel> operator, Set<Node> joining) {
+    RatisSnapshots(OperatorClient<PinnedChannel> operator, Set<Node> joining, boolean keyValueStore) {
+        this.keyValueStore = keyValueStore;
         this.operator = operator;
         this.joining = joining;
     }
 
     @Override
     public Optional<String> unsupportedReason() {
+        if (!keyValueStore) {
+            return Optional.of("Schism cannot back up your own state machine; use maintenance:snapshot and kill instead");
+        }
         return operator.environment().provisioning().isPresent()
                 ? Optional.empty()
                 : Optional.of(

@@ -1,5 +1,10 @@
 package io.schism.ratis.internal;
 
+import io.schism.api.application.Application;
+import io.schism.ratis.internal.raft.PeerIds;
+import io.schism.api.spi.application.ApplicationSession;
+import io.schism.api.application.ApplicationCodec;
+
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.LaunchSpec;
@@ -54,7 +59,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A cluster of the Ratis store. Each node is a JVM that uses the harness's class path. */
+/** A Ratis cluster that runs the key-value store or a user's application. Each node is a JVM. */
 final class RatisSystem
         implements Database,
                 Leadership,
@@ -89,6 +94,9 @@ final class RatisSystem
             "-Djava.net.preferIPv4Stack=true",
             "-Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled");
 
+    /** Overrides the limits of {@link #JVM}, which suit only the key-value store. */
+    private static final List<String> APPLICATION_MEMORY = List.of("-Xmx1g", "-Xss1m", "-XX:MaxDirectMemorySize=1g");
+
     private static final Pattern ROLE =
             Pattern.compile("changes role from +\\w+ to (LEADER|FOLLOWER|CANDIDATE) at term (\\d+)");
     private static final Pattern ELECTION =
@@ -98,13 +106,26 @@ final class RatisSystem
 
     private final Settings settings;
     private final RatisBuild build;
+    private final Optional<Application<?>> application;
+    private final Map<String, String> properties;
     private final Set<Node> joining = ConcurrentHashMap.newKeySet();
     private final Map<Environment, OperatorClient<PinnedChannel>> operators = new ConcurrentHashMap<>();
 
     RatisSystem(Settings settings, RatisBuild build) {
+        this(settings, build, Optional.empty(), settings.matching(RatisSettings.NATIVE));
+    }
+
+    /** Creates a cluster whose properties of Ratis override its settings. */
+    RatisSystem(Settings settings, RatisBuild build, Optional<Application<?>> application, Map<String, String> properties) {
+        this.application = application;
+        this.properties = properties;
         NativeProperties.validate(settings.matching(RatisSettings.NATIVE), build);
         this.build = build;
         this.settings = settings;
+    }
+
+    Settings settings() {
+        return settings;
     }
 
     RatisBuild build() {
@@ -113,7 +134,7 @@ final class RatisSystem
 
     @Override
     public String name() {
-        return "ratis";
+        return application.map(Application::name).orElse("ratis");
     }
 
     @Override
@@ -128,6 +149,12 @@ final class RatisSystem
         }
         description.put("java", System.getProperty("java.version"));
         description.putAll(settings.all());
+        // The application's other properties may hold secrets.
+        properties.forEach((key, value) -> {
+            if (key.startsWith("raft.server.")) {
+                description.put(key, value);
+            }
+        });
         return description;
     }
 
@@ -159,12 +186,12 @@ final class RatisSystem
     @Override
     public LaunchSpec launch(NodeConfig site, List<NodeConfig> all) {
         List<String> command = javaCommand();
-        command.addAll(options(site, all).arguments());
+        command.addAll(options(site, all, application.map(ApplicationCodec::encode)).arguments());
         // Pass the class path in the environment; it would make the command line too long for the process table.
         return new LaunchSpec(command, Map.of("CLASSPATH", build.classPath()));
     }
 
-    NodeOptions options(NodeConfig site, List<NodeConfig> all) {
+    NodeOptions options(NodeConfig site, List<NodeConfig> all, Optional<String> encodedApplication) {
         Map<String, String> peers = new LinkedHashMap<>();
         all.forEach(peer -> peers.put(peer.node().name(), peer.advertisedPeerAddress()));
         return new NodeOptions(
@@ -186,12 +213,12 @@ final class RatisSystem
                 settings.get(RatisSettings.BOOTSTRAP) == Bootstrap.COMMON,
                 settings.get(RatisSettings.APPEND) == Append.COMPOSED,
                 RatisSettings.clients(settings),
-                RatisSettings.log(settings),
-                settings.matching(RatisSettings.NATIVE));
+                RatisSettings.log(settings), properties, encodedApplication);
     }
 
     private List<String> javaCommand() {
         List<String> command = new ArrayList<>(JVM);
+        command.addAll(application.isPresent() ? APPLICATION_MEMORY : List.of());
         command.addAll(build.classDataOptions());
         command.add(RatisNode.class.getName());
         return command;
@@ -216,13 +243,13 @@ final class RatisSystem
 
     @Override
     public Decoder raftDecoder() {
-        return new RatisDecoder();
+        return new RatisDecoder(application.map(PeerIds::of).orElse(PeerIds.NAMES));
     }
 
     @Override
     public DataFiles dataFiles() {
-        // The snapshot pattern excludes the checksum file, whose name has an extra suffix.
-        return new DataFiles(List.of("glob:*/current/log_*"), List.of("regex:[^/]+/sm/snapshot\\.\\d+_\\d+"));
+        // The snapshot pattern excludes the checksum file, whose name has an extra suffix. An application names its own files.
+        return new DataFiles(List.of("glob:*/current/log_*"), application.isPresent() ? List.of() : List.of("regex:[^/]+/sm/snapshot\\.\\d+_\\d+"));
     }
 
     @Override
@@ -274,7 +301,7 @@ final class RatisSystem
         // The node is healthy if a read succeeds. Reads fail without a leader and, except in the weak read modes,
         // without a quorum.
         return operator(context.environment())
-                .query(context.node(), context.timeout(), NodeRpc::read)
+                .query(context.node(), context.timeout(), NodeRpc::ping)
                 .isPresent();
     }
 
@@ -290,7 +317,7 @@ final class RatisSystem
 
     @Override
     public SnapshotControl snapshots(Environment environment) {
-        return new RatisSnapshots(operator(environment), joining);
+        return new RatisSnapshots(operator(environment), joining, application.isEmpty());
     }
 
     private OperatorClient<PinnedChannel> operator(Environment environment) {
@@ -305,12 +332,15 @@ final class RatisSystem
 
     @Override
     public Set<Class<?>> capabilities() {
+        if (application.isPresent()) {
+            return ApplicationSession.CAPABILITIES;
+        }
         return usesLibrary() ? RatisSession.LIBRARY_CAPABILITIES : RatisSession.CAPABILITIES;
     }
 
     @Override
     public Optional<String> capabilitiesLimitedBy(List<Class<?>> missing) {
-        return RatisSession.LIBRARY_CAPABILITIES.containsAll(missing)
+        return application.isEmpty() && RatisSession.LIBRARY_CAPABILITIES.containsAll(missing)
                 ? Optional.of("--set client=" + settings.text(RatisSettings.CLIENT))
                 : Optional.empty();
     }
@@ -318,8 +348,10 @@ final class RatisSystem
     @Override
     public Session connect(ClientContext context) {
         PinnedChannel channel = PinnedChannel.open(context.address(), context.timeout(), PinnedChannel::transportError);
-        return usesLibrary()
-                ? RatisSession.withLibrary(context, channel)
+        if (application.isPresent()) {
+            return RatisSession.ofApplication(channel);
+        }
+        return usesLibrary() ? RatisSession.withLibrary(context, channel)
                 : RatisSession.create(channel, settings.get(RatisSettings.CLIENT) == ClientMode.RETRYING);
     }
 

@@ -58,8 +58,8 @@ public final class RatisWarmup implements Warmup {
                 PinnedChannel.open(address, Duration.ofSeconds(5), PinnedChannel::transportError)) {
             NodeRpc.inspect(channel, 0);
             RatisSession.create(channel, false).require(KeyValue.class).put("key", "value");
-            NodeRpc.read(channel);
-            return true;
+            RatisSession.create(channel, false).require(KeyValue.class).get("key");
+            return NodeRpc.ping(channel);
         } catch (StoreException notReady) {
             return false;
         }

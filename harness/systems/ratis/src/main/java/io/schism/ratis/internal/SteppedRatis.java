@@ -31,21 +31,22 @@ final class SteppedRatis implements EmbeddedServers {
     private final Settings settings;
     private final Map<String, String> nodeSettings;
 
-    SteppedRatis(RatisSystem system, Settings settings) {
+    SteppedRatis(RatisSystem system) {
+        settings = system.settings();
         if (settings.get(RatisSettings.CLIENT) != RatisSettings.ClientMode.PINNED) {
             throw new UsageException("--set client is not supported in lock-step, which has its own client;"
                     + " remove it, or use schism test");
         }
 
         this.system = system;
-        this.settings = settings;
+        
         // Each node replaces the name and the directory, and opens no port.
         NodeConfig any = new NodeConfig(
                 new Node("n1"), "127.0.0.1", 1, 2, "127.0.0.1", "data", "logs", OptionalInt.empty(), List.of());
-        nodeSettings = new HashMap<>(settings.all());
+        nodeSettings = new HashMap<>(system.description());
         nodeSettings.put(
                 EmbeddedRatis.ARGUMENTS,
-                String.join("\n", system.options(any, List.of()).arguments()));
+                String.join("\n", system.options(any, List.of(), Optional.empty()).arguments()));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.schism.ratis.internal.node;
 
+import io.schism.ratis.internal.raft.PeerIds;
+
 import io.schism.api.system.LockStep.Request;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -34,9 +36,11 @@ final class AdminClient implements RaftClientRpc {
     private final RaftServer server;
     private final RaftServer.Division division;
     private final LibraryUsage.Reconfigure mode;
+    private final PeerIds ids;
     private final AtomicInteger changes = new AtomicInteger();
 
-    AdminClient(RaftServer.Division division, LibraryUsage.Reconfigure mode) {
+    AdminClient(RaftServer.Division division, LibraryUsage.Reconfigure mode, PeerIds ids) {
+        this.ids = ids;
         this.server = division.getRaftServer();
         this.division = division;
         this.mode = mode;
@@ -109,11 +113,11 @@ final class AdminClient implements RaftClientRpc {
                 .build();
     }
 
-    private static RaftPeerId id(Node node) {
-        return RaftPeerId.valueOf(node.name());
+    private RaftPeerId id(Node node) {
+        return ids.id(node.name());
     }
 
-    private static RaftPeer peer(Node node, boolean listener) {
+    private RaftPeer peer(Node node, boolean listener) {
         return RaftPeer.newBuilder()
                 .setId(id(node))
                 .setAddress(EmbeddedRatis.address(node.name()))
@@ -121,7 +125,7 @@ final class AdminClient implements RaftClientRpc {
                 .build();
     }
 
-    private static void remove(Node node, List<List<RaftPeer>> lists) {
+    private void remove(Node node, List<List<RaftPeer>> lists) {
         for (List<RaftPeer> peers : lists) {
             if (peers.removeIf(peer -> peer.getId().equals(id(node)))) {
                 return;

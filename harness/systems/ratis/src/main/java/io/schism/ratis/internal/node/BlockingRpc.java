@@ -33,7 +33,7 @@ final class BlockingRpc {
 
     /** Sends an append or a snapshot chunk, and waits for the response. */
     Object call(RaftRpcRequestProto header, Message request) throws IOException {
-        String to = header.getReplyId().toStringUtf8();
+        String to = decoder.receiver(header);
         List<RaftMessage> decoded = new ArrayList<>();
         var unused = decode(request, context.name(), to, decoded);
         Optional<RaftMessage> raft = Optional.of(decoded.get(0));

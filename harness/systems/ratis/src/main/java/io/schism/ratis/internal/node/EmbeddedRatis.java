@@ -1,5 +1,7 @@
 package io.schism.ratis.internal.node;
 
+import io.schism.api.spi.application.ApplicationContext;
+
 import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep.Request;
@@ -65,7 +67,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
     private Context context;
     private SteppedGrpc grpc;
     private BlockingRpc blocking;
-    private VariedStore stateMachine;
+    private StateMachineWrapper stateMachine;
     private AdminClient admin;
     private volatile boolean shuttingDown;
     private RaftServer server;
@@ -148,20 +150,16 @@ public final class EmbeddedRatis implements EmbeddedNode {
                 "joining=" + !context.voters().contains(context.name())));
         context.voters().forEach(voter -> arguments.add("peer." + voter + "=" + address(voter)));
         NodeOptions options = NodeOptions.parse(arguments);
-        grpc = new SteppedGrpc(context, new RatisDecoder(), options.heartbeat().multipliedBy(2));
-        blocking = new BlockingRpc(context, new RatisDecoder(), options.heartbeat());
-        stateMachine = new VariedStore(options, context);
-        server = RaftServer.newBuilder()
-                .setServerId(RaftPeerId.valueOf(options.name()))
-                .setGroup(RatisConfiguration.group(options))
-                .setOption(RaftStorage.StartupOption.RECOVER)
-                .setProperties(properties(options))
-                .setStateMachine(stateMachine)
-                .build();
+        stateMachine = context instanceof ApplicationContext recorded
+                ? StateMachineWrapper.recording(recorded.application(), options, recorded::record)
+                : StateMachineWrapper.ofStore(StoreApplication.of(directory -> new VariedStore(directory, options, context)), options);
+        grpc = new SteppedGrpc(context, new RatisDecoder(stateMachine.ids()), options.heartbeat().multipliedBy(2));
+        blocking = new BlockingRpc(context, new RatisDecoder(stateMachine.ids()), options.heartbeat());
+        server = stateMachine.newServer(properties(options)).build();
         local = new LocalServer(server, stateMachine, options.read());
         server.start();
         division = server.getDivision(RatisConfiguration.GROUP);
-        admin = new AdminClient(division, LibraryUsage.get(LibraryUsage.RECONFIGURE, context));
+        admin = new AdminClient(division, LibraryUsage.get(LibraryUsage.RECONFIGURE, context), stateMachine.ids());
     }
 
     /** Empties the static maps in which Ratis would retain crashed servers: its gauges, and its batched log messages. */
@@ -209,7 +207,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
         RatisDecoder.configured(0, context.name(), local.members())
                 .ifPresent(report -> context.configured(report.applied(), report.voters(), report.oldVoters()));
         if (message instanceof Call fetch && fetch.raft().isEmpty()) {
-            stateMachine.serve(from, fetch);
+            ((VariedStore) stateMachine.delegate()).serve(from, fetch);
         } else if (message instanceof Call call) {
             blocking.serve(server, from, call);
         } else {
@@ -231,19 +229,16 @@ public final class EmbeddedRatis implements EmbeddedNode {
         }
     }
 
-    private static List<String> names(Collection<RaftPeer> peers) {
-        return peers.stream().map(peer -> peer.getId().toString()).sorted().toList();
-    }
 
     @Override
     public byte[] readLocal(byte[] request) {
-        return stateMachine.store().read(request);
+        return stateMachine.probe().readLocal(request);
     }
 
     @Override
     public Collection<String> members() {
-        Collection<String> members = new TreeSet<>(names(peers(RaftPeerRole.FOLLOWER)));
-        members.addAll(names(peers(RaftPeerRole.LISTENER)));
+        Collection<String> members = new TreeSet<>(stateMachine.ids().names(peers(RaftPeerRole.FOLLOWER)));
+        members.addAll(stateMachine.ids().names(peers(RaftPeerRole.LISTENER)));
         return members;
     }
 
@@ -255,25 +250,20 @@ public final class EmbeddedRatis implements EmbeddedNode {
     public CompletableFuture<byte[]> write(byte[] command) {
         ReplicationLevel level = ReplicationLevel.valueOf(
                 LibraryUsage.get(LibraryUsage.REPLICATION, context).name());
-        return local.write(ReplicatedStore.message(command))
+        return local.write(command)
                 .thenCompose(reply -> local.awaitReplication(reply, level))
                 .thenApply(EmbeddedRatis::response);
     }
 
     @Override
     public CompletableFuture<byte[]> write(byte[] command, long callId) {
-        return local.write(ClientId.valueOf(new UUID(0, 1)), callId, ReplicatedStore.message(command))
-                .thenApply(reply -> {
-                    if (!reply.isSuccess()) {
-                        throw new IllegalStateException(reply.getException());
-                    }
-                    return reply.getMessage().getContent().toByteArray();
-                });
+        return local.write(ClientId.valueOf(new UUID(0, 1)), callId, command)
+                .thenApply(reply -> stateMachine.probe().response(reply).orElseThrow(() -> new IllegalStateException(reply.getException())));
     }
 
     @Override
     public CompletableFuture<byte[]> read(byte[] query) {
-        return local.read(ReplicatedStore.message(query)).thenApply(EmbeddedRatis::response);
+        return local.read(query).thenApply(EmbeddedRatis::response);
     }
 
     private static byte[] response(Reply reply) {

@@ -1,5 +1,7 @@
 package io.schism.ratis.internal.node;
 
+import io.schism.ratis.internal.raft.PeerIds;
+
 import io.schism.ratis.internal.node.NodeOptions.ReadMode;
 import io.schism.ratis.internal.store.NodeReport;
 import io.schism.ratis.internal.store.Reply;
@@ -56,18 +58,20 @@ final class LocalServer {
     private static final long RECONFIGURE_WAIT_MS = 300;
     /** Two of this many attempts are submitted twice. */
     private static final int DUPLICATE_INTERVAL = 16;
-    /** A no-op entry that confirms leadership, because a stale leader cannot commit it. */
-    private static final Message BARRIER = ReplicatedStore.message(KeyValueStateMachine.noOp());
 
     private final RaftServer server;
-    private final ReplicatedStore stateMachine;
+    private final StateMachineWrapper stateMachine;
+    private final StateMachineProbe probe;
+    private final PeerIds ids;
     private final ReadMode read;
     private final ClientId client;
     private final AtomicLong callIds = new AtomicLong();
 
-    LocalServer(RaftServer server, ReplicatedStore stateMachine, ReadMode read) {
+    LocalServer(RaftServer server, StateMachineWrapper stateMachine, ReadMode read) {
         this.server = server;
         this.stateMachine = stateMachine;
+        this.probe = stateMachine.probe();
+        this.ids = stateMachine.ids();
         this.read = read;
         this.client = stateMachine.localClient();
     }
@@ -80,8 +84,14 @@ final class LocalServer {
         return server.getDivision(RatisConfiguration.GROUP).getInfo();
     }
 
-    CompletableFuture<Reply> write(Message command) {
-        return submit(command, RaftClientRequest.writeRequestType());
+
+    CompletableFuture<Reply> write(byte[] request) {
+        long callId = callIds.incrementAndGet();
+        CompletableFuture<RaftClientReply> submitted = write(client, callId, request);
+        return toReply(submitted, callId, reply -> new Reply.Done(reply.getLogIndex()))
+                .thenApply(outcome -> submitted.isCompletedExceptionally()
+                        ? outcome
+                        : probe.response(submitted.join()).<Reply>map(Reply.Result::new).orElse(outcome));
     }
 
     /**
@@ -93,7 +103,7 @@ final class LocalServer {
             return CompletableFuture.completedFuture(written);
         }
         RaftClientRequest.Type watch =
-                RaftClientRequest.watchRequestType(stateMachine.store().appliedIndex(), level);
+                RaftClientRequest.watchRequestType(stateMachine.lastCommandIndex(), level);
         return submit(client, callIds.incrementAndGet(), Message.EMPTY, watch)
                 .thenApply(reply -> reply.isSuccess()
                         ? written
@@ -101,11 +111,12 @@ final class LocalServer {
     }
 
     /** Submits a write of a client that may repeat it. */
-    CompletableFuture<RaftClientReply> write(ClientId sender, long callId, Message command) {
-        return submit(sender, callId, command, RaftClientRequest.writeRequestType());
+    CompletableFuture<RaftClientReply> write(ClientId sender, long callId, byte[] request) {
+        return submit(sender, callId, probe.command(request), RaftClientRequest.writeRequestType());
     }
 
-    CompletableFuture<Reply> read(Message query) {
+    CompletableFuture<Reply> read(byte[] request) {
+        Message query = StateMachineProbe.message(request);
         if (read != ReadMode.LOGGED) {
             return submit(
                     query,
@@ -113,7 +124,7 @@ final class LocalServer {
                             ? RaftClientRequest.staleReadRequestType(0)
                             : RaftClientRequest.readRequestType());
         }
-        return write(BARRIER)
+        return submit(StateMachineWrapper.BARRIER, RaftClientRequest.writeRequestType())
                 .thenCompose(barrierReply -> barrierReply instanceof Reply.Failure
                         ? CompletableFuture.completedFuture(barrierReply)
                         : stateMachine
@@ -141,11 +152,7 @@ final class LocalServer {
             return CompletableFuture.completedFuture(
                     new Reply.Failure(Kind.TOO_MANY_REQUESTS, "the retry cache of " + id() + " may lack this write"));
         }
-        Supplier<CompletableFuture<RaftClientReply>> submission = () -> submit(
-                ClientId.valueOf(attempt.client()),
-                attempt.call(),
-                ReplicatedStore.message(attempt.command()),
-                RaftClientRequest.writeRequestType());
+        Supplier<CompletableFuture<RaftClientReply>> submission = () -> write(ClientId.valueOf(attempt.client()), attempt.call(), attempt.command());
         CompletableFuture<RaftClientReply> first = submission.get();
         CompletableFuture<RaftClientReply> last =
                 switch ((int) (attempt.call() % DUPLICATE_INTERVAL)) {
@@ -158,7 +165,7 @@ final class LocalServer {
                     default -> first;
                 };
         return last.handle((reply, failure) -> failure == null && reply.isSuccess()
-                ? result(reply)
+                ? new Reply.Result(probe.response(reply).orElseThrow())
                 : new Reply.Failure(
                         Kind.LEADER_CHANGED, String.valueOf(failure == null ? reply.getException() : unwrap(failure))));
     }
@@ -199,7 +206,7 @@ final class LocalServer {
                 server.getId(),
                 RatisConfiguration.GROUP,
                 callId,
-                RaftPeerId.valueOf(node),
+                ids.id(node),
                 TRANSFER_TIMEOUT_MS);
         return toReply(server.transferLeadershipAsync(request), callId, reply -> new Reply.Done(0));
     }
@@ -221,12 +228,9 @@ final class LocalServer {
         long applied = info().getLastAppliedIndex();
         RaftConfiguration latest = configuration();
         return new Reply.MemberList(
-                names(latest.getCurrentPeers()), names(latest.getPreviousPeers()), latest.getLogEntryIndex(), applied);
+                ids.names(latest.getCurrentPeers()), ids.names(latest.getPreviousPeers()), latest.getLogEntryIndex(), applied);
     }
 
-    private static List<String> names(Collection<RaftPeer> peers) {
-        return peers.stream().map(peer -> peer.getId().toString()).sorted().toList();
-    }
 
     /**
      * Raises the priority of all members alike, which changes nothing but takes joint consensus. Replies with the index of
@@ -260,10 +264,10 @@ final class LocalServer {
         List<RaftPeer> currentPeers = List.copyOf(configuration().getCurrentPeers());
         List<RaftPeer> requested = new ArrayList<>(currentPeers);
         requested.removeIf(peer ->
-                List.of(change.added(), change.removed()).contains(peer.getId().toString()));
+                List.of(change.added(), change.removed()).contains(ids.name(peer.getId())));
         if (!change.added().isEmpty()) {
             requested.add(RaftPeer.newBuilder()
-                    .setId(change.added())
+                    .setId(ids.id(change.added()))
                     .setAddress(change.address())
                     .setPriority(
                             currentPeers.isEmpty() ? 0 : currentPeers.get(0).getPriority())
@@ -337,13 +341,13 @@ final class LocalServer {
 
     /** Serves a request from this node's state, without consulting other nodes. */
     Reply readLocally(byte[] query) {
-        return new Reply.Result(stateMachine.store().read(query));
+        return new Reply.Result(probe.readLocal(query));
     }
 
     /** Returns this node's serialized state. */
     Reply state() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        stateMachine.store().save(bytes);
+        probe.keyValueStore().orElseThrow().save(bytes);
         return new Reply.StateDump(bytes.toByteArray());
     }
 
@@ -367,17 +371,17 @@ final class LocalServer {
         long applied = info.getLastAppliedIndex();
         long index = requested > 0 ? requested : applied;
         Optional<Long> digest =
-                index > applied ? Optional.empty() : stateMachine.store().digestAt(index);
+                index > applied ? Optional.empty() : probe.keyValueStore().flatMap(store -> store.digestAt(index));
         boolean ready = info.getLifeCycleState().isRunning()
                 && info.getLeaderId() != null
                 && (!info.isLeader() || info.isLeaderReady());
         return new NodeReport(
-                server.getId().toString(),
+                ids.name(server.getId()),
                 role,
                 ready,
                 term,
-                name(info.getLeaderId()),
-                metadata.getTerm() == term ? name(metadata.getVotedFor()) : "",
+                ids.name(info.getLeaderId()),
+                metadata.getTerm() == term ? ids.name(metadata.getVotedFor()) : "",
                 division.getRaftLog().getLastCommittedIndex(),
                 applied,
                 snapshot == null ? -1 : snapshot.getIndex(),
@@ -400,9 +404,6 @@ final class LocalServer {
         }
     }
 
-    private static String name(@Nullable RaftPeerId id) {
-        return id == null ? "" : id.toString();
-    }
 
     private static Throwable unwrap(Throwable failure) {
         return failure.getCause() == null ? failure : failure.getCause();

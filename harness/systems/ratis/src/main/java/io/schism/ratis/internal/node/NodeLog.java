@@ -1,5 +1,7 @@
 package io.schism.ratis.internal.node;
 
+import java.util.function.Supplier;
+
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.Field;
@@ -55,9 +57,9 @@ final class NodeLog {
     }
 
     /** Repeats a message of Ratis that the harness needs, if the application's own binding is still in use. */
-    static void repeat(String message) {
+    static void repeat(Supplier<String> message) {
         if (ownBinding) {
-            print("INFO", NodeLog.class.getName(), message, null);
+            print("INFO", NodeLog.class.getName(), message.get(), null);
         }
     }
 

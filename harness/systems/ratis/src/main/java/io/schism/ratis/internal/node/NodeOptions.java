@@ -1,5 +1,10 @@
 package io.schism.ratis.internal.node;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.net.URLDecoder;
+import java.util.Optional;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,11 +33,12 @@ import java.util.TreeMap;
  * @param stepDownWait how long a leader that lost its quorum waits before it becomes a candidate again
  * @param unsafeFlush whether entries are acknowledged before they are synced to disk
  * @param joining whether an empty node waits to be added to an existing cluster instead of bootstrapping a new one
- * @param commonBootstrap whether all empty nodes start from the same initial snapshot; see {@link ReplicatedStore}
+ * @param commonBootstrap whether all empty nodes start from the same first entry; see {@link InitialEntry}
  * @param composedAppend whether a follower chains its appends, the Ratis default; see {@link RatisConfiguration}
  * @param clients how writes reach the leader
  * @param log how the log is stored, sent and purged
  * @param properties the properties of Ratis that override all others
+ * @param application the encoded application of a user, or empty for the key-value store
  */
 public record NodeOptions(
         String name,
@@ -54,7 +60,8 @@ public record NodeOptions(
         boolean composedAppend,
         Clients clients,
         LogOptions log,
-        Map<String, String> properties) {
+        Map<String, String> properties,
+        Optional<String> application) {
     /**
      * Name of the backup file in the data directory from which an empty node restores its state, if it exists. The
      * format is that of {@code KeyValueStore.save}.
@@ -89,7 +96,7 @@ public record NodeOptions(
                 /* composedAppend= */ false,
                 Clients.IDEMPOTENT,
                 new LogOptions(1 << 16, SnapshotFiles.SINGLE, true),
-                Map.of());
+                Map.of(), Optional.empty());
     }
 
     /**
@@ -158,7 +165,8 @@ public record NodeOptions(
         arguments.add("segment-bytes=" + log.segmentBytes());
         arguments.add("snapshot-files=" + log.snapshotFiles());
         arguments.add("guarded-install=" + log.guardedInstall());
-        new TreeMap<>(properties).forEach((key, value) -> arguments.add(key + "=" + value));
+        new TreeMap<>(properties).forEach((key, value) -> arguments.add("property." + key + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8)));
+        application.ifPresent(encoded -> arguments.add("application=" + encoded));
         return arguments;
     }
 
@@ -176,8 +184,8 @@ public record NodeOptions(
             String value = argument.substring(equals + 1);
             if (name.startsWith("peer.")) {
                 peers.put(name.substring("peer.".length()), value);
-            } else if (name.startsWith("raft.")) {
-                properties.put(name, value);
+            } else if (name.startsWith("property.")) {
+                properties.put(name.substring("property.".length()), URLDecoder.decode(value, StandardCharsets.UTF_8));
             } else {
                 values.put(name, value);
             }
@@ -205,8 +213,7 @@ public record NodeOptions(
                 new LogOptions(
                         Long.parseLong(required(values, "segment-bytes")),
                         SnapshotFiles.valueOf(required(values, "snapshot-files")),
-                        Boolean.parseBoolean(required(values, "guarded-install"))),
-                properties);
+                        Boolean.parseBoolean(required(values, "guarded-install"))), properties, Optional.ofNullable(values.get("application")));
     }
 
     private static String required(Map<String, String> values, String name) {

@@ -1,5 +1,7 @@
 package io.schism.ratis.internal.node;
 
+import io.schism.ratis.internal.raft.PeerIds;
+
 import io.schism.ratis.internal.node.NodeOptions.ReadMode;
 import java.util.List;
 import java.util.Map;
@@ -23,14 +25,14 @@ public final class RatisConfiguration {
     private RatisConfiguration() {}
 
     /** Returns the initial Raft group. It is empty for a joining node, which stays passive until a leader adds it. */
-    static RaftGroup group(NodeOptions options) {
+    static RaftGroup group(NodeOptions options, PeerIds ids) {
         if (options.joining()) {
             return RaftGroup.valueOf(GROUP, List.of());
         }
         List<RaftPeer> peers = options.peers().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .map(peer -> RaftPeer.newBuilder()
-                        .setId(peer.getKey())
+                        .setId(ids.id(peer.getKey()))
                         .setAddress(peer.getValue())
                         .build())
                 .toList();

@@ -1,5 +1,9 @@
 package io.schism.ratis.internal.node;
 
+import io.schism.api.application.Application;
+import io.schism.api.application.ApplicationCodec;
+import io.schism.api.spi.application.EventJournal;
+
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -70,20 +74,13 @@ public final class RatisNode implements Closeable {
 
     /** Starts a server. */
     RatisNode(NodeOptions options, RaftProperties properties) throws IOException {
-        ReplicatedStore stateMachine = new ReplicatedStore(options);
+        StateMachineWrapper stateMachine = stateMachine(options);
         // The server opens its port during construction, so early requests must wait for the router.
         CompletableFuture<RequestRouter> routerReady = new CompletableFuture<>();
         NodeService service = new NodeService(request -> routerReady.thenCompose(router -> router.handle(request)));
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> builder.addService(service));
-        server = RaftServer.newBuilder()
-                .setServerId(RaftPeerId.valueOf(options.name()))
-                .setGroup(RatisConfiguration.group(options))
-                .setOption(RaftStorage.StartupOption.RECOVER)
-                .setProperties(properties)
-                .setParameters(parameters)
-                .setStateMachine(stateMachine)
-                .build();
+        server = stateMachine.newServer(properties).setParameters(parameters).build();
         LocalServer local = new LocalServer(server, stateMachine, options.read());
         RequestRouter router = new RequestRouter(local, new LeaderClient(local::address), options);
         server.start();
@@ -95,6 +92,16 @@ public final class RatisNode implements Closeable {
                         .executor(clientThreads)
                         .build()
                         .start();
+    }
+
+    private static StateMachineWrapper stateMachine(NodeOptions options) throws IOException {
+        if (options.application().isPresent()) {
+            Application<?> application = ApplicationCodec.decode(options.application().get(), RatisNode.class.getClassLoader());
+            return StateMachineWrapper.recording(application, options, new EventJournal(options.data()));
+        }
+        NodeOptions.SnapshotFiles files = options.log().snapshotFiles();
+        boolean commonBootstrap = options.commonBootstrap();
+        return StateMachineWrapper.ofStore(StoreApplication.of(directory -> new ReplicatedStore(directory, files, commonBootstrap)), options);
     }
 
     int peerPort() {

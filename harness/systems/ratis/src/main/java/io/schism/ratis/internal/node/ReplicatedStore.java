@@ -44,13 +44,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Ratis state machine. Applies log entries to the store, takes snapshots, and loads both local snapshots and those
+ * The state machine of the {@link StoreApplication}. Applies log entries to the store, takes snapshots, and loads both local snapshots and those
  * installed by the leader.
  */
 class ReplicatedStore extends BaseStateMachine {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicatedStore.class);
-    /** Exit code after a disk failure ({@code EX_IOERR}). */
-    private static final int DISK_FAILED = 74;
 
     /** The further files of a snapshot that has several, with their content. */
     private static final List<Map.Entry<String, String>> COMPANIONS =
@@ -62,58 +59,34 @@ class ReplicatedStore extends BaseStateMachine {
     private final KeyValueStateMachine store = new KeyValueStateMachine(0);
 
     private final boolean commonBootstrap;
-    private final boolean guardedInstall;
-    private final SnapshotGuard guard = new SnapshotGuard();
     private final Path restoreFile;
-    private final RetryHorizon retryHorizon = new RetryHorizon();
-    private final ClientId localClient = ClientId.randomId();
-    private final Set<Long> proposed = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates the state machine.
      *
-     * <p>With {@link NodeOptions#commonBootstrap}, an empty node starts from an empty snapshot at index 0. This works
-     * around {@code ratis-stuck-first-leader}.
+     * @param directory a subdirectory of the node's data directory
+     * @param commonBootstrap whether an empty node starts from an empty snapshot at index 0
      */
-    ReplicatedStore(NodeOptions options) {
-        snapshotFiles = options.log().snapshotFiles();
-        commonBootstrap = options.commonBootstrap();
-        guardedInstall = options.log().guardedInstall();
-        restoreFile = options.data().resolve(NodeOptions.RESTORE_FILE);
+    ReplicatedStore(Path directory, NodeOptions.SnapshotFiles snapshotFiles, boolean commonBootstrap) {
+        this.snapshotFiles = snapshotFiles;
+        this.commonBootstrap = commonBootstrap;
+        restoreFile = directory.resolveSibling(NodeOptions.RESTORE_FILE);
     }
 
-    RetryHorizon retryHorizon() {
-        return retryHorizon;
-    }
 
     KeyValueStateMachine store() {
         return store;
     }
 
-    /** Returns the client whose requests {@link #wasProposed} tracks. */
-    ClientId localClient() {
-        return localClient;
-    }
 
-    /**
-     * Returns whether this node appended, or was about to append, the request with this call ID to its log, and clears
-     * the record. Ratis throws the same {@code NotLeaderException} for a request that was rejected outright and for one
-     * that is in a former leader's log, where the next leader may still commit it. This method distinguishes the two.
-     */
-    boolean wasProposed(long callId) {
-        return proposed.remove(callId);
-    }
 
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage raftStorage) throws IOException {
         super.initialize(server, group, raftStorage);
-        if (guardedInstall) {
-            SnapshotGuard.recover(raftStorage.getStorageDir());
-        }
+        
         storage.init(raftStorage);
-        File[] logs =
-                raftStorage.getStorageDir().getCurrentDir().listFiles((directory, name) -> name.startsWith("log_"));
-        if (storage.loadLatestSnapshot() == null && (logs == null || logs.length == 0)) {
+        
+        if (storage.loadLatestSnapshot() == null && !InitialEntry.hasLog(raftStorage.getStorageDir())) {
             writeInitialSnapshot();
         }
         getLifeCycle().startAndTransition(() -> load(storage.loadLatestSnapshot()), IOException.class);
@@ -167,80 +140,46 @@ class ReplicatedStore extends BaseStateMachine {
      */
     @Override
     public synchronized void pause() {
-        if (guardedInstall) {
-            try {
-                guard.beforeInstall(
-                        division().getRaftStorage().getStorageDir(), division().getRaftLog());
-            } catch (IOException e) {
-                throw new UncheckedIOException("cannot sync the received snapshot", e);
-            }
-        }
-        // Another snapshot can arrive before the first has been loaded.
-        if (getLifeCycleState() != LifeCycle.State.PAUSED) {
-            getLifeCycle().transition(LifeCycle.State.PAUSING);
-            getLifeCycle().transition(LifeCycle.State.PAUSED);
-        }
+        getLifeCycle().transition(LifeCycle.State.PAUSING);
+        getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
     @Override
     public void reinitialize() throws IOException {
-        if (guardedInstall) {
-            try {
-                SnapshotGuard.afterInstall(division().getRaftStorage().getStorageDir());
-            } catch (IOException e) {
-                notifyLogFailed(e, null);
-            }
-        }
+        
         getLifeCycle().startAndTransition(() -> load(storage.loadLatestSnapshot()), IOException.class);
     }
 
-    RaftServer.Division division() throws IOException {
-        return getServer().join().getDivision(getGroupId());
-    }
 
-    /**
-     * Exits the process when a log write fails. Ratis would otherwise close the group and leave an unresponsive
-     * process. The node can be restarted once the disk has recovered.
-     */
-    @Override
-    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failed) {
-        LOG.error("cannot write the Raft log; exiting", cause);
-        Runtime.getRuntime().halt(DISK_FAILED);
-    }
 
-    @Override
-    public TransactionContext preAppendTransaction(TransactionContext context) throws IOException {
-        RaftClientRequest request = context.getClientRequest();
-        if (request != null && request.getClientId().equals(localClient)) {
-            proposed.add(request.getCallId());
-        }
-        return context;
-    }
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext context) {
         LogEntryProto entry = context.getLogEntry();
         byte[] command = entry.getStateMachineLogEntry().getLogData().toByteArray();
-        byte[] response = store.apply(entry.getIndex(), command);
-        retryHorizon.applied(entry.getIndex(), System.nanoTime());
+        byte[] response = apply(entry.getIndex(), command);
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        return CompletableFuture.completedFuture(message(response));
+        return CompletableFuture.completedFuture(StateMachineProbe.message(response));
+    }
+
+    byte[] apply(long index, byte[] command) {
+        return store.apply(index, command);
     }
 
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(
-                message(store.read(request.getContent().toByteArray())));
+                StateMachineProbe.message(store.read(request.getContent().toByteArray())));
     }
 
     /**
-     * Takes a snapshot, unless one is being installed. Runs on the apply thread, so the state is consistent with the
+     * Takes a snapshot. Runs on the apply thread, so the state is consistent with the
      * last applied index.
      */
     @Override
     public synchronized long takeSnapshot() throws IOException {
         TermIndex last = getLastAppliedTermIndex();
-        if (last == null || last.getIndex() < 0 || getLifeCycleState() == LifeCycle.State.PAUSED) {
+        if (last == null || last.getIndex() < 0 ) {
             return -1;
         }
         save(last);
@@ -259,11 +198,11 @@ class ReplicatedStore extends BaseStateMachine {
         for (Map.Entry<String, String> companion : companions()) {
             Path path = file.toPath().resolveSibling(companion.getKey());
             Path directory = Files.createDirectories(path.resolveSibling(""));
-            writeAtomically(path, companion.getValue().getBytes(StandardCharsets.UTF_8));
+            SnapshotGuard.writeAtomically(path, companion.getValue().getBytes(StandardCharsets.UTF_8));
             SnapshotGuard.sync(directory);
             SnapshotGuard.sync(directory.resolveSibling(""));
         }
-        writeAtomically(file.toPath(), state);
+        SnapshotGuard.writeAtomically(file.toPath(), state);
         MD5Hash digest = snapshotFiles == NodeOptions.SnapshotFiles.NO_DIGEST
                 ? null
                 : MD5FileUtil.computeAndSaveMd5ForFile(file);
@@ -271,14 +210,6 @@ class ReplicatedStore extends BaseStateMachine {
         return new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), last);
     }
 
-    private static void writeAtomically(Path file, byte[] content) throws IOException {
-        Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
-        try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
-            out.write(content);
-            out.getFD().sync();
-        }
-        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    }
 
     private void load(@Nullable SingleFileSnapshotInfo snapshot) throws IOException {
         if (snapshot == null) {
@@ -296,7 +227,7 @@ class ReplicatedStore extends BaseStateMachine {
             }
         }
         load(file.toPath());
-        retryHorizon.loadedSnapshot(snapshot.getIndex());
+        
         setLastAppliedTermIndex(SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file));
     }
 
@@ -306,8 +237,4 @@ class ReplicatedStore extends BaseStateMachine {
         }
     }
 
-    static Message message(byte[] bytes) {
-        ByteString content = UnsafeByteOperations.unsafeWrap(bytes);
-        return Message.valueOf(content);
-    }
 }

@@ -102,13 +102,13 @@ final class RequestRouter {
         }
     }
 
-    /** A read or write, held both as a Ratis message for local execution and as a request to forward to the leader. */
-    private record Call(boolean readOnly, boolean forwarded, Message content, Request forwardRequest) {
+    /** A read or write, with the request that forwards it to the leader. */
+    private record Call(boolean readOnly, boolean forwarded, Request.Execute forwardRequest) {
         Call(Request.Execute ask) {
             this(
                     Route.of(ask.command()) == Route.READ,
                     ask.forwarded(),
-                    ReplicatedStore.message(ask.command()),
+                    
                     new Request.Execute(ask.command(), true));
         }
     }
@@ -252,7 +252,8 @@ final class RequestRouter {
     }
 
     private CompletableFuture<Reply> runLocally(Call call) {
-        return call.readOnly ? server.read(call.content) : server.write(call.content);
+        byte[] request = call.forwardRequest.command();
+        return call.readOnly ? server.read(request) : server.write(request);
     }
 
     private static CompletableFuture<Reply> failed(Kind kind, String message) {

@@ -1,5 +1,8 @@
 package io.schism.ratis.internal.node;
 
+import java.nio.file.StandardCopyOption;
+import java.io.FileOutputStream;
+
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -75,6 +78,15 @@ final class SnapshotGuard {
         try (Stream<Path> files = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
             return files.toList();
         }
+    }
+
+    static void writeAtomically(Path file, byte[] content) throws IOException {
+        Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
+        try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
+            out.write(content);
+            out.getFD().sync();
+        }
+        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
     static void sync(Path file) throws IOException {

@@ -183,7 +183,7 @@ final class SteppedGrpc {
             Message body = (Message) request;
             var header = (RaftRpcRequestProto)
                     body.getField(body.getDescriptorForType().findFieldByName("serverRequest"));
-            String to = header.getReplyId().toStringUtf8();
+            String to = decoder.receiver(header);
             Optional<RaftMessage> raft = new Meaning(method, context.name(), to, id).of(body, true);
             String kind = kindOf(body, raft);
             context.send(to, kind, new CallRequest(id, method.getFullMethodName(), kind, body, established), raft);

@@ -1,5 +1,8 @@
 package io.schism.ratis.internal.node;
 
+import java.nio.file.Path;
+import org.apache.ratis.server.RaftServer;
+
 import io.schism.api.system.EmbeddedNode;
 import io.schism.checkers.raft.RaftMessage;
 import java.io.IOException;
@@ -45,7 +48,6 @@ final class VariedStore extends ReplicatedStore {
     /** How often a callback blocks or a read fails in one run of a node, so that it must recover in the end. */
     private static final int MAX_FAULTS = 3;
 
-    private static final String READ_FAILURE = "the state machine data is temporarily unavailable";
 
     private final EmbeddedNode.Context context;
     private final LibraryUsage.Apply apply;
@@ -58,8 +60,8 @@ final class VariedStore extends ReplicatedStore {
     /** A snapshot that a follower has fetched. */
     private record Fetched(long term, long index, ByteString state) {}
 
-    VariedStore(NodeOptions options, EmbeddedNode.Context context) {
-        super(options);
+    VariedStore(Path directory, NodeOptions options, EmbeddedNode.Context context) {
+        super(directory, options.log().snapshotFiles(), options.commonBootstrap());
         this.context = context;
         apply = LibraryUsage.get(LibraryUsage.APPLY, context);
         data = LibraryUsage.get(LibraryUsage.DATA, context);
@@ -172,7 +174,7 @@ final class VariedStore extends ReplicatedStore {
     public CompletableFuture<?> write(LogEntryProto entry) {
         var content = entry.getStateMachineLogEntry();
         if (!content.getStateMachineEntry().getStateMachineData().equals(dataOf(content.getLogData()))) {
-            notifyLogFailed(new IOException("an entry has the state machine data of another"), entry);
+            StateMachineWrapper.exitAfterLogFailure(new IOException("an entry has the state machine data of another"));
         }
         return apply == LibraryUsage.Apply.ASYNC
                 ? later(true, entry.getIndex())
@@ -186,16 +188,13 @@ final class VariedStore extends ReplicatedStore {
                 && oneIn(2, "read", entry.getIndex())
                 && failedReads.add(entry.getIndex());
         return fails
-                ? CompletableFuture.failedFuture(new IOException(READ_FAILURE))
+                ? CompletableFuture.failedFuture(new IOException("the state machine data is temporarily unavailable"))
                 : CompletableFuture.completedFuture(
                         dataOf(entry.getStateMachineLogEntry().getLogData()));
     }
 
-    @Override
-    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failed) {
-        if (!READ_FAILURE.equals(cause.getMessage())) {
-            super.notifyLogFailed(cause, failed);
-        }
+    private RaftServer.Division division() throws IOException {
+        return getServer().join().getDivision(getGroupId());
     }
 
     /** Fetches the leader's snapshot, if Ratis is configured to leave that to the state machine. */

@@ -20,10 +20,12 @@ final class LogSegment implements RaftProtocol.FileDecoder {
     private static final int MAX_LENGTH_BYTES = 5;
 
     private final RaftProtocol.FileContent content;
+    private final PeerIds ids;
     private final FrameBuffer frames = new FrameBuffer(this::record);
     private long end;
 
-    LogSegment(RaftProtocol.FileContent content) {
+    LogSegment(RaftProtocol.FileContent content, PeerIds ids) {
+        this.ids = ids;
         this.content = content;
     }
 
@@ -32,19 +34,19 @@ final class LogSegment implements RaftProtocol.FileDecoder {
         return ratisIndex + 1;
     }
 
-    static LogEntry entry(LogEntryProto entry) {
+    static LogEntry entry(LogEntryProto entry, PeerIds ids) {
         CRC32C digest = new CRC32C();
         // The log does not hold the state machine data that messages carry.
         digest.update(LogProtoUtils.removeStateMachineData(entry).toByteArray());
         RaftConfigurationProto peers = entry.getConfigurationEntry();
         Change change = entry.hasConfigurationEntry()
-                ? new Change(List.of(), List.of(), names(peers.getPeersList()), names(peers.getOldPeersList()))
+                ? new Change(List.of(), List.of(), names(peers.getPeersList(), ids), names(peers.getOldPeersList(), ids))
                 : null;
         return new LogEntry(entry.getTerm(), index(entry.getIndex()), digest.getValue(), change);
     }
 
-    private static List<String> names(List<RaftPeerProto> peers) {
-        return peers.stream().map(peer -> peer.getId().toStringUtf8()).toList();
+    private static List<String> names(List<RaftPeerProto> peers, PeerIds ids) {
+        return peers.stream().map(peer -> ids.name(peer.getId().toStringUtf8())).toList();
     }
 
     @Override
@@ -70,7 +72,7 @@ final class LogSegment implements RaftProtocol.FileDecoder {
         if (entry == null || FrameBuffer.take(bytes, Integer.BYTES) == null) {
             return false;
         }
-        content.entry(entry(LogEntryProto.parseFrom(entry)));
+        content.entry(entry(LogEntryProto.parseFrom(entry), ids));
         return true;
     }
 }

@@ -1,5 +1,7 @@
 package io.schism.ratis.internal.raft;
 
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftEvent.Configured;
@@ -34,7 +36,17 @@ public final class RatisDecoder implements RaftProtocol.Decoder {
             MessageType.READ_INDEX);
     private static final String METADATA = "/current/raft-meta.tmp";
 
+    private final PeerIds ids;
     private long reads;
+
+    public RatisDecoder(PeerIds ids) {
+        this.ids = ids;
+    }
+
+    /** Returns the name of the node to which a request is addressed. */
+    public String receiver(RaftRpcRequestProto header) {
+        return ids.name(header.getReplyId().toStringUtf8());
+    }
 
     @Override
     public RaftProtocol.ConnectionDecoder connection(Node client, Node server, Consumer<RaftMessage> messages) {
@@ -51,7 +63,7 @@ public final class RatisDecoder implements RaftProtocol.Decoder {
         return Optional.ofNullable(METHODS.get(path))
                 .map(type -> RaftMessage.of(type, client, server, 0)
                         .withRequest(type == MessageType.READ_INDEX ? readId.getAsLong() : 0))
-                .map(template -> new ServerCall(template, messages));
+                .map(template -> new ServerCall(template, ids, messages));
     }
 
     /** Converts a node's configuration, unless it has not applied it, or is still waiting for its first. */
@@ -74,16 +86,16 @@ public final class RatisDecoder implements RaftProtocol.Decoder {
 
     @Override
     public RaftProtocol.FileDecoder file(Node node, String path, RaftProtocol.FileContent content) {
-        return path.endsWith(METADATA) ? (offset, bytes) -> content.state(metadata(bytes)) : new LogSegment(content);
+        return path.endsWith(METADATA) ? (offset, bytes) -> content.state(metadata(bytes)) : new LogSegment(content, ids);
     }
 
     /** Ratis writes this file in one piece, syncs it and renames it. */
-    private static HardState metadata(byte[] bytes) throws IOException {
+    private HardState metadata(byte[] bytes) throws IOException {
         try {
             Properties properties = new Properties();
             properties.load(new StringReader(new String(bytes, StandardCharsets.UTF_8)));
             return new HardState(
-                    Long.parseLong(properties.getProperty("term", "")), properties.getProperty("votedFor", ""), 0);
+                    Long.parseLong(properties.getProperty("term", "")), ids.name(properties.getProperty("votedFor", "")), 0);
         } catch (IllegalArgumentException e) {
             throw new IOException("raft-meta has no term", e);
         }

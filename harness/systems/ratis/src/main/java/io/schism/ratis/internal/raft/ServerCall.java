@@ -25,6 +25,7 @@ public final class ServerCall {
 
     private final Consumer<RaftMessage> messages;
     private final RaftMessage template;
+    private final PeerIds ids;
     private final Map<AppendId, Long> appendTerms = new LinkedHashMap<>();
     private RaftMessage request;
 
@@ -38,7 +39,8 @@ public final class ServerCall {
      *
      * @param template the type, sender and receiver of the call's requests
      */
-    ServerCall(RaftMessage template, Consumer<RaftMessage> messages) {
+    ServerCall(RaftMessage template, PeerIds ids, Consumer<RaftMessage> messages) {
+        this.ids = ids;
         this.template = template;
         this.request = template;
         this.messages = messages;
@@ -130,7 +132,7 @@ public final class ServerCall {
             appendTerms.remove(appendTerms.keySet().iterator().next());
         }
         List<LogEntry> entries =
-                append.getEntriesList().stream().map(LogSegment::entry).toList();
+                append.getEntriesList().stream().map(entry -> LogSegment.entry(entry, ids)).toList();
         RaftMessage message = newRequest(MessageType.APPEND, append.getLeaderTerm())
                 .withEntries(entries)
                 .withCommit(LogSegment.index(append.getLeaderCommit()));

@@ -1,9 +1,18 @@
 package io.schism.ratis.internal.store;
 
+import io.schism.statemachine.WireFormat;
+import java.util.List;
+import io.schism.statemachine.Route;
+
 import java.util.UUID;
 
 /** A request to a node. */
 public sealed interface Request {
+    /** Returns a read that takes the usual path through Ratis, but never reaches the application. */
+    static Execute ping() {
+        return new Execute(WireFormat.request(Route.READ, "ping", List.of()), false);
+    }
+
     /**
      * Executes a request of the state machine.
      *

@@ -1,5 +1,7 @@
 package io.schism.ratis.internal.node;
 
+import java.util.Optional;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,7 +36,7 @@ class NodeOptionsTest {
                 false,
                 NodeOptions.Clients.RATIS,
                 new NodeOptions.LogOptions(8192, NodeOptions.SnapshotFiles.SEVERAL, true),
-                Map.of("raft.server.log.purge.gap", "2"));
+                Map.of("raft.server.log.purge.gap", "2", "bank.motto", "two\nlines"), Optional.of("H4sI"));
 
         assertThat(NodeOptions.parse(options.arguments())).isEqualTo(options);
     }

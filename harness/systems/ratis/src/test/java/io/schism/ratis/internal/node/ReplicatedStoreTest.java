@@ -1,5 +1,9 @@
 package io.schism.ratis.internal.node;
 
+import io.schism.api.application.Application;
+
+import io.schism.ratis.internal.node.NodeOptions.SnapshotFiles;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -24,10 +28,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ReplicatedStoreTest {
     @Test
+    void isACorrectApplication() {
+        application(SnapshotFiles.SEVERAL).verify();
+    }
+
+    private static Application<ReplicatedStore> application(SnapshotFiles files) {
+        return StoreApplication.of(directory -> new ReplicatedStore(directory, files, true));
+    }
+
+    @Test
     void takesNoSnapshotWhileOneIsBeingInstalled(@TempDir Path directory) throws IOException {
         try (RaftStorage storage = storageIn(directory)) {
             storage.initialize();
-            ReplicatedStore store = new ReplicatedStore(unguarded(directory));
+            StateMachineWrapper store = StateMachineWrapper.ofStore(application(SnapshotFiles.SINGLE), unguarded(directory));
             store.initialize(serverWithOnlyAnId(), RaftGroupId.randomId(), storage);
 
             store.pause();
@@ -42,7 +55,7 @@ class ReplicatedStoreTest {
     void startsFromAnEntryThatALeaderCouldHaveWritten(@TempDir Path directory) throws IOException {
         try (RaftStorage storage = storageIn(directory)) {
             storage.initialize();
-            ReplicatedStore store = new ReplicatedStore(unguarded(directory));
+            StateMachineWrapper store = StateMachineWrapper.ofStore(application(SnapshotFiles.SINGLE), unguarded(directory));
 
             store.initialize(serverWithOnlyAnId(), RaftGroupId.randomId(), storage);
 

@@ -75,11 +75,11 @@ final class RatisDecoderTest {
     }
 
     private ConnectionDecoder connection() {
-        return new RatisDecoder().connection(N1, new Node("n2"), messages::add);
+        return new RatisDecoder(PeerIds.NAMES).connection(N1, new Node("n2"), messages::add);
     }
 
     private RaftProtocol.FileDecoder file(String name) {
-        return new RatisDecoder().file(N1, "group/current/" + name, content);
+        return new RatisDecoder(PeerIds.NAMES).file(N1, "group/current/" + name, content);
     }
 
     @ParameterizedTest
@@ -95,7 +95,7 @@ final class RatisDecoderTest {
                         RaftMessage.of(MessageType.PRE_VOTE, "n1", "n2", 2).at(0, 0),
                         RaftMessage.of(MessageType.APPEND, "n1", "n2", 3)
                                 .at(2, 8)
-                                .withEntries(List.of(LogSegment.entry(ENTRY))),
+                                .withEntries(List.of(LogSegment.entry(ENTRY, PeerIds.NAMES))),
                         RaftMessage.of(MessageType.APPEND_RESPONSE, "n2", "n1", 3)
                                 .at(0, 9)
                                 .withCommit(5),
@@ -114,7 +114,7 @@ final class RatisDecoderTest {
         });
         file("raft-meta.tmp").write(0, concat("#\nterm=4\nvotedFor=n2\n"));
 
-        assertThat(content.records).containsExactly(LogSegment.entry(ENTRY), new HardState(4, "n2", 0));
+        assertThat(content.records).containsExactly(LogSegment.entry(ENTRY, PeerIds.NAMES), new HardState(4, "n2", 0));
     }
 
     @Test

@@ -1,0 +1,142 @@
+package io.schism.ratis.internal;
+
+import org.apache.ratis.util.SizeInBytes;
+import java.util.HashMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.concurrent.TimeUnit;
+import java.util.Objects;
+import java.util.List;
+import org.apache.ratis.util.TimeDuration;
+import io.schism.nemesis.plan.Parameter;
+import java.util.function.Function;
+import java.util.Optional;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import io.schism.checkers.UsageException;
+import io.schism.ratis.internal.node.LibraryUsage;
+import io.schism.api.system.Settings;
+import io.schism.api.system.timeouts.Timeouts;
+import java.util.Map;
+
+/**
+ * Applies the properties of a user's application to a cluster. Those that Schism must know become the defaults of its own
+ * settings, a few are {@linkplain #replaced replaced}, and the rest reach the servers unchanged. Immutable.
+ */
+final class ApplicationSettings {
+    /** The transport and the files belong to the environment, and a test needs snapshots and purges within seconds. */
+    private static final Pattern MANAGED = Pattern.compile("raft\\.(rpc\\.type|datastream\\.type|(grpc|netty)\\..*\\.(host|port)"
+            + "|server\\.(storage\\.dir|close\\.threshold|snapshot\\.(auto\\.trigger\\.threshold|creation\\.gap)"
+            + "|log\\.(purge\\..*|segment\\.size\\.max|preallocated\\.size|write\\.buffer\\.size)))");
+
+    /** Every start allocates a buffer of this size, and lock-step starts many servers per second. */
+    private static final long LOCK_STEP_ENTRY_BYTES = 1 << 20;
+
+    private static final int ENTRY_FRAME_BYTES = 64;
+
+    private static final List<Parameter<?>> APPLICABLE = List.of(
+            RatisSettings.READ, RatisSettings.HEARTBEAT, RatisSettings.ELECTION_TIMEOUT, RatisSettings.SNAPSHOT_THRESHOLD,
+            RatisSettings.SEGMENT_SIZE, RatisSettings.SNAPSHOT_INSTALL, RatisSettings.PRE_VOTE, RatisSettings.STEP_DOWN_WAIT,
+            RatisSettings.FLUSH, RatisSettings.BOOTSTRAP, RatisSettings.APPEND, LibraryUsage.RECONFIGURE, LibraryUsage.APPENDER,
+            RatisSettings.NATIVE);
+
+    private final Map<String, String> defaults = new HashMap<>();
+    private final Map<String, String> unchanged;
+    private final List<String> replaced;
+    private final boolean lockStep;
+
+    /**
+     * Sorts the properties.
+     *
+     * @throws UsageException if one that Schism must know is malformed
+     */
+    ApplicationSettings(Map<String, String> properties, boolean lockStep) {
+        this.lockStep = lockStep;
+        unchanged = new TreeMap<>(properties);
+        replaced = unchanged.keySet().stream().filter(MANAGED.asMatchPredicate()).toList();
+        replaced.forEach(unchanged::remove);
+
+        setDefault(RatisSettings.SNAPSHOT_THRESHOLD, lockStep ? "10" : "50");
+        setDefault(RatisSettings.SEGMENT_SIZE, "2");
+        translateTimeouts();
+        boolean lease = flag(RaftServerConfigKeys.Read.LEADER_LEASE_ENABLED_KEY, false);
+        boolean linearizable = take(RaftServerConfigKeys.Read.OPTION_KEY, RaftServerConfigKeys.Read.Option::valueOf)
+                .equals(Optional.of(RaftServerConfigKeys.Read.Option.LINEARIZABLE));
+        setDefault(RatisSettings.READ, !linearizable ? "default" : lease ? "lease" : "linearizable");
+        setDefault(RatisSettings.PRE_VOTE, flag(RaftServerConfigKeys.LeaderElection.PRE_VOTE_KEY, true) ? "on" : "off");
+        setDefault(RatisSettings.FLUSH, flag(RaftServerConfigKeys.Log.UNSAFE_FLUSH_ENABLED_KEY, false) ? "unsafe" : "safe");
+        setDefault(RatisSettings.APPEND, flag(RaftServerConfigKeys.Log.APPEND_ENTRIES_COMPOSE_ENABLED_KEY, false) ? "composed" : "direct");
+    }
+
+    private void translateTimeouts() {
+        Optional<Long> min = millis(RaftServerConfigKeys.Rpc.TIMEOUT_MIN_KEY);
+        Optional<Long> max = millis(RaftServerConfigKeys.Rpc.TIMEOUT_MAX_KEY);
+        if (min.isPresent() || max.isPresent()) {
+            Timeouts usual = RatisDeployment.PROPERTIES.defaults();
+            setDefault(RatisSettings.HEARTBEAT, min.map(value -> value / 2).orElse(usual.heartbeat().toMillis()) + "ms");
+            setDefault(RatisSettings.ELECTION_TIMEOUT, max.orElse(usual.election().toMillis()) + "ms");
+        } else if (lockStep) {
+            setDefault(RatisSettings.ELECTION_TIMEOUT, "300ms");
+        }
+        setDefault(RatisSettings.STEP_DOWN_WAIT,
+                millis(RaftServerConfigKeys.LeaderElection.LEADER_STEP_DOWN_WAIT_TIME_KEY).orElse(lockStep ? 0L : 1000L) + "ms");
+    }
+
+    private void setDefault(Parameter<?> setting, String value) {
+        defaults.put(setting.name(), value);
+    }
+
+    private boolean flag(String key, boolean unset) {
+        return take(key, Boolean::valueOf).orElse(unset);
+    }
+
+    private Optional<Long> millis(String key) {
+        return take(key, text -> TimeDuration.valueOf(text, TimeUnit.MILLISECONDS).toLong(TimeUnit.MILLISECONDS));
+    }
+
+    private <T> Optional<T> take(String key, Function<String, T> parser) {
+        return Optional.ofNullable(unchanged.remove(key)).map(text -> parse(key, text, parser));
+    }
+
+    private static <T> T parse(String key, String text, Function<String, T> parser) {
+        try {
+            return parser.apply(text.strip());
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("the application's " + key + " (" + text + ") is invalid; use a value that Ratis accepts", e);
+        }
+    }
+
+    /** Returns the keys of the application whose values Schism chooses. */
+    List<String> replaced() {
+        return replaced;
+    }
+
+    /** Returns what {@code --set} accepts. */
+    List<Parameter<?>> parameters() {
+        return APPLICABLE.stream()
+                .<Parameter<?>>map(setting -> setting.withDefault(defaults.getOrDefault(setting.name(), setting.defaultValue())))
+                .toList();
+    }
+
+    /** Returns the settings under the given {@code --set} values. */
+    Settings settings(Map<String, String> overrides) {
+        return RatisSettings.of(Settings.of(parameters(), overrides).all());
+    }
+
+    /** Returns the properties that override the settings on each server. */
+    Map<String, String> properties(Settings settings) {
+        Map<String, String> properties = new TreeMap<>(unchanged);
+        String limitKey = RaftServerConfigKeys.Log.Appender.BUFFER_BYTE_LIMIT_KEY;
+        long limit = parse(limitKey, properties.getOrDefault(limitKey, "4MB"), SizeInBytes::valueOf).getSize();
+        properties.put(limitKey, Long.toString(lockStep ? Math.min(limit, LOCK_STEP_ENTRY_BYTES) : limit));
+        properties.putIfAbsent(RaftServerConfigKeys.Log.Appender.SNAPSHOT_CHUNK_SIZE_MAX_KEY, "64KB");
+        properties.putAll(settings.matching(RatisSettings.NATIVE));
+
+        limit = parse(limitKey, Objects.requireNonNull(properties.get(limitKey)), SizeInBytes::valueOf).getSize();
+        properties.putIfAbsent(RaftServerConfigKeys.Log.WRITE_BUFFER_SIZE_KEY, Long.toString(limit + ENTRY_FRAME_BYTES));
+        if ("false".equalsIgnoreCase(properties.get(RaftServerConfigKeys.Log.Appender.INSTALL_SNAPSHOT_ENABLED_KEY))) {
+            // The state machine would fetch snapshots from a server of its own, so followers need the whole log.
+            properties.putIfAbsent(RaftServerConfigKeys.Log.PURGE_GAP_KEY, Integer.toString(Integer.MAX_VALUE));
+        }
+        return properties;
+    }
+}

@@ -1,0 +1,96 @@
+package io.schism.ratis.internal;
+
+import io.schism.api.application.Application;
+import io.schism.results.logs.LogLine;
+import io.schism.api.system.SystemOptions;
+import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.system.Binaries;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.schism.api.system.LockStep;
+import io.schism.api.system.Packaging;
+import io.schism.nemesis.plan.Parameter;
+import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import io.schism.results.logs.LogFormat;
+import io.schism.ratis.internal.node.LibraryUsage;
+import io.schism.api.application.ApplicationCodec;
+import io.schism.results.NodeEvent;
+import io.schism.api.system.Settings;
+import io.schism.api.system.Database;
+import io.schism.api.system.TestDefaults;
+import java.util.Map;
+
+/** The system whose Ratis nodes run a user's application. Thread-safe. */
+final class RatisApplicationProvider implements ApplicationProvider, TestDefaults, Binaries, LogFormat, LockStep {
+    private final RatisProvider library = new RatisProvider();
+    private final Map<Optional<String>, RatisBuild> builds = new ConcurrentHashMap<>();
+    private final AtomicBoolean announced = new AtomicBoolean();
+    private final Application<?> application;
+
+    RatisApplicationProvider(Application<?> application) {
+        this.application = application;
+    }
+
+    @Override
+    public Application<?> application() {
+        return application;
+    }
+
+    @Override
+    public List<Parameter<?>> parameters() {
+        return new ApplicationSettings(application.settings(), false).parameters();
+    }
+
+    @Override
+    public Database create(SystemOptions options) {
+        LibraryUsage.requireUsual(options.settings());
+        // Reports a lambda that cannot be copied before any node starts.
+        var unused = ApplicationCodec.encode(application);
+        return system(options, false);
+    }
+
+    @Override
+    public Servers lockStep(SystemOptions options) {
+        return new SteppedRatis(system(options, true));
+    }
+
+    private RatisSystem system(SystemOptions options, boolean lockStep) {
+        ApplicationSettings own = new ApplicationSettings(application.settings(), lockStep);
+        if (!own.replaced().isEmpty() && !announced.getAndSet(true)) {
+            options.progress().accept("Schism chooses the ports, directories and snapshot frequency, and ignores " + String.join(", ", own.replaced()));
+        }
+        Settings settings = own.settings(options.settings());
+        return new RatisSystem(settings, build(options.program(), options.progress()), Optional.of(application), own.properties(settings));
+    }
+
+    private RatisBuild build(Optional<String> program, Consumer<String> progress) {
+        return builds.computeIfAbsent(program, first -> RatisBuild.select(application.classLoader(), program, progress));
+    }
+
+    @Override
+    public int defaultNodeCount() {
+        return 3;
+    }
+
+    @Override
+    public Optional<String> unsupportedReason(String program) {
+        return library.unsupportedReason(program);
+    }
+
+    @Override
+    public List<Packaging> packagings(List<String> programs, Consumer<String> progress) {
+        return RatisProvider.packagingsOf(programs, program -> build(program, progress));
+    }
+
+    @Override
+    public LogLine parseLine(String text) {
+        return library.parseLine(text);
+    }
+
+    @Override
+    public Optional<NodeEvent.Kind> event(String line) {
+        return library.event(line);
+    }
+}

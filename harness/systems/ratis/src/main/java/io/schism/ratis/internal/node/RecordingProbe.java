@@ -1,0 +1,228 @@
+package io.schism.ratis.internal.node;
+
+import java.time.Duration;
+import io.schism.api.application.ContractViolation;
+import java.util.Map;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+import java.util.regex.Pattern;
+import org.apache.ratis.statemachine.StateMachine;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.server.protocol.TermIndex;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import java.nio.file.Path;
+import io.schism.api.application.Payload;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.protocol.Message;
+import java.util.function.Function;
+import io.schism.api.application.ApplicationResponse;
+import io.schism.api.application.CommittedEntry;
+import io.schism.api.spi.application.ApplicationWire;
+import java.util.Optional;
+import io.schism.api.spi.application.ApplicationRecorder;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import java.nio.channels.ClosedByInterruptException;
+import org.apache.ratis.protocol.RaftClientReply;
+import java.util.stream.Stream;
+import org.apache.ratis.statemachine.SnapshotInfo;
+
+/** Reports what a user's state machine does to an {@link ApplicationRecorder}. Thread-safe. */
+final class RecordingProbe implements StateMachineProbe {
+    /** The errors that disk faults inject. */
+    private static final Pattern DISK_ERROR = Pattern.compile("No space left on device|Read-only file system|Input/output error|sync failed");
+
+    /** Ratis repeats a failed read, so a temporary failure is allowed. */
+    private static final int MAX_FAILED_READS = 5;
+
+    /** Frees the thread of a query that never completes. Clients give up earlier. */
+    private static final Duration LOCAL_QUERY_TIMEOUT = Duration.ofSeconds(10);
+
+    private final StateMachine stateMachine;
+    private final ApplicationRecorder<?> recorder;
+    
+    private final EntryData entryData;
+    private final Map<Long, Integer> failedReads = new ConcurrentHashMap<>();
+    private volatile TermIndex delivered = TermIndex.valueOf(0, -1);
+    private volatile long snapshotIndex;
+
+    /** Whether Ratis has delivered entries out of order, which a state machine may reject. */
+    private volatile boolean misdelivered;
+
+    RecordingProbe(StateMachine stateMachine, ApplicationRecorder<?> recorder,  Path directory) {
+        this.stateMachine = stateMachine;
+        this.recorder = recorder;
+        
+        entryData = new EntryData(directory);
+    }
+
+    @Override
+    public Message command(byte[] request) {
+        return StateMachineProbe.message(ApplicationWire.payload(request).bytes());
+    }
+
+    @Override
+    public Optional<byte[]> response(RaftClientReply reply) {
+        StateMachineException error = reply.getStateMachineException();
+        if (error == null && !reply.isSuccess()) {
+            return Optional.empty();
+        }
+        // Only the reply to an applied command has an index, and index 0 is never a command.
+        return Optional.of(error != null && reply.getLogIndex() <= 0
+                ? ApplicationWire.rejected(describe(error))
+                : ApplicationWire.committed(reply.getLogIndex(), toResponse(reply.getMessage(), error)));
+    }
+
+    private static ApplicationResponse toResponse(@Nullable Message result, @Nullable Throwable failure) {
+        return failure != null
+                ? ApplicationResponse.ofError(describe(failure))
+                : ApplicationResponse.of(result == null ? new byte[0] : result.getContent().toByteArray());
+    }
+
+    @Override
+    public CompletableFuture<Message> query(Message request, Function<Message, CompletableFuture<Message>> method) {
+        Payload query = ApplicationWire.payload(request.getContent().toByteArray());
+        Function<ApplicationResponse, byte[]> respond = recorder.beginQuery();
+        return run(query, method).thenApply(respond).thenApply(StateMachineProbe::message);
+    }
+
+    private static CompletableFuture<ApplicationResponse> run(Payload query, Function<Message, CompletableFuture<Message>> method) {
+        return CompletableFuture.completedFuture(StateMachineProbe.message(query.bytes()))
+                .thenCompose(method)
+                .handle(RecordingProbe::toResponse);
+    }
+
+    @Override
+    public byte[] readLocal(byte[] request) {
+        return recorder.readLocal(request, query -> run(query, stateMachine::query)
+                .orTimeout(LOCAL_QUERY_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .join());
+    }
+
+    @Override
+    public void restoring() {
+        recorder.restoring();
+    }
+
+    @Override
+    public void restored(TermIndex last) {
+        delivered = last;
+        snapshotIndex = last.getIndex();
+        recorder.restored(last.getIndex());
+    }
+
+    @Override
+    public void applying(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        Optional<Payload> data = entryData.complete(entry).map(command -> Payload.of(command.toByteArray()));
+        if (data.isEmpty()) {
+            advance(entry.getTerm(), entry.getIndex());
+            recorder.applyingPartial(entry.getIndex());
+            return;
+        }
+        deliver(new CommittedEntry(entry.getTerm(), entry.getIndex(), data),
+                Optional.ofNullable(transaction.getClientRequest())
+                        .map(request -> Payload.of(request.getMessage().getContent().toByteArray())));
+    }
+
+    @Override
+    public CompletableFuture<Message> applied(long index, CompletableFuture<Message> result) {
+        CompletableFuture<Message> recorded = result.whenComplete((message, failure) -> recorder.applied(
+                // A follower need not build a reply. What a leader returns reaches the client.
+                index, message == null && failure == null ? Optional.empty() : Optional.of(toResponse(message, failure))));
+        recorder.betweenEntries();
+        return recorded;
+    }
+
+    @Override
+    public void skipping(long term, long index) {
+        deliver(new CommittedEntry(term, index, Optional.empty()), Optional.empty());
+    }
+
+    private void deliver(CommittedEntry entry, Optional<Payload> command) {
+        advance(entry.term(), entry.index());
+        recorder.applying(entry, command);
+    }
+
+    private void advance(long term, long index) {
+        if (term < delivered.getTerm() || index <= delivered.getIndex()) {
+            misdelivered = true;
+        }
+        delivered = TermIndex.valueOf(term, index);
+        recorder.betweenEntries();
+    }
+
+    @Override
+    public void snapshotting() {
+        recorder.betweenEntries();
+        recorder.snapshotting(delivered.getIndex());
+    }
+
+    @Override
+    public void tookSnapshot(long index) {
+        if (index < 0 || misdelivered) {
+            return;
+        }
+        String returned = "takeSnapshot() returned index " + index;
+        SnapshotInfo latest = stateMachine.getLatestSnapshot();
+        if (index > delivered.getIndex()) {
+            violated("snapshot-ahead", returned + ", which has not been applied; return the last index that the snapshot contains");
+        } else if (index < snapshotIndex) {
+            violated("snapshot-regressed", returned + " after a later snapshot; call setLastAppliedTermIndex when you load a snapshot");
+        } else if (latest == null || latest.getIndex() < index) {
+            violated("unreported-snapshot", returned + ", but getLatestSnapshot() does not have it; call updateLatestSnapshot after each snapshot");
+        }
+        snapshotIndex = index;
+    }
+
+    @Override
+    public void writingData(LogEntryProto entry) {
+        entryData.keep(entry);
+    }
+
+    @Override
+    public void readData(LogEntryProto entry, @Nullable ByteString data, @Nullable Throwable failure) {
+        if (failure == null) {
+            failedReads.remove(entry.getIndex());
+            // An entry that is not committed may have been replaced meanwhile.
+            if (entry.getIndex() <= delivered.getIndex() && entryData.find(entry).filter(written -> !written.equals(data)).isPresent()) {
+                violated("state-machine-data", "DataApi.read returned other data than was written for an entry, and Ratis sends it"
+                        + " to followers; keep the data unchanged while its entry is in the log");
+            }
+        } else if (!isExternal(failure) && failedReads.merge(entry.getIndex(), 1, Integer::sum) >= MAX_FAILED_READS) {
+            violated("state-machine-data", "DataApi.read keeps failing for an entry (" + describe(failure)
+                    + "), so a follower cannot catch up; keep the data while its entry is in the log");
+        }
+    }
+
+    @Override
+    public void violated(String rule, String message) {
+        recorder.violated(new ContractViolation(rule, message));
+    }
+
+    @Override
+    public boolean failed(String method, Throwable failure) {
+        if (misdelivered || isExternal(failure)) {
+            return false;
+        }
+        violated("stopped-server", method + " failed with " + describe(failure) + ", which stops the Ratis server; the node's log has the stack trace");
+        return true;
+    }
+
+    /** Returns whether a disk fault or the shutdown of the server caused a failure. */
+    private static boolean isExternal(Throwable failure) {
+        return causes(failure).anyMatch(cause -> cause instanceof InterruptedException
+                || cause instanceof ClosedByInterruptException
+                || DISK_ERROR.matcher(String.valueOf(cause.getMessage())).find());
+    }
+
+    private static String describe(Throwable failure) {
+        return causes(failure).reduce(failure, (outer, inner) -> inner).toString().lines().findFirst().orElse("");
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(20);
+    }
+}

@@ -1,0 +1,79 @@
+package io.schism.ratis.internal.node;
+
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
+import org.apache.ratis.protocol.Message;
+import java.util.function.Function;
+import org.apache.ratis.protocol.RaftClientReply;
+import io.schism.statemachine.KeyValueStateMachine;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.server.protocol.TermIndex;
+
+/**
+ * Lets the harness check a state machine: translates the requests and responses of its sessions, and observes the calls
+ * that the {@link StateMachineWrapper} passes on. By default, it observes nothing. Thread-safe.
+ */
+interface StateMachineProbe {
+    /** Returns a message that owns the array. */
+    static Message message(byte[] bytes) {
+        return Message.valueOf(UnsafeByteOperations.unsafeWrap(bytes));
+    }
+
+    /** Returns what the state machine receives for a write. */
+    Message command(byte[] request);
+
+    /** Returns the response to a write, or empty if the client gets an error of Ratis instead. */
+    Optional<byte[]> response(RaftClientReply reply);
+
+    /** Serves a read with one of the state machine's query methods. */
+    CompletableFuture<Message> query(Message request, Function<Message, CompletableFuture<Message>> method);
+
+    /** Serves a request without consulting the server. May block. */
+    byte[] readLocal(byte[] request);
+
+    /** Returns the state, if it is the key-value store, which has digests and backups. */
+    default Optional<KeyValueStateMachine> keyValueStore() {
+        return Optional.empty();
+    }
+
+    /** Called before the state machine is paused for an installation. */
+    default void restoring() {}
+
+    /** Called after a start or an installation, with the last entry that the state machine claims to hold. */
+    default void restored(TermIndex last) {}
+
+    /** Called before the state machine sees a committed command. */
+    default void applying(TransactionContext transaction) {}
+
+    /** Called with the future of a command. Returns the future that Ratis waits for. */
+    default CompletableFuture<Message> applied(long index, CompletableFuture<Message> result) {
+        return result;
+    }
+
+    /** Called before the state machine is notified of an entry that is not a command. */
+    default void skipping(long term, long index) {}
+
+    /** Called before the state machine takes a snapshot. */
+    default void snapshotting() {}
+
+    /** Called with the result of {@code takeSnapshot}. */
+    default void tookSnapshot(long index) {}
+
+    /** Called before the state machine writes the data of an entry. */
+    default void writingData(LogEntryProto entry) {}
+
+    /** Called when the state machine has read the data of an entry, or has failed to. */
+    default void readData(LogEntryProto entry, @Nullable ByteString data, @Nullable Throwable failure) {}
+
+    /** Called when the state machine breaks a rule of Ratis. */
+    default void violated(String rule, String message) {}
+
+    /** Called when a method fails in a way that stops the server. Returns whether that was reported to the harness. */
+    default boolean failed(String method, Throwable failure) {
+        return false;
+    }
+}

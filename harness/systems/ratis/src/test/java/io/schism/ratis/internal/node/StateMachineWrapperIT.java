@@ -1,0 +1,174 @@
+package io.schism.ratis.internal.node;
+
+import java.time.Duration;
+import io.schism.ratis.internal.store.Reply;
+import io.schism.ratis.Ratis;
+import io.schism.statemachine.WireFormat;
+import java.util.concurrent.CompletableFuture;
+import java.nio.file.Path;
+import io.schism.statemachine.Route;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.protocol.Message;
+import io.schism.api.application.ApplicationResponse;
+import java.io.IOException;
+import io.schism.api.application.CommittedEntry;
+import io.schism.api.spi.application.ApplicationWire;
+import org.apache.ratis.server.RaftServer;
+import io.schism.api.spi.application.ReplicaEvent;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.protocol.RaftClientRequest;
+import java.util.Map;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs a scripted state machine on one real server in this JVM. */
+@Timeout(120)
+class StateMachineWrapperIT {
+    private static final ByteString DATA = ByteString.copyFromUtf8("data outside the log");
+
+    private final BlockingQueue<ReplicaEvent> events = new LinkedBlockingQueue<>();
+    private final CompletableFuture<Message> late = new CompletableFuture<>();
+    private final Semaphore elections = new Semaphore(0);
+    private volatile ByteString stored = DATA;
+    private RaftServer server;
+    private StateMachineWrapper wrapper;
+    private LocalServer local;
+
+    @TempDir
+    Path directory;
+
+    /** Does what each command says. */
+    private final class Scripted extends BaseStateMachine {
+        @Override
+        public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
+            return switch (request.getMessage().getContent().toStringUtf8()) {
+                case "refuse" -> throw new IOException("refused");
+                case "reject" -> super.startTransaction(request).setException(new IOException("rejected"));
+                default -> TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request).setStateMachineData(DATA).build();
+            };
+        }
+
+        @Override
+        public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+            return switch (transaction.getStateMachineLogEntry().getLogData().toStringUtf8()) {
+                case "null" -> CompletableFuture.completedFuture(null);
+                case "fail" -> CompletableFuture.failedFuture(new IOException("failed"));
+                case "late" -> late;
+                default -> throw new IllegalStateException("unknown command");
+            };
+        }
+
+        @Override
+        public CompletableFuture<ByteString> read(LogEntryProto entry) {
+            return CompletableFuture.completedFuture(stored);
+        }
+
+        @Override
+        public void notifyLeaderReady() {
+            elections.release();
+        }
+    }
+
+    private void start() throws Exception {
+        NodeOptions options = NodeOptions.of("n1", 0, 0, Map.of("n1", "127.0.0.1:1"), directory, Duration.ofMillis(200));
+        wrapper = StateMachineWrapper.recording(Ratis.application(unused -> new Scripted()).nodeIds("%d"), options, events::add);
+        server = wrapper.newServer(RatisConfiguration.properties(options)).build();
+        local = new LocalServer(server, wrapper, NodeOptions.ReadMode.LOGGED);
+        server.start();
+        elections.acquire();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        server.close();
+    }
+
+    private CompletableFuture<Reply> write(String command) {
+        return local.write(WireFormat.request(Route.WRITE, "call", command));
+    }
+
+    private static byte[] response(CompletableFuture<Reply> reply) throws Exception {
+        return ((Reply.Result) reply.get()).response();
+    }
+
+    private <T extends ReplicaEvent> T next(Class<T> type) throws InterruptedException {
+        ReplicaEvent event = events.take();
+        return type.isInstance(event) ? type.cast(event) : next(type);
+    }
+
+    private CommittedEntry nextCommand() throws InterruptedException {
+        CommittedEntry entry = next(ReplicaEvent.EntryDelivered.class).entry();
+        return entry.data().isPresent() ? entry : nextCommand();
+    }
+
+    @Test
+    void distinguishesRejectionsFromErrorsOfAppliedCommands() throws Exception {
+        start();
+
+        assertThat(response(write("refuse"))).isEqualTo(ApplicationWire.rejected("java.io.IOException: refused"));
+        assertThat(response(write("reject"))).isEqualTo(ApplicationWire.rejected("java.io.IOException: rejected"));
+        assertThat(response(write("fail"))).isEqualTo(ApplicationWire.committed(nextCommand().index(), ApplicationResponse.ofError("java.io.IOException: failed")));
+        assertThat(response(write("null"))).isEqualTo(ApplicationWire.committed(nextCommand().index(), ApplicationResponse.of(new byte[0])));
+    }
+
+    @Test
+    void hidesTheBarrierAndRecordsLateResponses() throws Exception {
+        start();
+        CompletableFuture<Reply> pending = write("late");
+        long index = nextCommand().index();
+        CompletableFuture<Reply> read = local.read(WireFormat.request(Route.READ, "call", "anything"));
+        late.complete(Message.valueOf("done"));
+
+        assertThat(response(pending)).isEqualTo(ApplicationWire.committed(index, next(ReplicaEvent.Responded.class).response()));
+        assertThat(read.get()).isInstanceOf(Reply.Result.class);
+        assertThat(events).noneMatch(ReplicaEvent.ContractBroken.class::isInstance);
+    }
+
+    @Test
+    void recordsTheSameEntryWithItsDataAfterARestart() throws Exception {
+        start();
+        write("null").get();
+        CommittedEntry first = nextCommand();
+        stop();
+        start();
+
+        assertThat(nextCommand()).isEqualTo(first);
+        assertThat(first.data().orElseThrow().toString()).contains(DATA.toStringUtf8());
+        assertThat(server.getId()).hasToString("1");
+        assertThat(local.report(0).leader()).isEqualTo("n1");
+    }
+
+    @Test
+    void reportsDataThatChangesWhileItsEntryIsInTheLog() throws Exception {
+        start();
+        write("null").get();
+        LogEntryProto entry = server.getDivision(RatisConfiguration.GROUP).getRaftLog().get(nextCommand().index());
+        wrapper.data().read(entry, null).get();
+        assertThat(events).noneMatch(ReplicaEvent.ContractBroken.class::isInstance);
+
+        stored = ByteString.copyFromUtf8("overwritten");
+        wrapper.data().read(entry, null).get();
+
+        assertThat(next(ReplicaEvent.ContractBroken.class).rule()).isEqualTo("state-machine-data");
+    }
+
+    @Test
+    void reportsAnExceptionOfTheStateMachineUnlessTheDiskCausedIt() throws Exception {
+        start();
+        assertThat(wrapper.probe().failed("takeSnapshot", new IOException("No space left on device"))).isFalse();
+
+        var unused = write("anything else");
+
+        assertThat(next(ReplicaEvent.ContractBroken.class).message()).startsWith("applyTransaction failed with java.lang.IllegalStateException: unknown command");
+    }
+}
