@@ -23,6 +23,13 @@ public record Assessment(Result safety, Result limits, Result completeness) {
     /** A result with its name and the id of its verdict, for display. */
     public record Row(String name, String verdict, String reason) {}
 
+    /**
+     * The details of a checker that can be undecided for different reasons.
+     *
+     * @param obstacles an id for each reason that applies, without the nodes, times and counts that vary between runs
+     */
+    public record Obstacles(List<String> obstacles) {}
+
     /** Splits the combined result of a run. */
     public static Assessment of(CheckResult run) {
         List<CheckResult> others = parts(run).stream()
@@ -50,6 +57,25 @@ public record Assessment(Result safety, Result limits, Result completeness) {
                 incomplete.orElse(new Result(Verdict.VALID, "the run ended as planned, and every checker decided")));
     }
 
+    /**
+     * Returns the sorted ids of what left a run incomplete, for comparing runs; empty if it is complete. An id is the name
+     * of a checker, followed by one of its {@link Obstacles} if it lists any.
+     */
+    public static List<String> obstacles(CheckResult run) {
+        return parts(run).stream()
+                .filter(part -> !part.checker().equals(LIMITS) && part.verdict() != Verdict.VALID)
+                .filter(part -> unchecked(part).findAny().isPresent())
+                .flatMap(Assessment::obstaclesOf)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static Stream<String> obstaclesOf(CheckResult part) {
+        List<String> listed = part.details(Obstacles.class).map(Obstacles::obstacles).orElse(List.of());
+        return listed.isEmpty() ? Stream.of(part.checker()) : listed.stream().map(id -> part.checker() + "/" + id);
+    }
+
     /** Returns what a checker and its parts left undecided, which an invalid verdict does not show. */
     private static Stream<String> unchecked(CheckResult result) {
         return result.verdict() == Verdict.UNKNOWN
@@ -69,6 +95,11 @@ public record Assessment(Result safety, Result limits, Result completeness) {
 
     private static Optional<CheckResult> first(List<CheckResult> parts, Verdict verdict) {
         return parts.stream().filter(part -> part.verdict() == verdict).findFirst();
+    }
+
+    /** Returns why something was not tested or could not be decided; empty if the run is complete. */
+    public Optional<String> incompleteReason() {
+        return completeness.verdict == Verdict.VALID ? Optional.empty() : Optional.of(completeness.reason);
     }
 
     /** Returns the worst of the three verdicts. */

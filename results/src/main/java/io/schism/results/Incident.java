@@ -165,6 +165,10 @@ public sealed interface Incident {
     /** A node that stopped in correct response to a fault. */
     record Excused(long time, String message, Exemption exemption) implements Incident {}
 
-    /** A problem that the machine or the harness may have caused, which makes the run unknown. */
-    record Inconclusive(long time, String message) implements Incident {}
+    /**
+     * A problem that the machine or the harness may have caused, which makes the run unknown.
+     *
+     * @param signature what all occurrences of this problem have in common
+     */
+    record Inconclusive(long time, String signature, String message) implements Incident {}
 }

@@ -85,6 +85,19 @@ class AssessmentTest {
         assertThat(Assessment.of(VIOLATION).safety().verdict()).isEqualTo(Verdict.INVALID);
     }
 
+    @Test
+    void identifiesEveryObstacleWithoutItsMessage() {
+        CheckResult run = CheckResult.compose("run", List.of(
+                CheckResult.unknown("nemesis", "n2 did not restart").withDetails(new Assessment.Obstacles(List.of("not-healed/kill"))),
+                CheckResult.valid("watch", "fine"),
+                VIOLATION.withUnchecked(List.of("key 3: timeout"))));
+
+        assertThat(Assessment.obstacles(run)).containsExactly("nemesis/not-healed/kill", "set");
+        assertThat(Assessment.of(run).incompleteReason()).hasValue("nemesis: n2 did not restart");
+        assertThat(Assessment.obstacles(VIOLATION)).isEmpty();
+        assertThat(Assessment.of(VIOLATION).incompleteReason()).isEmpty();
+    }
+
     private static Assessment assess(CheckResult... parts) {
         return Assessment.of(CheckResult.compose("run", List.of(parts)));
     }

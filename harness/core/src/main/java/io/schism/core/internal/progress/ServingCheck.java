@@ -22,6 +22,8 @@ public final class ServingCheck {
     /** The shortest outage at the end of the history that is probed. */
     public static final Duration MIN_OUTAGE = Duration.ofSeconds(3);
 
+    private static final String SIGNATURE = "member serves no request";
+
     private static final ExemptionRule MAY_REFUSE =
             new ExemptionRule("non-serving-role", "the node may be a follower or a learner that serves no clients");
 
@@ -74,13 +76,13 @@ public final class ServingCheck {
                 serving.checked();
                 reportIfLong(suspect, "it responded to new clients");
             } else if (continued.isEmpty()) {
-                recovery.undecided(symptom(suspect), "too few requests were sent to it");
+                recovery.undecided(SIGNATURE, symptom(suspect), "too few requests were sent to it");
             } else if (nodes.stream().noneMatch(probed::everResponded)) {
-                recovery.undecided(symptom(suspect), "neither did any other node");
+                recovery.undecided(SIGNATURE, symptom(suspect), "neither did any other node");
             } else {
                 serving.checked();
                 var unused = recovery.stalled(
-                        List.of(new Node(node)), "member serves no request", symptom(continued.get()), waited);
+                        List.of(new Node(node)), SIGNATURE, symptom(continued.get()), waited);
             }
         }
     }
@@ -93,7 +95,7 @@ public final class ServingCheck {
     private void reportIfLong(Outage outage, String doubt) {
         Duration undisturbed = outage.after(healedAt);
         if (undisturbed.compareTo(recovery.stallLimit()) >= 0) {
-            recovery.undecided(symptom(outage) + " for " + Formats.duration(undisturbed.toNanos()), doubt);
+            recovery.undecided(SIGNATURE, symptom(outage) + " for " + Formats.duration(undisturbed.toNanos()), doubt);
         }
     }
 

@@ -50,7 +50,7 @@ record RelaxedHistory(KnownBug bug, RunRecord run, History relaxed) {
     Optional<List<Failure>> attribute(
             CheckResult recorded, Checker checker, Budget budget, Function<RunRecord, List<Failure>> classify) {
         CheckResult weaker = CheckResult.compose("run", List.of(CombinedChecker.checkSafely(checker, relaxed, budget)));
-        if (Assessment.of(weaker).completeness().verdict() != Verdict.VALID) {
+        if (Assessment.of(weaker).incompleteReason().isPresent()) {
             return Optional.empty();
         }
         List<Failure> failures = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.schism.core.internal.supervisor;
 
+import io.schism.results.Assessment;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.GuaranteeTally;
@@ -39,7 +40,7 @@ public final class IncidentLog implements ResultSource {
         try {
             JsonLines.add(file, incident);
         } catch (RunStoreException e) {
-            incidents.add(new Incident.Inconclusive(incident.time(), String.valueOf(e.getMessage())));
+            incidents.add(new Incident.Inconclusive(incident.time(), "incident not stored", String.valueOf(e.getMessage())));
         }
     }
 
@@ -83,6 +84,12 @@ public final class IncidentLog implements ResultSource {
             result = CheckResult.unknown(NAME, doubts.get(0));
         } else {
             result = CheckResult.valid(NAME, "no crash, lost member or stall was observed");
+        }
+        if (!doubts.isEmpty()) {
+            result = result.withDetails(new Assessment.Obstacles(all(Incident.Inconclusive.class)
+                    .map(Incident.Inconclusive::signature)
+                    .distinct()
+                    .toList()));
         }
         return result.withGuarantees(List.of(exits.counts()))
                 .withGuarantee(

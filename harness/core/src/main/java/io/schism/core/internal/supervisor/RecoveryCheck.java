@@ -225,7 +225,7 @@ public final class RecoveryCheck {
             return true;
         } catch (FaultException e) {
             supervisor.incidents.add(
-                    new Incident.Inconclusive(supervisor.now(), node + " could not be repaired: " + e.getMessage()));
+                    new Incident.Inconclusive(supervisor.now(), "repair failed", node + " could not be repaired: " + e.getMessage()));
             return false;
         }
     }
@@ -316,7 +316,7 @@ public final class RecoveryCheck {
         long now = supervisor.now();
         if (doubt.isPresent()) {
             String inconclusive = message + ", but " + doubt.get();
-            supervisor.incidents.add(new Incident.Inconclusive(now, inconclusive));
+            supervisor.incidents.add(new Incident.Inconclusive(now, signature, inconclusive));
             return inconclusive;
         }
         supervisor.incidents.checkedRecovery(environment.nodes().size());
@@ -337,9 +337,13 @@ public final class RecoveryCheck {
         return message;
     }
 
-    /** Records a stall that could be neither established nor ruled out, which makes the run unknown. */
-    public void undecided(String symptom, String doubt) {
-        supervisor.incidents.add(new Incident.Inconclusive(supervisor.now(), symptom + " after healing, but " + doubt));
+    /**
+     * Records a stall that could be neither established nor ruled out, which makes the run unknown.
+     *
+     * @param signature what all stalls of this kind have in common
+     */
+    public void undecided(String signature, String symptom, String doubt) {
+        supervisor.incidents.add(new Incident.Inconclusive(supervisor.now(), signature, symptom + " after healing, but " + doubt));
     }
 
     private Optional<String> doubt(List<Node> nodes, Duration duration) {

@@ -198,7 +198,7 @@ public final class Supervisor implements AutoCloseable {
         if (exemption.isPresent()) {
             incidents.add(new Incident.Excused(time, message, exemption.get()));
         } else if (doubt.isPresent()) {
-            incidents.add(new Incident.Inconclusive(time, message + "; " + doubt.get()));
+            incidents.add(new Incident.Inconclusive(time, diagnosis.signature(), message + "; " + doubt.get()));
         } else if (member && (isLost(node) || (attempt == 1 && leftCluster(diagnosis)))) {
             recordLostMember(node, diagnosis.lines());
         } else if (attempt >= MAX_ATTEMPTS) {
@@ -348,6 +348,6 @@ public final class Supervisor implements AutoCloseable {
         inspector.shutdown();
         sampler.shutdown();
         problem.ifPresent(reason ->
-                incidents.add(new Incident.Inconclusive(now(), "crashes may have gone unnoticed: " + reason)));
+                incidents.add(new Incident.Inconclusive(now(), "exits not inspected", "crashes may have gone unnoticed: " + reason)));
     }
 }

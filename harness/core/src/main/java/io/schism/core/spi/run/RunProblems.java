@@ -1,5 +1,9 @@
 package io.schism.core.spi.run;
 
+import io.schism.nemesis.plan.PlannedFault;
+import java.util.concurrent.ConcurrentHashMap;
+import io.schism.api.event.RunEvent.FaultChanged;
+import io.schism.results.Assessment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.Noted;
@@ -29,10 +33,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 public final class RunProblems implements ResultSource {
     private final List<CheckResult> findings = new ArrayList<>();
     private final Queue<String> notes = new ConcurrentLinkedQueue<>();
+    private final Map<Integer, String> familiesById = new ConcurrentHashMap<>();
     private boolean faultRemains;
 
     public RunProblems(EventStream events) {
         events.subscribeDirect(Noted.class, note -> notes.add(note.message()));
+        events.subscribeDirect(FaultChanged.class, event -> {
+            PlannedFault fault = event.fault().planned();
+            familiesById.put(fault.id(), fault.fault());
+        });
         events.subscribeDirect(
                 HarnessFailed.class,
                 failure -> harnessFailed(failure.message() + "; later operations were not checked"));
@@ -131,7 +140,24 @@ public final class RunProblems implements ResultSource {
         boolean complete = summary.hasNoProblems() && missing.isEmpty();
         String reason =
                 (summary.hasNoProblems() ? missing.map(what -> what + "; ").orElse("") : "") + summary.describe();
-        findings.add(CheckResult.of("nemesis", complete ? Verdict.VALID : Verdict.UNKNOWN, reason, details));
+        CheckResult result = CheckResult.of("nemesis", complete ? Verdict.VALID : Verdict.UNKNOWN, reason, details);
+        findings.add(complete ? result : result.withDetails(new Assessment.Obstacles(obstacles(summary))));
+    }
+
+    /** Identifies the problem that may have caused the others or, without any, the families that were never exercised. */
+    private List<String> obstacles(NemesisSummary summary) {
+        if (!summary.hasNoProblems()) {
+            Problem problem = summary.lastingProblem().orElse(summary.problems().get(0));
+            String family = familiesById.get(problem.fault());
+            return List.of(problem.kind().id() + (family == null ? "" : "/" + family));
+        }
+        List<String> families = summary.missed().stream()
+                .map(missed -> missed.fault().fault())
+                .distinct()
+                .filter(family -> !summary.exercisedAny(fault -> fault.fault().equals(family)))
+                .map(family -> "not-exercised/" + family)
+                .toList();
+        return families.isEmpty() ? List.of("not-exercised") : families;
     }
 
     /** The details of the result {@code nemesis}. Latencies are by fault family. */

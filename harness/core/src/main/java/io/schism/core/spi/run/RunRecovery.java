@@ -252,7 +252,7 @@ final class RunRecovery implements RecoveryCheck.Run {
                 probed.current(requests).filter(found -> found.nodes().containsAll(nodes));
         String symptom = "no " + requests.noun() + " was served";
         if (outage.isEmpty()) {
-            check.undecided(symptom, obstacle().orElse("too few were sent, or not to every node"));
+            check.undecided(symptom, symptom, obstacle().orElse("too few were sent, or not to every node"));
             return;
         }
         String attempts = " (the last of " + Formats.count(outage.get().failures(), "attempt") + " "

@@ -1,5 +1,8 @@
 package io.schism.core.internal.faults;
 
+import io.schism.nemesis.event.Problem;
+import io.schism.api.event.RunEvent.FaultChanged;
+import io.schism.results.Assessment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -133,6 +136,21 @@ class MissingFaultsTest {
                 .isThrownBy(() -> new PlanFile(
                         Plugins.installed(), new FaultPlan.Reference(plan.toString()), Duration.ofMinutes(1)))
                 .withMessageEndingWith("line 2: event must be planned");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, nemesis/not-injected/kill", "false, nemesis/not-exercised/kill"})
+    void identifiesAnObstacleByItsKindAndFaultFamily(boolean failed, String obstacle) {
+        EventBus events = new EventBus(Duration.ZERO);
+        RunProblems problems = new RunProblems(events);
+        PlannedFault kill = new PlannedFault(7, Duration.ZERO, Duration.ZERO, "kill", "one", 1, Map.of());
+        events.publish(new FaultChanged(new FaultEvent(kill, 0, "kill n2", List.of(), new FaultEvent.Planned(kill))));
+        List<NemesisSummary.Missed> missed = List.of(new NemesisSummary.Missed(kill, "kill n2", false, "no luck"));
+        List<Problem> errors = failed ? List.of(new Problem(7, Problem.Kind.NOT_INJECTED, "n2 is gone")) : List.of();
+
+        problems.faults(new NemesisSummary(1, 0, 0, 0, missed, List.of(), errors, Map.of()), Optional.of("no kill"));
+
+        assertThat(problems.results()).flatMap(Assessment::obstacles).containsExactly(obstacle);
     }
 
     private static RunOptions run() {

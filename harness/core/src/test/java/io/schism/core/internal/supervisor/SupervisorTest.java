@@ -1,5 +1,6 @@
 package io.schism.core.internal.supervisor;
 
+import io.schism.results.Assessment;
 import static io.schism.core.internal.supervisor.ScriptedCluster.N1;
 import static io.schism.core.internal.supervisor.ScriptedCluster.N2;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -315,9 +316,10 @@ class SupervisorTest implements RecoveryCheck.Run {
     void anUndecidedStallIsUnknown() {
         assertThat(result().verdict()).isEqualTo(Verdict.VALID);
 
-        new RecoveryCheck(supervisor, Duration.ZERO, this).undecided("no write was served", "the run was stopped");
+        new RecoveryCheck(supervisor, Duration.ZERO, this).undecided("no write", "n2 served no write", "the run was stopped");
 
         assertThat(result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(Assessment.obstacles(result())).containsExactly("supervisor/no write");
     }
 
     @Test

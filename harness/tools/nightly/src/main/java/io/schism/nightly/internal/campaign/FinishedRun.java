@@ -51,10 +51,12 @@ record FinishedRun(
             Optional<RunDirectory> stored =
                     Optional.ofNullable(outcome.directory()).map(RunStore::open);
             failures = stored.map(FinishedRun::ownFailures).orElse(List.of());
-            return read(stored, failures, stored.flatMap(this::incomplete), campaign, plugins, builds);
+            Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
+            Optional<String> incomplete = stored.isPresent() ? incomplete(result, failures) : Optional.empty();
+            return read(stored, result, failures, incomplete, campaign, plugins, builds);
         } catch (RunStoreException damaged) {
             return read(
-                    Optional.empty(),
+                    Optional.empty(), Optional.empty(),
                     failures,
                     Optional.of(String.valueOf(damaged.getMessage())),
                     campaign,
@@ -65,7 +67,8 @@ record FinishedRun(
 
     private CampaignRun read(
             Optional<RunDirectory> stored,
-            List<Failure> failures,
+Optional<CheckResult> result,
+List<Failure> failures,
             Optional<String> incomplete,
             CampaignDirectory campaign,
             Plugins plugins,
@@ -76,7 +79,7 @@ record FinishedRun(
         search.ifPresent(
                 found -> builds.reference().requireDigest(found.reference().sha256()));
         Map<String, Double> metrics = new HashMap<>(
-                CampaignRun.metrics(stored.flatMap(RunDirectory::readVerdict).orElse(null)));
+                CampaignRun.metrics(result.orElse(null)));
         search.ifPresent(found -> metrics.put(CampaignRun.EPISODES, (double) found.episodes()));
 
         CampaignRun run = new CampaignRun(
@@ -103,7 +106,8 @@ record FinishedRun(
                         .map(found -> builds.tested().sha256().isEmpty()
                                 ? Explanation.of(found)
                                 : Explanation.of(found, builds.tested().description()))
-                        .orElse(Explanation.NONE));
+                        .orElse(Explanation.NONE)
+.withObstacles(result.map(Assessment::obstacles).orElse(List.of())));
         return search.map(run::withSearch).orElse(run);
     }
 
@@ -134,8 +138,7 @@ record FinishedRun(
     }
 
     /** Returns why the run did not test all that it was to. */
-    private Optional<String> incomplete(RunDirectory run) {
-        Optional<CheckResult> result = run.readVerdict();
+    private Optional<String> incomplete(Optional<CheckResult> result, List<Failure> failures) {
         if (result.isEmpty()) {
             return Optional.of("the run stored no verdict");
         }
@@ -144,13 +147,9 @@ record FinishedRun(
         if (replay.filter(counts -> counts.conclusive > 0 && counts.failed == 0).isPresent()) {
             return Optional.empty();
         }
-        Assessment.Result completeness = Assessment.of(result.get()).completeness();
-        if (completeness.verdict() != Verdict.VALID) {
-            return Optional.of(completeness.reason());
-        }
         // Doubts about accepted failures depend on the baseline, so the gate derives them anew.
-        boolean dependsOnBaseline = replay.isEmpty() && !ownFailures(run).isEmpty();
-        return Optional.of(outcome.reason())
-                .filter(reason -> outcome.verdict() == Verdict.UNKNOWN && !dependsOnBaseline);
+        boolean dependsOnBaseline = replay.isEmpty() && !failures.isEmpty();
+        return Assessment.of(result.get()).incompleteReason().or(() -> Optional.of(outcome.reason())
+                .filter(reason -> outcome.verdict() == Verdict.UNKNOWN && !dependsOnBaseline));
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
@@ -24,14 +25,14 @@ import java.util.stream.Collectors;
  * @param failures its failures
  * @param excused the broken rules of Raft that were excused as known bugs of a release
  * @param incomplete why the absence of a failure proves nothing; empty if the whole run was checked
- * @param obstacles why each checker could not decide, without the numbers and the details, which vary
+ * @param obstacles the {@linkplain Assessment#obstacles ids} of what kept its checkers from deciding
  */
 record ReplayedRun(
         Optional<Path> directory,
         List<Failure> failures,
         List<Failure> excused,
         Optional<String> incomplete,
-        Set<String> obstacles) {
+        List<String> obstacles) {
     /**
      * Runs a test to its end, so that it counts for every failure.
      *
@@ -47,14 +48,20 @@ record ReplayedRun(
         }
         Optional<RunDirectory> stored = Optional.ofNullable(outcome.directory()).map(RunStore::open);
         stored.ifPresent(build::requireUsedBy);
-        return stored.map(ReplayedRun::of)
-                .orElseGet(() -> new ReplayedRun(
-                        Optional.empty(), List.of(), List.of(), Optional.of(outcome.reason()), Set.of()));
+        return stored.flatMap(run -> run.readVerdict().map(result -> of(run, result)))
+                .orElseGet(() -> withoutVerdict(outcome));
     }
 
-    /** Reads a stored run. */
-    static ReplayedRun of(RunDirectory run) {
-        CheckResult result = run.readVerdict().orElseGet(() -> CheckResult.unknown("run", "no verdict was stored"));
+    /** Keeps a violation that the replay announced before it died, because no other replay may repeat it. */
+    private static ReplayedRun withoutVerdict(RunProcess.Outcome outcome) {
+        List<Failure> announced = outcome.verdict() == Verdict.INVALID
+                ? List.of(CampaignRun.unidentifiedFailure(outcome.reason()))
+                : List.of();
+        return new ReplayedRun(
+                Optional.ofNullable(outcome.directory()), announced, List.of(), Optional.of(outcome.reason()), List.of());
+    }
+
+    private static ReplayedRun of(RunDirectory run, CheckResult result) {
         List<Failure> excused =
                 result.find(ProtocolReport.NAME).flatMap(part -> part.details(ProtocolReport.class)).stream()
                         .flatMap(report -> report.findings().stream())
@@ -72,19 +79,8 @@ record ReplayedRun(
                 Optional.of(run.path()),
                 Failure.chronological(run.readFailures()),
                 excused,
-                incomplete(result),
-                result.parts().stream()
-                        .flatMap(part -> incomplete(part).stream())
-                        .map(reason -> reason.replaceFirst("[;(].*", "")
-                                .replaceAll("\\d[\\d.,]*", "#")
-                                .strip())
-                        .collect(Collectors.toSet()));
-    }
-
-    private static Optional<String> incomplete(CheckResult result) {
-        return Optional.of(Assessment.of(result).completeness())
-                .filter(completeness -> completeness.verdict() != Verdict.VALID)
-                .map(Assessment.Result::reason);
+                Assessment.of(result).incompleteReason(),
+                Assessment.obstacles(result));
     }
 
     /** Returns whether it has a matching failure, excused or not. */

@@ -174,9 +174,7 @@ final class RunReplay implements Replayer.Recording {
                 .filter(Difference::decisive)
                 .map(difference -> "the replay diverged: " + difference.description())
                 .findFirst()
-                .or(() -> Optional.of(Assessment.of(result.get()).completeness())
-                        .filter(completeness -> completeness.verdict() != Verdict.VALID)
-                        .map(Assessment.Result::reason))
+                .or(() -> Assessment.of(result.get()).incompleteReason())
                 .or(() -> Optional.of(outcome.reason()).filter(reason -> verdict == Verdict.UNKNOWN));
         if (verdict == Verdict.INVALID) {
             return trial(

@@ -238,7 +238,7 @@ final class Triage {
                         .overriddenBy(run.test().only(Set.of(TestKey.TIME_LIMIT, TestKey.RATE)::contains))
                         .with(TestKey.BINARY, target.builds().against()));
         try {
-            Set<String> obstacles = ReplayedRun.of(RunStore.open(directory)).obstacles();
+            List<String> obstacles = run.explanation().obstacles();
             if (test.isEmpty() || obstacles.isEmpty() || !time.allowsTrial()) {
                 return false;
             }

@@ -97,6 +97,7 @@ public record CampaignRun(
      * @param workaround the workaround for the bug
      * @param build the build that was tested; empty if unknown
      * @param cards the card of each failure
+     * @param obstacles the ids of what kept the checkers from deciding; empty if the run stored no verdict
      * @param search the old and the undecided failures of a search in lock-step; null for other runs
      * @param referenceInconclusive whether the same test was inconclusive on the reference, for the same reason
      */
@@ -107,7 +108,7 @@ public record CampaignRun(
             @JsonProperty("workaround") String workaround,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) String build,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure.Card> cards,
-
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> obstacles,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReferenceComparison search,
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean referenceInconclusive) {
@@ -116,11 +117,16 @@ public record CampaignRun(
         /** Creates the explanation of a run that was not compared with a reference. */
         public Explanation(
                 String cause, String bug, String reason, String workaround, String build, List<Failure.Card> cards) {
-            this(cause, bug, reason, workaround, build, cards, null, false);
+            this(cause, bug, reason, workaround, build, cards, List.of(), null, false);
         }
 
         private Explanation with(@Nullable ReferenceComparison otherSearch, boolean inconclusive) {
-            return new Explanation(cause, bug, reason, workaround, build, cards, otherSearch, inconclusive);
+            return new Explanation(cause, bug, reason, workaround, build, cards, obstacles, otherSearch, inconclusive);
+        }
+
+        /** Returns a copy with other obstacles. */
+        public Explanation withObstacles(List<String> ids) {
+            return new Explanation(cause, bug, reason, workaround, build, cards, ids, search, referenceInconclusive);
         }
 
         /** Returns what a run has stored about its failure. Only a confirmed label names a bug. */
@@ -194,7 +200,7 @@ public record CampaignRun(
         Objects.requireNonNull(purpose, "purpose");
         Objects.requireNonNull(started, "started");
         failures = verdict == Verdict.INVALID && failures.isEmpty()
-                ? List.of(new Failure("run", Anomaly.UNSPECIFIED, "", 1, reason))
+                ? List.of(unidentifiedFailure(reason))
                 : List.copyOf(failures);
         if (incomplete.isEmpty() && (verdict == null || verdict == Verdict.UNKNOWN)) {
             incomplete = reason.isEmpty() ? "no reason was recorded" : reason;
@@ -202,6 +208,11 @@ public record CampaignRun(
         metrics = Map.copyOf(metrics);
         verifiedFaults = List.copyOf(verifiedFaults);
         Objects.requireNonNull(explanation, "explanation");
+    }
+
+    /** Returns the failure of an invalid run that stored none, because it died or its files are damaged. */
+    public static Failure unidentifiedFailure(String reason) {
+        return new Failure("run", Anomaly.UNSPECIFIED, "", 1, reason);
     }
 
     /** Returns a copy with another target and directory, for merging campaigns. */

@@ -134,8 +134,9 @@ final class Completeness {
     }
 
     /**
-     * Inconclusive attempts with the same reason.
+     * Inconclusive attempts with the same obstacles or, if they have none, the same error.
      *
+     * @param reason the reason of the first of them
      * @param resolved how many of them were followed by a conclusive retry
      */
     record Group(String reason, long count, long resolved, String target, String report) {
@@ -146,9 +147,10 @@ final class Completeness {
 
     List<Group> groups() {
         Set<Purpose> unknown = unknown().stream().map(CampaignRun::purpose).collect(Collectors.toSet());
-        // Ignore the numbers in a reason, so that reasons that differ only in those fall into one group.
-        Function<CampaignRun, String> groupKey = run -> run.incomplete().replaceAll("\\d[\\d.,]*", "#");
-        Map<String, List<CampaignRun>> groups = runs.stream()
+        Function<CampaignRun, List<String>> groupKey = run -> run.explanation().obstacles().isEmpty()
+                ? List.of(run.incomplete())
+                : run.explanation().obstacles();
+        Map<List<String>, List<CampaignRun>> groups = runs.stream()
                 .filter(CampaignRun::inconclusive)
                 .collect(Collectors.groupingBy(groupKey, LinkedHashMap::new, Collectors.toList()));
         return groups.values().stream()

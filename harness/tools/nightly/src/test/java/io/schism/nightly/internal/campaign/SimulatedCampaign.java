@@ -37,6 +37,13 @@ final class SimulatedCampaign {
     /** Stands for a run that could not be checked completely. */
     static final Failure INCONCLUSIVE = new Failure("nemesis", Anomaly.UNSPECIFIED, "", 1, "a fault was not healed");
 
+    /** Stands for a run that another checker left undecided. */
+    static final Failure UNCHECKED = new Failure("replay", Anomaly.UNSPECIFIED, "", 1, "the time limit was reached");
+
+    /** Stands for a run that announced a violation, and died without a verdict. */
+    static final Failure ANNOUNCED = new Failure("run", Anomaly.UNSPECIFIED, "", 1, "replay reported a violation");
+
+    private static final List<Failure> UNDECIDED = List.of(INCONCLUSIVE, UNCHECKED);
     private static final Plugins PLUGINS = Plugins.installed();
     private static final String REFERENCE = "/old/etcd";
 
@@ -144,11 +151,11 @@ final class SimulatedCampaign {
 
         private Outcome store(TestSpec test, List<Failure> results) {
             List<Failure> failures =
-                    results.stream().filter(each -> !each.equals(INCONCLUSIVE)).toList();
+                    results.stream().filter(each -> !UNDECIDED.contains(each)).toList();
             List<CheckResult> parts = new ArrayList<>(List.of(CheckResult.valid("workload", "simulated")));
             results.forEach(each -> parts.add(CheckResult.of(
                     each.checker(),
-                    each.equals(INCONCLUSIVE) ? Verdict.UNKNOWN : Verdict.INVALID,
+                    UNDECIDED.contains(each) ? Verdict.UNKNOWN : Verdict.INVALID,
                     each.message(),
                     Map.of())));
             CheckResult result = CheckResult.compose("run", parts);
@@ -163,9 +170,11 @@ final class SimulatedCampaign {
                 Files.writeString(
                         run.resolve("run.json"),
                         Json.line(Map.of("system", "etcd", "workload", "register", "configuration", test.toMap())));
-                Files.writeString(
+                if (!results.contains(ANNOUNCED)) {
+Files.writeString(
                         run.resolve("verdict.json"),
                         Json.line(Map.of("verdict", result.verdict(), "checkers", parts, "failures", failures)));
+}
                 return new Outcome(result.verdict(), result.reason(), run, Duration.ofMinutes(1));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

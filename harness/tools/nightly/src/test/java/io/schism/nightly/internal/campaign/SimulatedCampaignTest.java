@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.nightly.internal.report.CampaignRun;
 import static io.schism.nightly.internal.campaign.SimulatedCampaign.INCONCLUSIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -286,6 +287,27 @@ class SimulatedCampaignTest {
                 .getOrDefault(found, List.of());
 
         assertStatus(status, campaign.run(call -> call.kind() == Kind.PLANNED ? List.of() : failures));
+    }
+
+    @Test
+    void violationThatAReplayAnnouncedBeforeItDiedCounts() {
+        CampaignReport report = campaign.run(
+                call -> List.of(call.kind() == Kind.ON_BUILD && call.number() == 1 ? SimulatedCampaign.ANNOUNCED : LOST));
+
+        assertStatus("unknown", report);
+        assertThat(campaign.lines).anyMatch(line -> line.matches(" *also .*: replay reported a violation"));
+    }
+
+    @Test
+    void referenceThatIsInconclusiveForAnotherReasonExcusesNothing() {
+        campaign.plannedRuns = 5;
+
+        assertStatus(
+                "unknown",
+                campaign.run(call -> call.kind() == Kind.PLANNED
+                        ? when(call.number() <= 4, INCONCLUSIVE)
+                        : List.of(SimulatedCampaign.UNCHECKED)));
+        assertThat(campaign.directory().runs()).noneMatch(CampaignRun::inconclusiveOnReference);
     }
 
     private void assertStatus(String expected, CampaignReport report) {

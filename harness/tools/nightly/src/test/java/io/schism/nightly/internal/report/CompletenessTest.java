@@ -72,14 +72,15 @@ class CompletenessTest {
 
     @Test
     void groupsAttemptsByReasonAndCountsThoseThatARetryResolved() {
-        Completeness completeness =
-                of(50, CANARY, run(1, "no memory"), run(1, ""), run(2, "port 1 is taken"), run(2, "port 22 is taken"));
+        CampaignRun first = SampleRuns.obstructed(2, "n1 is down", "recovery");
+        CampaignRun retry = SampleRuns.obstructed(2, "n2 and n3 are down", "recovery");
+        Completeness completeness = of(50, CANARY, run(1, "no memory"), run(1, ""), first, retry);
 
-        assertThat(completeness.unknown()).containsExactly(run(2, "port 22 is taken"));
+        assertThat(completeness.unknown()).containsExactly(retry);
         assertThat(completeness.result().reason()).startsWith("1 of 2 runs inconclusive after 2 retries");
         assertThat(completeness.groups())
                 .containsExactly(
-                        new Completeness.Group("port 1 is taken", 2, 0, "store on " + ETCD, "runs/2/report.html"),
+                        new Completeness.Group("n1 is down", 2, 0, "store on " + ETCD, "runs/2/report.html"),
                         new Completeness.Group("no memory", 1, 1, "store on " + ETCD, "runs/1/report.html"));
         assertThat(completeness.groups().get(1).describe()).isEqualTo("1 attempt, 1 conclusive on retry: no memory");
     }

@@ -17,6 +17,10 @@ public final class SampleRuns {
 
     private SampleRuns() {}
 
+    static CampaignRun obstructed(int number, String incomplete, String obstacle) {
+        return run(number, incomplete, false, List.of(), CampaignRun.Explanation.NONE.withObstacles(List.of(obstacle)));
+    }
+
     public static CampaignRun run(int number, String incomplete, Failure... failures) {
         return run(number, incomplete, false, failures);
     }
@@ -27,6 +31,11 @@ public final class SampleRuns {
 
     static CampaignRun run(
             int number, String incomplete, boolean failedFast, List<String> verifiedFaults, Failure... failures) {
+        return run(number, incomplete, failedFast, verifiedFaults, CampaignRun.Explanation.NONE, failures);
+    }
+
+    private static CampaignRun run(int number, String incomplete, boolean failedFast, List<String> verifiedFaults,
+            CampaignRun.Explanation explanation, Failure... failures) {
         Verdict verdict = incomplete.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
         return new CampaignRun(
                 Purposes.of(number),
@@ -46,6 +55,6 @@ public final class SampleRuns {
                 "runs/" + number,
                 Map.of(),
                 verifiedFaults,
-                CampaignRun.Explanation.NONE);
+                explanation);
     }
 }
