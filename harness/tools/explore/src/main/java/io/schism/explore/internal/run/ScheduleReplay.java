@@ -65,7 +65,8 @@ public final class ScheduleReplay {
             Optional<FailureStory> story,
             Optional<KnownBug> bug) {}
 
-    private record Played(Episode episode, Optional<Divergence> divergence) {}
+    /** An episode, with its first difference from the recording and the first step that did not apply. */
+    private record Played(Episode episode, Optional<Divergence> divergence, Optional<Divergence> skipped) {}
 
     /**
      * Prepares a replay.
@@ -127,16 +128,21 @@ old.addAll(ofLibrary(pool, played.get().episode()));
 
     private Played play(EpisodePool pool, ClusterShape shape) throws IOException {
         List<Divergence> divergences = new ArrayList<>();
+        List<Divergence> skipped = new ArrayList<>();
         Episode episode = pool.runFresh(shape, cluster -> {
             for (int i = 0; i < schedule.lines().size(); i++) {
                 Line expected = schedule.lines().get(i);
                 int number = i + 1;
-                compare(expected, cluster.apply(expected.step()))
-                        .ifPresent(difference -> divergences.add(
-                                new Divergence(number, "step " + number + " (" + expected.step() + ") " + difference)));
+                Optional<Line> actual = cluster.apply(expected.step());
+                Optional<Divergence> divergence = compare(expected, actual)
+                        .map(difference -> new Divergence(number, "step " + number + " (" + expected.step() + ") " + difference));
+                divergence.ifPresent(divergences::add);
+                if (actual.isEmpty()) {
+                    divergence.ifPresent(skipped::add);
+                }
             }
         });
-        return new Played(episode, divergences.stream().findFirst());
+        return new Played(episode, divergences.stream().findFirst(), skipped.stream().findFirst());
     }
 
     static Optional<String> compare(Line expected, Optional<Line> actual) {
@@ -155,11 +161,13 @@ old.addAll(ofLibrary(pool, played.get().episode()));
         Optional<Divergence> divergence = played.flatMap(Played::divergence);
         List<CheckResult> parts =
                 new ArrayList<>(episode.map(shown -> shown.result().parts()).orElse(List.of()));
+        // A fixed build must react differently, so only a step that did not apply leaves the schedule untested.
+        String applied = divergence.isEmpty() ? " applied as in the schedule" : " applied, with other reactions than recorded";
         CheckResult recording = problem.or(() -> episode.flatMap(Episode::stuck).map(Episode.Stuck::describe))
-                .or(() -> divergence.map(found -> "the replay diverged: " + found.description()))
+                .or(() -> played.flatMap(Played::skipped).map(found -> "the replay diverged: " + found.description()))
                 .map(reason -> CheckResult.unknown("recording", reason))
                 .orElseGet(() -> CheckResult.valid(
-                        "recording", Formats.count(schedule.lines().size(), "step") + " applied as in the schedule"));
+                        "recording", Formats.count(schedule.lines().size(), "step") + applied));
         parts.add(recording);
         CheckResult result = CheckResult.compose("replay", parts);
         if (result.verdict() == Verdict.VALID) {

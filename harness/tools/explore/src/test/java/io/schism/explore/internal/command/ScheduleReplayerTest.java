@@ -43,6 +43,26 @@ class ScheduleReplayerTest {
         assertThat(accepted.finding()).isEqualTo(finding);
     }
 
+    @ParameterizedTest
+    @CsvSource({"none, read n1, VALID, PASSED", "amnesia, read n1, INVALID, FAILED", "none, start n1, UNKNOWN, INCONCLUSIVE"})
+    void aReplayWithOtherReactionsPassesOnlyIfEveryStepAppliesWithoutAViolation(
+            String flaw, String lastStep, Verdict verdict, Replayer.Finding finding) throws IOException {
+        Path schedule = Files.writeString(directory.resolve("regression.schedule"), """
+                system toy-store
+                cluster voters=1
+                set flaw=%s
+                write n1 -> another reaction
+                crash n1
+                %s
+                """.formatted(flaw, lastStep));
+
+        Replayer.Trial trial = play(schedule, Baseline.EMPTY);
+
+        assertThat(trial.verdict()).as(trial.reason()).isEqualTo(verdict);
+        assertThat(trial.finding()).isEqualTo(finding);
+        assertThat(trial.summary()).anyMatch(line -> line.matches("differs +step 1 .*"));
+    }
+
     private Replayer.Trial play(Path schedule, Baseline baseline) {
         Plugins plugins = Plugins.load(getClass().getClassLoader(), List.of(new ToyStore()));
         TestSpec overrides = TestSpec.EMPTY.with(TestKey.TARGET_NAME, "toy");

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 record FinishedRun(
         Purpose purpose, PlannedRun planned, Instant started, Outcome outcome, Optional<ReplayCounts> replay) {
     /** The part of the output of {@code replay --json} that says whether the recorded bug showed. */
-    record ReplayCounts(long conclusive, long failed) {}
+    record ReplayCounts(long failed) {}
 
     /**
      * Reads what the run has stored. The record does not depend on the baseline, which a merge may replace. A run with
@@ -141,11 +141,6 @@ List<Failure> failures,
     private Optional<String> incomplete(Optional<CheckResult> result, List<Failure> failures) {
         if (result.isEmpty()) {
             return Optional.of("the run stored no verdict");
-        }
-        // A regression file asks only whether its bug shows, and a fixed build may react differently from the
-        // recording.
-        if (replay.filter(counts -> counts.conclusive > 0 && counts.failed == 0).isPresent()) {
-            return Optional.empty();
         }
         // Doubts about accepted failures depend on the baseline, so the gate derives them anew.
         boolean dependsOnBaseline = replay.isEmpty() && !failures.isEmpty();

@@ -404,8 +404,7 @@ class CampaignIT {
         assertThat(directory().runs().get(1).arguments()).doesNotContain("read=logged");
 
         Files.writeString(file, "seed: 2\n", StandardOpenOption.APPEND);
-        String tookEveryStep = diverges.replace("directory", "conclusive\\\": 1, \\\"directory");
-        assertThat(fullCampaign(tookEveryStep, BUDGET.multipliedBy(3)).verdict())
+        assertThat(fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(3)).verdict())
                 .isEqualTo(Verdict.VALID);
     }
 
@@ -427,7 +426,7 @@ class CampaignIT {
                 "system: ratis\n" + (expected.isEmpty() ? "" : "expect: {guarantee: " + expected + "}\n"));
         String losesAnElementInReplays = FAKE_SCHISM
                         .formatted("valid", "invalid")
-                        .replace("directory", "conclusive\\\": 1, \\\"failed\\\": " + failed + ", \\\"directory")
+                        .replace("directory", "failed\\\": " + failed + ", \\\"directory")
                 + """
                         [ $1 = replay ] || exit 0
                         cp "$2" "$run/test.yaml"

@@ -162,7 +162,7 @@ final class SimulatedCampaign {
             long expected = failures.stream()
                     .filter(each -> Fingerprint.meets(new RunReproducer(test).expected(), each))
                     .count();
-            printed = Json.line(new FinishedRun.ReplayCounts(results.contains(INCONCLUSIVE) ? 0 : 1, expected));
+            printed = Json.line(new FinishedRun.ReplayCounts(expected));
             try {
                 Path run = Files.createTempDirectory(Files.createDirectories(base.resolve("runs")), "run");
                 Files.createFile(run.resolve("history.jsonl"));
