@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.results.Failure;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.UsageException;
@@ -269,8 +270,7 @@ final class Triage {
         if (directory.isEmpty()
                 || run.canary()
                 || run.exploration()
-                || run.failures().stream()
-                        .allMatch(failure -> failure.comparison() instanceof ReferenceEvidence.NoReference)) {
+                || run.failures().stream().allMatch(failure -> wasDecidedByRun(failure, gate))) {
             return;
         }
         try {
@@ -283,6 +283,13 @@ final class Triage {
         } catch (IOException | RunStoreException | MalformedHistoryException | OutOfMemoryError e) {
             progress.accept("        the report of " + run.directory() + " could not be updated: " + e.getMessage());
         }
+    }
+
+    /** A run {@linkplain #tolerated tolerates} the known bugs of the reference, unless the user's entry bounds them. */
+    private static boolean wasDecidedByRun(Failure failure, Gate gate) {
+        return failure.comparison() instanceof ReferenceEvidence.NoReference
+                || (failure.comparison() instanceof ReferenceEvidence.KnownInReference
+                        && gate.baseline().find(failure.bug()).map(KnownBug::builtin).orElse(true));
     }
 
     /** Returns the run, in which no entry whose reproducer passes accepts a failure. */

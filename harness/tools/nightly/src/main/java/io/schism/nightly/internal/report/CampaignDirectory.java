@@ -215,9 +215,11 @@ public final class CampaignDirectory {
 
     /** Replaces the record of one of the {@link #runs}, once more is known about its failures. */
     public void update(CampaignRun run) {
-        write(
-                RUNS_FILE,
-                runs().stream()
+        List<CampaignRun> recorded = runs();
+        if (recorded.contains(run)) {
+            return;
+        }
+        write(RUNS_FILE, recorded.stream()
                         .map(each -> Json.line(each.isSameAttempt(run) ? run : each) + "\n")
                         .collect(Collectors.joining()));
     }

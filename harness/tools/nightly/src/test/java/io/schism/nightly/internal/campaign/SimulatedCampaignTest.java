@@ -1,5 +1,10 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.checkers.Verdict;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.file.DirectoryTree;
+import java.util.stream.Collectors;
+import java.util.Set;
 import io.schism.nightly.internal.report.CampaignRun;
 import static io.schism.nightly.internal.campaign.SimulatedCampaign.INCONCLUSIVE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -117,9 +122,7 @@ class SimulatedCampaignTest {
         assertStatus("accepted", campaign.run(call -> List.of(LOST, CRASH)));
 
         assertThat(campaign.count(Kind.ON_REFERENCE)).isEqualTo(2);
-        Path run = campaign.directory()
-                .path()
-                .resolve(campaign.directory().runs().get(1).directory());
+        Path run = plannedRun();
         assertThat(run.resolve("verdict.json"))
                 .content(StandardCharsets.UTF_8)
                 .contains("\"status\" : \"accepted\"", "\"status\" : \"old\"");
@@ -308,6 +311,29 @@ class SimulatedCampaignTest {
                         ? when(call.number() <= 4, INCONCLUSIVE)
                         : List.of(SimulatedCampaign.UNCHECKED)));
         assertThat(campaign.directory().runs()).noneMatch(CampaignRun::inconclusiveOnReference);
+    }
+
+    @Test
+    void reportOfARunWithOnlyKnownBugsIsNotRenderedAgain() {
+        assertStatus("accepted", campaign.run(call -> List.of(KNOWN)));
+
+        assertThat(plannedRun().resolve("report.html")).doesNotExist();
+    }
+
+    @Test
+    void onlyTrialsThatPassedAreReducedToTheirSummaries() throws IOException {
+        campaign.run(call -> call.kind() == Kind.ON_REFERENCE ? when(call.number() == 1, INCONCLUSIVE) : List.of(LOST));
+
+        Map<Verdict, Set<Boolean>> hasHistory = DirectoryTree.entries(plannedRun().resolve("trials/runs")).stream()
+                .collect(Collectors.groupingBy(
+                        trial -> RunStore.open(trial).readVerdict().orElseThrow().verdict(),
+                        Collectors.mapping(trial -> Files.exists(trial.resolve("history.jsonl")), Collectors.toSet())));
+        assertThat(hasHistory).isEqualTo(
+                Map.of(Verdict.VALID, Set.of(false), Verdict.UNKNOWN, Set.of(true), Verdict.INVALID, Set.of(true)));
+    }
+
+    private Path plannedRun() {
+        return campaign.directory().path().resolve(campaign.directory().runs().get(1).directory());
     }
 
     private void assertStatus(String expected, CampaignReport report) {

@@ -99,4 +99,17 @@ class CampaignDirectoryTest {
         assertThat(Json.object(lines.get(3))).isEqualTo(Json.object(FAILED));
         assertThat(campaign.runs()).hasSize(4).element(2).isEqualTo(broken);
     }
+
+    @Test
+    void rewritesItsRunsOnlyIfOneHasChanged() {
+        CampaignDirectory campaign = CampaignDirectory.named(directory, "night");
+        campaign.write("campaign.jsonl", BROKEN);
+        CampaignRun run = campaign.runs().get(0);
+
+        campaign.update(run);
+        assertThat(campaign.runsFile()).hasContent(BROKEN);
+
+        campaign.update(run.withReferenceInconclusive());
+        assertThat(campaign.runs()).containsExactly(run.withReferenceInconclusive());
+    }
 }
