@@ -65,8 +65,17 @@ public final class ServingCheck {
         return suspects.stream().map(Outage::node).allMatch(probed::everResponded);
     }
 
-    /** Reports the suspected members that did not respond to a probe, which has lasted until now. */
-    public void conclude(MemberOutages probed, Duration waited) {
+    /**
+     * Reports the suspected members that did not respond to a probe, which has lasted until now.
+     *
+     * @param stopped whether a stop of the run cut the probe short, which then says nothing about a member that a fault
+     *     has just released
+     */
+    public void conclude(MemberOutages probed, Duration waited, boolean stopped) {
+        if (stopped) {
+            concludeWithoutProbe("the run was stopped");
+            return;
+        }
         for (Outage suspect : suspects) {
             String node = suspect.node();
             Optional<Outage> continued = probed.current().stream()

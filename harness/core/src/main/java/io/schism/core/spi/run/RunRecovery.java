@@ -192,12 +192,10 @@ final class RunRecovery implements RecoveryCheck.Run {
                 .max()
                 .orElse(0);
         ServingCheck members = new ServingCheck(check, recording.info.nodes(), recording.memberOutages, healedAt);
-        MemberOutages probed = new MemberOutages(recording.info::nodeOf);
-        Optional<Duration> waited = probe.filter(available -> healedAsPlanned)
-                .map(available -> send(available, probed::accept, () -> members.isSettledBy(probed)));
-        // Stopping the run cuts the probe short, which says nothing about a member that a fault has just released.
-        if (waited.isPresent() && !progress.stopped()) {
-            members.conclude(probed, waited.get());
+        if (probe.isPresent() && healedAsPlanned) {
+            MemberOutages probed = new MemberOutages(recording.info::nodeOf);
+            Duration waited = send(probe.get(), probed::accept, () -> members.isSettledBy(probed));
+            members.conclude(probed, waited, progress.stopped());
         } else {
             members.concludeWithoutProbe(obstacle().orElse("the workload cannot be repeated to confirm it"));
         }

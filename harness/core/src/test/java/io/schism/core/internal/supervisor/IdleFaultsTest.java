@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the faults that pause the clients against simulated nodes with a seeded bug. */
-class IdleFaultsTest implements RecoveryCheck.Run {
+class IdleFaultsTest {
 
     private enum Bug {
         NONE,
@@ -120,7 +120,7 @@ class IdleFaultsTest implements RecoveryCheck.Run {
         try (events;
                 Supervisor supervisor = new Supervisor(cluster, cluster, controls, incidents, events)) {
             events.start();
-            RecoveryCheck recovery = new RecoveryCheck(supervisor, Duration.ofMillis(100), this);
+            RecoveryCheck recovery = new RecoveryCheck(supervisor, Duration.ofMillis(100), new ScriptedRun());
             control.start(new IdleControl.Run(
                     cluster,
                     cluster,
@@ -165,7 +165,7 @@ class IdleFaultsTest implements RecoveryCheck.Run {
         try (events;
                 Supervisor supervisor = new Supervisor(cluster, cluster, controls, incidents, events)) {
             events.start();
-            RecoveryCheck recovery = new RecoveryCheck(supervisor, Duration.ofMillis(100), this);
+            RecoveryCheck recovery = new RecoveryCheck(supervisor, Duration.ofMillis(100), new ScriptedRun());
             ProgressCheck progress = new ProgressCheck(cluster, cluster, events, recovery, () -> false);
 
             progress.awaitAdvance(() -> true);
@@ -181,23 +181,5 @@ class IdleFaultsTest implements RecoveryCheck.Run {
                 .anyMatch(found -> found.anomaly().id().startsWith("no-progress"));
     }
 
-    @Override
-    public Optional<String> obstacle() {
-        return Optional.empty();
-    }
-
-    @Override
-    public Optional<Long> appliedIndex(Node node) {
-        return Optional.empty();
-    }
-
-    @Override
-    public List<Observation> observations() {
-        return List.of();
-    }
-
-    @Override
-    public void repair(String family, String name, Node node, Runnable work) {
-        throw new AssertionError("nothing may rescue the cluster");
-    }
+    
 }

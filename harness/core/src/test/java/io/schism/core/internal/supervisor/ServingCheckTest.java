@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks scripted histories in which each of three members has one client. */
-class ServingCheckTest implements RecoveryCheck.Run {
+class ServingCheckTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
     private final ScriptedCluster cluster = new ScriptedCluster();
@@ -28,6 +28,7 @@ class ServingCheckTest implements RecoveryCheck.Run {
     private final MemberOutages probed = new MemberOutages(NODES::get);
     private long index;
     private long excused;
+    private boolean stopped;
 
     @TempDir
     Path directory;
@@ -79,6 +80,16 @@ class ServingCheckTest implements RecoveryCheck.Run {
         assertThat(verdict(healedAt)).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, true, VALID", "true, false, UNKNOWN", "false, true, UNKNOWN"})
+    void aStoppedProbeSuspectsOnlyAMemberThatFailedWithoutAFault(boolean stop, boolean fault, Verdict expected) {
+        send(history, "ok ok ok");
+        send(history, "ok ok timeout");
+        stopped = stop;
+
+        assertThat(verdict(fault ? now() : 0)).isEqualTo(expected);
+    }
+
     /** Records a minute of writes, with one outcome for each node. */
     private void send(MemberOutages outages, String outcomes) {
         List<String> byNode = List.of(outcomes.split(" "));
@@ -113,8 +124,8 @@ class ServingCheckTest implements RecoveryCheck.Run {
             for (int second = 0; second < 600; second++) {
                 supervisor.load.record(Duration.ofSeconds(second).toNanos(), 0);
             }
-            ServingCheck check = new ServingCheck(new RecoveryCheck(supervisor, limit, this), NODES, history, healedAt);
-            check.conclude(probed, limit);
+            ServingCheck check = new ServingCheck(new RecoveryCheck(supervisor, limit, new ScriptedRun()), NODES, history, healedAt);
+            check.conclude(probed, limit, stopped);
             excused = check.exemptions()
                     .map(result -> result.guarantees().get(0).excusedCases())
                     .orElse(0L);
@@ -122,23 +133,5 @@ class ServingCheckTest implements RecoveryCheck.Run {
         return incidents.result().verdict();
     }
 
-    @Override
-    public Optional<String> obstacle() {
-        return Optional.empty();
-    }
-
-    @Override
-    public Optional<Long> appliedIndex(Node node) {
-        return Optional.empty();
-    }
-
-    @Override
-    public List<Observation> observations() {
-        return List.of();
-    }
-
-    @Override
-    public void repair(String family, String name, Node node, Runnable work) {
-        throw new AssertionError("nothing may rescue the cluster");
-    }
+    
 }

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class SupervisorTest implements RecoveryCheck.Run {
+class SupervisorTest {
     private static final String CRASH = "crash (panic: entry _ is missing)";
     private static final String REFUSAL = "level=fatal msg=\"timed out\"";
 
@@ -84,7 +84,7 @@ class SupervisorTest implements RecoveryCheck.Run {
         cluster.unstartable.add(N2);
         cluster.kill(N2);
 
-        assertThat(new RecoveryCheck(supervisor, Duration.ZERO, this).awaitReady(Duration.ofMinutes(1)))
+        assertThat(new RecoveryCheck(supervisor, Duration.ZERO, new RepairableRun()).awaitReady(Duration.ofMinutes(1)))
                 .isPresent();
         assertThat(anomalies()).containsExactly("failed-restart (panic: entry _ is missing)");
     }
@@ -299,7 +299,7 @@ class SupervisorTest implements RecoveryCheck.Run {
         FaultPeriod unhealed = new FaultPeriod(
                 1, family, "", family, targets, 0L, 0L, null, true, "", "", null, targets, List.of(), Map.of(), 0);
 
-        new RecoveryCheck(supervisor, Duration.ZERO, this).requireQuorum(List.of(unhealed), () -> false);
+        new RecoveryCheck(supervisor, Duration.ZERO, new RepairableRun()).requireQuorum(List.of(unhealed), () -> false);
 
         assertThat(result().verdict()).isEqualTo(expected);
     }
@@ -316,7 +316,7 @@ class SupervisorTest implements RecoveryCheck.Run {
     void anUndecidedStallIsUnknown() {
         assertThat(result().verdict()).isEqualTo(Verdict.VALID);
 
-        new RecoveryCheck(supervisor, Duration.ZERO, this).undecided("no write", "n2 served no write", "the run was stopped");
+        new RecoveryCheck(supervisor, Duration.ZERO, new RepairableRun()).undecided("no write", "n2 served no write", "the run was stopped");
 
         assertThat(result().verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(Assessment.obstacles(result())).containsExactly("supervisor/no write");
@@ -340,7 +340,7 @@ class SupervisorTest implements RecoveryCheck.Run {
 
     private Optional<String> recover(double pressure, Duration stallLimit) {
         recordLoad(pressure);
-        return new RecoveryCheck(supervisor, stallLimit, this).awaitReady(Duration.ZERO);
+        return new RecoveryCheck(supervisor, stallLimit, new RepairableRun()).awaitReady(Duration.ZERO);
     }
 
     /** Returns the result from the file alone, as after the harness was killed. */
@@ -353,24 +353,18 @@ class SupervisorTest implements RecoveryCheck.Run {
         return result().evidence().stream().map(found -> found.anomaly().id()).toList();
     }
 
-    @Override
+    private final class RepairableRun extends ScriptedRun {
+@Override
     public Optional<String> obstacle() {
         return obstacle;
     }
 
-    @Override
-    public Optional<Long> appliedIndex(Node node) {
-        return Optional.empty();
-    }
-
-    @Override
-    public List<Observation> observations() {
-        return List.of();
-    }
+    
 
     @Override
     public void repair(String family, String name, Node node, Runnable work) {
         repairs.add(name);
         work.run();
     }
+}
 }
