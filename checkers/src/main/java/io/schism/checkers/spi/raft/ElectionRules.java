@@ -126,7 +126,7 @@ final class ElectionRules {
         return logs.terms.headMap(term.number).values().stream().anyMatch(earlier -> earlier.leader.equals(member));
     }
 
-    /** Returns whether a member has received more votes in an earlier term, which nobody led, than in this one. */
+    /** Returns whether a member has received more votes in an earlier, leaderless term than in this one. */
     private boolean hasUnusedVotes(TermState term, String member) {
         int votes = term.grantsTo(member).size();
         return logs.terms.headMap(term.number).values().stream()

@@ -113,7 +113,7 @@ public final class CampaignDirectory {
         try {
             began = JsonLines.readFirst(runsFile(), CampaignRun.class).map(CampaignRun::started);
         } catch (RunStoreException damaged) {
-            // It stays in the list, so that whoever reads its runs reports the damage.
+            // It stays in the list, so that reading its runs reports the damage.
             began = Optional.of(Instant.EPOCH);
         }
         Matcher date = DATE_NAME.matcher(name());
