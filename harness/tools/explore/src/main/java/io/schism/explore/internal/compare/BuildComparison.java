@@ -53,6 +53,7 @@ public final class BuildComparison {
     private final Catalog catalog;
     private final EpisodeSource source;
     private final Limits limits;
+    private final Function<Episode, List<Occurrence>> rejected;
     private final ReferenceFailures onReference;
     private final Map<Symptom, FailureGroup> reproduced = new LinkedHashMap<>();
     private final Map<Symptom, Suspect> suspects = new LinkedHashMap<>();
@@ -90,14 +91,19 @@ public final class BuildComparison {
             long slipped,
             long undecidedEpisodes) {}
 
-    /** Creates a comparison of two open builds. */
+    /**
+     * Creates a comparison of two open builds.
+     *
+     * @param rejected returns the violations of a trial that no baseline accepts
+     */
     public BuildComparison(
-            EpisodePool tested, Reference reference, Catalog catalog, EpisodeSource source, Limits limits) {
+            EpisodePool tested, Reference reference, Catalog catalog, EpisodeSource source, Limits limits, Function<Episode, List<Occurrence>> rejected) {
         this.tested = tested;
         this.reference = reference;
         this.catalog = catalog;
         this.source = source;
         this.limits = limits;
+        this.rejected = rejected;
         onReference = new ReferenceFailures(reference, catalog);
         reference.compareWith(tested);
         reference.observe(onReference::add);
@@ -138,18 +144,14 @@ public final class BuildComparison {
         return takeNew(false);
     }
 
-    /**
-     * Gathers evidence after the search until no failure is undecided or the budget is spent, and returns a new one.
-     *
-     * @param rejected returns the violations of a further episode that no baseline accepts
-     */
-    public Optional<NewFailure> finish(Function<Episode, List<Occurrence>> rejected) throws IOException {
+    /** Gathers evidence after the search until no failure is undecided or the budget is spent, and returns a new one. */
+    public Optional<NewFailure> finish() throws IOException {
         for (int i = 0; i < GUARANTEED_EPISODES && !foundNew() && any(Suspect::needsEpisodes); i++) {
-            compareFurtherEpisode(rejected, limits.running());
+            compareFurtherEpisode(limits.running());
         }
         for (int round = 1; isOpen() && any(suspect -> suspect.status(false) == Status.UNDECIDED); round++) {
             if (any(Suspect::needsEpisodes) || round % MUTATIONS_PER_EPISODE == 0) {
-                compareFurtherEpisode(rejected, limits.evidence());
+                compareFurtherEpisode(limits.evidence());
             }
             searchReference();
         }
@@ -189,7 +191,7 @@ public final class BuildComparison {
                 .filter(violation -> !shared.contains(violation))
                 .toList();
         countReproduced(index, episode, shared, new ReferenceEvidence.Reproduced());
-        previousMismatched = !unmatched.isEmpty();
+        previousMismatched |= !unmatched.isEmpty();
 
         for (Map.Entry<Symptom, Hit> mismatch :
                 catalog.symptomsIn(episode, unmatched).entrySet()) {
@@ -211,23 +213,32 @@ public final class BuildComparison {
                         .add(index, hit));
     }
 
-    /** Plays another trial. A symptom in it that the reference has never shown is a failure of the search. */
-    private void compareFurtherEpisode(Function<Episode, List<Occurrence>> rejected, Deadline deadline)
+    private void compareFurtherEpisode(Deadline deadline)
             throws IOException {
         int index = nextIndex++;
         Optional<Episode> episode = source.play(tested, index, deadline);
         if (episode.isPresent()) {
             compareEpisode(index, episode.get(), deadline);
-            List<Occurrence> unseen =
-                    catalog.symptomsIn(episode.get(), rejected.apply(episode.get())).entrySet().stream()
-                            .filter(found ->
-                                    !suspects.containsKey(found.getKey()) && !onReference.contains(found.getKey()))
-                            .map(found -> found.getValue().occurrence())
-                            .toList();
-            if (!unseen.isEmpty()) {
-                classify(index, episode.get(), unseen);
-            }
+            classifyUnseen(index, episode.get());
         }
+    }
+
+    /** A symptom in a trial that the reference has never shown is a failure of the search, in the episode of this index. */
+    private void classifyUnseen(int index, Episode trial) throws IOException {
+        if (catalog.symptomsIn(trial).keySet().stream().noneMatch(this::isUnseen)) {
+            return;
+        }
+        List<Occurrence> unseen = catalog.symptomsIn(trial, rejected.apply(trial)).entrySet().stream()
+                .filter(found -> isUnseen(found.getKey()))
+                .map(found -> found.getValue().occurrence())
+                .toList();
+        if (!unseen.isEmpty()) {
+            classify(index, trial, unseen);
+        }
+    }
+
+    private boolean isUnseen(Symptom symptom) {
+        return !suspects.containsKey(symptom) && !onReference.contains(symptom);
     }
 
     /** Lets the reference play an episode with the same random choices, which is a trial for every suspect. */
@@ -276,10 +287,13 @@ public final class BuildComparison {
                 && script.appliedThrough(length)
                 && control.get().parkedLike(example.episode(), length);
         if (followed && !suspect.seenOnReference() && !suspect.awaitsReference()) {
-            tested.run(shape, mutation.script(source), limits.evidence())
-                    .filter(Episode::conclusive)
-                    .ifPresent(trial ->
-                            suspect.addMutation(catalog.symptomsIn(trial).containsKey(suspect.symptom())));
+            Optional<Episode> trial = tested.run(shape, mutation.script(source), limits.evidence());
+            trial.filter(Episode::conclusive)
+                    .map(catalog::symptomsIn)
+                    .ifPresent(symptoms -> suspect.addMutation(symptoms.containsKey(suspect.symptom())));
+            if (trial.isPresent()) {
+                classifyUnseen(suspect.latestEpisode(), trial.get());
+            }
         }
     }
 

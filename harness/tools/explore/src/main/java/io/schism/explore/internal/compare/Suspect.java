@@ -26,6 +26,7 @@ final class Suspect {
     /** Whether the example may shrink further. A short schedule is far more likely to fail on the reference too. */
     private boolean shrinkable = true;
 
+    private int latestEpisode;
     private int examinations;
     private int mutations;
 
@@ -75,6 +76,7 @@ final class Suspect {
     /** Counts an episode of the search in which the reference lacked this symptom. */
     void addMismatch(int index, Hit hit) {
         group.add(index, hit);
+        latestEpisode = index;
         unexamined = Optional.of(hit);
     }
 
@@ -151,6 +153,11 @@ final class Suspect {
 
     Hit example() {
         return example;
+    }
+
+    /** Returns the index of the latest episode in which the reference lacked this symptom. */
+    int latestEpisode() {
+        return latestEpisode;
     }
 
     int originalSteps() {

@@ -109,13 +109,13 @@ final class FailureSearch {
                 reference,
                 catalog,
                 search.episodes(options.voters(), variants),
-                new BuildComparison.Limits(running, budget, shrinking, shrinkShare(3)));
+                new BuildComparison.Limits(running, budget, shrinking, shrinkShare(3)),
+                episode -> episode.result().verdict() == Verdict.INVALID ? rejectedIn(episode) : List.of());
         try {
             if (search(search, variants, episode -> compare(episode, comparison))
                     .isEmpty()) {
                 progress.enter("comparing");
-                keepIfConfirmed(comparison.finish(
-                        episode -> episode.result().verdict() == Verdict.INVALID ? rejectedIn(episode) : List.of()));
+                keepIfConfirmed(comparison.finish());
             }
         } finally {
             list(reference, comparison.summary(), FailureGroup::example);

@@ -105,14 +105,15 @@ class BuildComparisonTest {
                     reference,
                     new Catalog(store(testedFlaw), tested, reference),
                     source,
-                    new BuildComparison.Limits(new Deadline(() -> true), budget, budget, Duration.ofHours(1)));
+                    new BuildComparison.Limits(new Deadline(() -> true), budget, budget, Duration.ofHours(1)),
+                    Episode::violations);
             found = Optional.empty();
             for (int i = 0; i < episodes.length && found.isEmpty(); i++) {
                 Episode episode = revealing.runFresh(SHAPE, script(episodes[i]));
                 found = comparison.add(episode, episode.violations());
             }
             if (found.isEmpty()) {
-                found = comparison.finish(Episode::violations);
+                found = comparison.finish();
             }
             summaries.add(comparison.summary());
             return found.map(NewFailure::hit);
@@ -316,5 +317,14 @@ class BuildComparisonTest {
     void rejectsAReferenceThatReplacesNoClass(@TempDir Path empty) {
         assertThatThrownBy(() -> new Reference(new ToyStore(), Optional.of(empty.toString()), Map.of(), Map.of()))
                 .hasMessageContainingAll("the reference", "has no class of the library");
+    }
+
+    @Test
+    void aFailureThatFirstOccursInAMutationIsNew() throws IOException {
+        transientFlaw = Optional.of("amnesia");
+        continuationSteps = "write check-logs";
+
+        assertThat(classify("assert_log", "none", LOST_WRITE)).map(hit -> Harm.of(hit.failure())).hasValue(Harm.LOGGED_ERROR);
+        assertThat(classify("assert_log", "assert_log", LOST_WRITE)).isEmpty();
     }
 }
