@@ -321,7 +321,8 @@ public final class BuildComparison {
                 reference,
                 catalog,
                 suspect.ordinal(),
-                limits.shrinking().within(shrinkLimit));
+                limits.shrinking().within(shrinkLimit),
+                limits.running());
         suspect.addSchedule(trials.compare(suspect.nextSchedule(), replay));
     }
 

@@ -34,6 +34,7 @@ final class ScheduleTrials {
     private final Catalog catalog;
     private final int ordinal;
     private final BooleanSupplier shrinkTime;
+    private final BooleanSupplier running;
 
     /**
      * What the trials showed.
@@ -42,12 +43,13 @@ final class ScheduleTrials {
      */
     record Result(Hit shrunk, boolean reproduced, Sample sample) {}
 
-    ScheduleTrials(EpisodePool tested, Reference reference, Catalog catalog, int ordinal, BooleanSupplier shrinkTime) {
+    ScheduleTrials(EpisodePool tested, Reference reference, Catalog catalog, int ordinal, BooleanSupplier shrinkTime, BooleanSupplier running) {
         this.tested = tested;
         this.reference = reference;
         this.catalog = catalog;
         this.ordinal = ordinal;
         this.shrinkTime = shrinkTime;
+        this.running = running;
     }
 
     /** Compares the builds on a violation that the reference lacked when it replayed the episode. */
@@ -98,6 +100,9 @@ final class ScheduleTrials {
     }
 
     private Result play(Hit shrunk) throws IOException {
+        if (!running.getAsBoolean()) {
+            return abandoned(shrunk);
+        }
         Hit hit = withExplicitElections(shrunk);
         Anomaly anomaly = hit.failure().anomaly();
         ClusterShape shape = hit.episode().shape();
@@ -108,6 +113,9 @@ final class ScheduleTrials {
         }
         Sample sample = Sample.empty(ordinal);
         for (int seed = 1; isWorthPlaying(seed, sample, original.followed(hit)); seed++) {
+            if (!running.getAsBoolean()) {
+                return abandoned(hit);
+            }
             Reference.Outcome outcome = reference.play(hit.episode(), ReplayScript.lenient(steps, seed));
             if (outcome.has(anomaly)) {
                 return reproduced(hit);
@@ -124,6 +132,9 @@ final class ScheduleTrials {
         }
         Episode passing = reference.replay(hit.episode()).episode();
         for (List<ScheduleStep> variant : Variants.of(hit.episode().lines(), passing.lines(), shape.voters())) {
+            if (!running.getAsBoolean()) {
+                return abandoned(hit);
+            }
             if (reference.play(hit.episode(), ReplayScript.lenient(variant, 0)).has(anomaly)) {
                 return reproduced(hit);
             }
@@ -137,6 +148,11 @@ final class ScheduleTrials {
             return followed || sample.build().failed() > 0 || shrinkTime.getAsBoolean();
         }
         return seed <= MAX_SEEDS && sample.build().failed() > 0 && !sample.showsRise() && !sample.rulesOutRise();
+    }
+
+    /** Discards the trials of a stopped run, because a variant that the reference has not played could void them. */
+    private Result abandoned(Hit hit) {
+        return new Result(hit, false, Sample.empty(ordinal));
     }
 
     private Result reproduced(Hit hit) {

@@ -42,6 +42,7 @@ class BuildComparisonTest {
 
     private final List<Summary> summaries = new ArrayList<>();
     private String system = "toy-store";
+    private boolean stopped;
 
     /** The steps of every random episode, and of every continuation. */
     private String randomSteps = "write read";
@@ -99,13 +100,13 @@ class BuildComparisonTest {
             revealing.open(Optional.empty());
             reference.open(1);
             ScriptedSource source = new ScriptedSource();
-            Deadline budget = new Deadline(() -> source.played.get() < BUDGET_EPISODES);
+            Deadline budget = new Deadline(() -> !stopped && source.played.get() < BUDGET_EPISODES);
             BuildComparison comparison = new BuildComparison(
                     tested,
                     reference,
                     new Catalog(store(testedFlaw), tested, reference),
                     source,
-                    new BuildComparison.Limits(new Deadline(() -> true), budget, budget, Duration.ofHours(1)),
+                    new BuildComparison.Limits(new Deadline(() -> !stopped), budget, budget, Duration.ofHours(1)),
                     Episode::violations);
             found = Optional.empty();
             for (int i = 0; i < episodes.length && found.isEmpty(); i++) {
@@ -326,5 +327,13 @@ class BuildComparisonTest {
 
         assertThat(classify("assert_log", "none", LOST_WRITE)).map(hit -> Harm.of(hit.failure())).hasValue(Harm.LOGGED_ERROR);
         assertThat(classify("assert_log", "assert_log", LOST_WRITE)).isEmpty();
+    }
+
+    @Test
+    void aStoppedRunPlaysNoTrialsAndLeavesItsFailureUndecided() throws IOException {
+        stopped = true;
+
+        assertThat(classify("amnesia", "none", LOST_WRITE)).isEmpty();
+        assertThat(summaries).extracting(Summary::undecidedEpisodes).containsExactly(1L);
     }
 }
