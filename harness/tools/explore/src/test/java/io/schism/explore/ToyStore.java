@@ -25,6 +25,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 
 /** A durable store on one node, for fast tests of lock-step. The setting {@code flaw} seeds a bug or a quirk. */
 public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
+    /** With the flaw {@code unlucky_N}, a write gets stuck if it draws N from this many numbers. */
+    public static final int UNLUCKY_NUMBERS = 16;
+
     private final NodeIsolation isolation;
 
     public ToyStore() {
@@ -131,6 +134,9 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
                 System.err.println("WARN java.lang.IllegalStateException: gap\n\tat toy.Index.add(Index.java:1)");
             }
             if (flaw.contains("restless") && index == 2) {
+                respawn();
+            }
+            if (flaw.startsWith("unlucky_") && flaw.equals("unlucky_" + new Random().nextInt(UNLUCKY_NUMBERS))) {
                 respawn();
             }
             if (flaw.contains("memory")) {

@@ -1,5 +1,8 @@
 package io.schism.explore.internal.run;
 
+import io.schism.core.spi.verdict.StatusRule;
+import io.schism.explore.internal.compare.InconclusiveTrials;
+import io.schism.explore.internal.search.Deadline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.core.spi.verdict.Baseline;
@@ -47,10 +50,10 @@ class InconclusiveEpisodesTest {
         };
     }
 
-    private static Episode play(String flaw) throws IOException {
+    private static Episode play(String flaw, Stepper.Script script) throws IOException {
         try (EpisodePool pool = new EpisodePool(store(flaw), Optional.empty(), 1)) {
             pool.open(Optional.empty());
-            return pool.runFresh(SHAPE, THREE_WRITES);
+            return pool.runFresh(SHAPE, script);
         }
     }
 
@@ -73,11 +76,11 @@ class InconclusiveEpisodesTest {
                     new LockStepRun(target, "explore", 0, pool, Map.of()),
                     progress,
                     Duration.ofHours(1));
-            List<Episode> episodes = new ArrayList<>(Collections.nCopies(9, play("none")));
+            List<Episode> episodes = new ArrayList<>(Collections.nCopies(9, play("none", THREE_WRITES)));
             if (inReplay) {
                 pool.runFresh(SHAPE, THREE_WRITES);
             } else {
-                episodes.add(play("restless"));
+                episodes.add(play("restless", THREE_WRITES));
             }
             for (Episode episode : episodes) {
                 progress.totals().add(episode);
@@ -117,5 +120,33 @@ class InconclusiveEpisodesTest {
     @CsvSource({"0, 0, false", "1, 1, true", "2, 10, false", "3, 59, true", "3, 60, false", "51, 1000, true"})
     void toleratesOnlyAFew(long inconclusive, long episodes, boolean frequent) {
         assertThat(InconclusiveEpisodes.areFrequent(inconclusive, episodes)).isEqualTo(frequent);
+    }
+
+    /** A reference with an unreadable log cannot follow the steps after a crash. */
+    @ParameterizedTest
+    @CsvSource({"unreadable_log, ", "none, UNDECIDED"})
+    void anEpisodeThatIsStuckWithOneSeedCountsOnlyIfTheReferenceCompletesIt(String referenceFlaw, Status status)
+            throws IOException {
+        Stepper.Script script = Stepper.Script.of(List.of(ScheduleStep.parse("crash n1"), WRITE));
+        Deadline open = new Deadline(() -> true);
+        try (EpisodePool pool = new EpisodePool(store(unluckyFlaw(script)), Optional.empty(), 1);
+                Reference reference = new Reference(store(referenceFlaw), Optional.empty(), Map.of(), Map.of())) {
+            pool.open(Optional.empty());
+            reference.open(1);
+            InconclusiveTrials trials = new InconclusiveTrials(pool, Optional.of(reference), open);
+
+            assertThat(trials.compare(pool.runFresh(SHAPE, script), open).map(StatusRule::of))
+                    .isEqualTo(Optional.ofNullable(status));
+        }
+    }
+
+    /** Returns the flaw with which a script gets stuck under the default seed. */
+    private static String unluckyFlaw(Stepper.Script script) throws IOException {
+        for (int number = 0; number < ToyStore.UNLUCKY_NUMBERS; number++) {
+            if (play("unlucky_" + number, script).stuck().isPresent()) {
+                return "unlucky_" + number;
+            }
+        }
+        throw new AssertionError("no number is unlucky");
     }
 }
