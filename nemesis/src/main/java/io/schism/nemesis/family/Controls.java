@@ -161,6 +161,11 @@ public final class Controls {
         return leader;
     }
 
+    /** Returns whether a fault has chosen its targets by {@link #leaderFor}. */
+    public boolean assumesLeader(PlannedFault planned) {
+        return assumedLeaders.containsKey(planned.id());
+    }
+
     /** Returns and forgets what {@link #leaderFor} has last returned for a fault; empty if it is aimed at no role. */
     public Optional<Node> takeAssumedLeader(PlannedFault planned) {
         return Optional.ofNullable(assumedLeaders.remove(planned.id()));

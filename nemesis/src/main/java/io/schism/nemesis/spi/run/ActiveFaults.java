@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.run;
 
+import java.util.ArrayList;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
@@ -19,6 +20,9 @@ final class ActiveFaults {
     /** The planned end of each fault, relative to the start of the run. */
     private final Map<Integer, Duration> ends = new HashMap<>();
 
+    /** The faults that are due and still choosing their targets, in the order of their start. */
+    private final List<Integer> choosing = new ArrayList<>();
+
     private long removals;
 
     /** Whether a fault may be injected alongside the active faults. */
@@ -37,6 +41,16 @@ final class ActiveFaults {
         String reason() {
             return reason;
         }
+    }
+
+    /** Records that a fault is due. It is choosing its targets until it is admitted or removed. */
+    synchronized void enqueue(int id) {
+        choosing.add(id);
+    }
+
+    /** Returns whether no fault that was enqueued before this one is still choosing its targets. */
+    synchronized boolean isNext(int id) {
+        return choosing.indexOf(id) <= 0;
     }
 
     /**
@@ -68,6 +82,7 @@ final class ActiveFaults {
         }
         impacts.put(id, impact);
         ends.put(id, end);
+        choosing.remove(Integer.valueOf(id));
         return Admission.ADMITTED;
     }
 
@@ -120,6 +135,7 @@ final class ActiveFaults {
             removals++;
         }
         ends.remove(id);
+        choosing.remove(Integer.valueOf(id));
     }
 
     /** Returns the number of active faults. */

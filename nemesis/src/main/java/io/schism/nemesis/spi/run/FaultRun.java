@@ -47,6 +47,10 @@ final class FaultRun implements Runnable {
     /** How long after choosing targets by their role a fault may be injected without asking for the leader again. */
     private static final Duration ROLE_VALIDITY = Duration.ofMillis(100);
 
+    /** How long a fault that is aimed at a role waits for earlier faults to choose their targets. */
+    private static final Duration TURN_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final Duration TURN_INTERVAL = Duration.ofMillis(5);
     private static final Duration FIRST_VERIFY_INTERVAL = Duration.ofMillis(25);
     private static final Duration VERIFY_INTERVAL = Duration.ofMillis(200);
     private static final int MAX_VERIFY_RETRIES = 2;
@@ -77,6 +81,7 @@ final class FaultRun implements Runnable {
      */
     private int measurementErrors;
 
+    private long chosenNanos;
     private Duration held = Duration.ZERO;
     /** When the injection should start, relative to the start of the run. */
     private volatile Duration due;
@@ -230,6 +235,10 @@ final class FaultRun implements Runnable {
                     options.injectTimeout(),
                     () -> variant.create(resolved, controls, random),
                     tooLate -> {});
+            chosenNanos = System.nanoTime();
+            if (draw == 0 && controls.assumesLeader(planned)) {
+                awaitTurn();
+            }
             admission = activeFaults.tryAdd(
                     planned.id(),
                     fault.maskable() ? fault.impact() : fault.impact().withoutTargets(),
@@ -251,8 +260,12 @@ final class FaultRun implements Runnable {
         return Optional.empty();
     }
 
+    /** Faults that wait for the same election see its result in any order, and a later one could mask an earlier one. */
+    private void awaitTurn() {
+        var unused = Polling.until(Boolean::booleanValue, () -> activeFaults.isNext(planned.id()), TURN_INTERVAL, TURN_TIMEOUT);
+    }
+
     private void execute(Fault fault) {
-        long chosenNanos = System.nanoTime();
         Before before = before(fault);
         if (System.nanoTime() - chosenNanos > ROLE_VALIDITY.toNanos()) {
             requireSameLeader();

@@ -26,7 +26,8 @@ import java.util.function.Supplier;
 
 /**
  * Injects the faults of a run alongside its workload. Each fault runs on its own thread, so faults can overlap and a slow one
- * does not delay the others. Calls to the cluster have timeouts. If a nemesis thread dies, all faults are healed.
+ * does not delay the others. Only those that are aimed at a role briefly wait for earlier ones to choose their targets.
+ * Calls to the cluster have timeouts. If a nemesis thread dies, all faults are healed.
  *
  * <p>Each instance serves one run. Its {@link FaultSource}s {@link #start} a plan or {@link #inject} faults one by one.
  * {@link #stop} and {@link #close} are idempotent and thread-safe.
@@ -293,6 +294,9 @@ public final class Nemesis implements AutoCloseable {
             return Optional.empty();
         }
         FaultRun run = new FaultRun(fault, catalog, controls, timeouts, activeFaults, events, healer, stopping);
+        if (fault.on().isEmpty()) {
+            activeFaults.enqueue(fault.id());
+        }
         launch("nemesis fault " + fault.id(), run);
         return Optional.of(run);
     }

@@ -1,5 +1,7 @@
 package io.schism.nemesis.spi.run;
 
+import java.util.function.LongSupplier;
+import java.util.concurrent.atomic.AtomicBoolean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -148,6 +150,31 @@ class RoleTargetTest {
         assertThatThrownBy(() -> catalog.check(new Plan(List.of(planned)), controls))
                 .hasMessageEndingWith("no leader is reported");
         assertThatThrownBy(() -> controls.leaderFor(planned)).isInstanceOf(FaultSkippedException.class);
+    }
+
+    @Test
+    void aLaterFaultThatSeesTheLeaderFirstDoesNotMaskAnEarlierOne() {
+        AtomicBoolean elected = new AtomicBoolean();
+        Controls controls = controls(() -> {
+            if (Thread.currentThread().getName().endsWith("partition@leader")) {
+                elected.set(true);
+            }
+            return Optional.of(cluster.node(1)).filter(leader -> elected.get());
+        });
+        Duration hold = Duration.ofMinutes(1);
+        try (Nemesis nemesis = new Nemesis(FaultCatalog.standard(), controls, clockFromNow(), events::add)) {
+            nemesis.start(new Plan(List.of(
+                    new PlannedFault(1, Duration.ZERO, hold, "partition", "leader-drop-inbound", 1, Map.of()),
+                    new PlannedFault(2, Duration.ofMillis(130), hold, "partition", "leader", 1, Map.of()))));
+            nemesis.awaitUnlessStopped(() -> nemesis.summary().injected() + nemesis.summary().skipped() == 2);
+
+            assertThat(nemesis.summary().describeSkipped()).isEmpty();
+        }
+    }
+
+    private static LongSupplier clockFromNow() {
+        long start = System.nanoTime();
+        return () -> System.nanoTime() - start;
     }
 
     private NemesisSummary run(FaultCatalog catalog, Supplier<Optional<Node>> leader, String fault, String variant) {

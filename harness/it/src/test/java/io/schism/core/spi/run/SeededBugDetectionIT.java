@@ -1,5 +1,7 @@
 package io.schism.core.spi.run;
 
+import io.schism.results.Assessment;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class SeededBugDetectionIT {
     private static final int MAX_RUNS = 6;
+    private static final int MAX_CONTROL_RUNS = 3;
 
     @TempDir
     Path runs;
@@ -37,6 +40,9 @@ class SeededBugDetectionIT {
     @Test
     void passesRatisWithReadsThroughTheLog() throws Exception {
         RunOutcome outcome = WholeRun.of(ratis("logged").seed(1));
+        for (int seed = 2; seed <= MAX_CONTROL_RUNS && onlySkippedAFault(outcome.result()); seed++) {
+            outcome = WholeRun.of(ratis("logged").seed(seed));
+        }
 
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.directory().resolve("report.html")).isNotEmptyFile();
@@ -62,6 +68,11 @@ class SeededBugDetectionIT {
     void detectsStaleSerializableReadsInEtcd() throws Exception {
         Requires.etcd();
         assertDetected(seed -> etcd("serializable").seed(seed));
+    }
+
+    /** On a busy machine, an election can outlast the pause between two rounds of the plan, whose faults need a leader. */
+    private static boolean onlySkippedAFault(CheckResult result) {
+        return result.verdict() == Verdict.UNKNOWN && Assessment.obstacles(result).equals(List.of("nemesis/not-exercised"));
     }
 
     private static void assertDetected(IntFunction<RunOptions> configuration) throws Exception {
