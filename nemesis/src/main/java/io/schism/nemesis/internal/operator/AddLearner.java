@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.operator;
 
+import java.time.Duration;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -49,6 +50,11 @@ record AddLearner(Controls controls) implements Fault {
     @Override
     public Impact impact() {
         return Impact.on(List.of());
+    }
+
+    @Override
+    public Duration extraTimeout() {
+        return OperatorFaults.MEMBERSHIP_EXTRA_TIMEOUT;
     }
 
     @Override

@@ -45,6 +45,11 @@ record GrowCluster(Controls controls) implements Fault {
     }
 
     @Override
+    public Duration extraTimeout() {
+        return OperatorFaults.MEMBERSHIP_EXTRA_TIMEOUT;
+    }
+
+    @Override
     public ActiveFault inject() {
         return inject(controls, controls.get(Control.MEMBERSHIP)::grow);
     }

@@ -66,13 +66,11 @@ record ReplaceMember(Node node, Controls controls, MemberReplacement membership)
         return Optional.of(Hazard.MEMBERSHIP_CHANGE);
     }
 
-    /**
-     * Extends the injection timeout, so that the new node can start and an isolated leader, which would block the
-     * membership change, can step down.
-     */
+    
+
     @Override
     public Duration extraTimeout() {
-        return Duration.ofSeconds(30);
+        return OperatorFaults.MEMBERSHIP_EXTRA_TIMEOUT;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.operator;
 
+import java.time.Duration;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -53,6 +54,11 @@ record ShrinkCluster(Node node, Controls controls, MembershipControl membership)
     @Override
     public Optional<Hazard> hazard() {
         return Optional.of(Hazard.MEMBERSHIP_CHANGE);
+    }
+
+    @Override
+    public Duration extraTimeout() {
+        return OperatorFaults.MEMBERSHIP_EXTRA_TIMEOUT;
     }
 
     @Override
