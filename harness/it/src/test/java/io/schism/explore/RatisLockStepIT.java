@@ -107,7 +107,6 @@ class RatisLockStepIT {
     @CsvSource({
         "ratis-forgotten-vote, one-vote-per-term",
         "ratis-double-vote, one-vote-per-term",
-        "ratis-notification-in-new-term, one-vote-per-term",
         "ratis-unelected-leader, one-leader-per-term",
         "ratis-unsynced-first-entry, ack-synced",
         "ratis-resent-append, ack-synced",

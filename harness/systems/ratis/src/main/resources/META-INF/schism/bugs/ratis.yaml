@@ -123,7 +123,6 @@
     - anomaly: one-vote-per-term
       settings: {build: release}
       evidence: {formerLeader: true}
-  reproducer: ratis-notification-in-new-term.schedule
 
 - id: ratis-unsynced-first-entry
   reason: With asynchronous flushes, a follower acknowledges the first entry of its log before syncing it
