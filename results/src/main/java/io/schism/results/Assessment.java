@@ -72,7 +72,8 @@ public record Assessment(Result safety, Result limits, Result completeness) {
     }
 
     private static Stream<String> obstaclesOf(CheckResult part) {
-        List<String> listed = part.details(Obstacles.class).map(Obstacles::obstacles).orElse(List.of());
+        List<String> listed =
+                part.details(Obstacles.class).map(Obstacles::obstacles).orElse(List.of());
         return listed.isEmpty() ? Stream.of(part.checker()) : listed.stream().map(id -> part.checker() + "/" + id);
     }
 

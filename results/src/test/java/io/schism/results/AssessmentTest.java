@@ -87,10 +87,13 @@ class AssessmentTest {
 
     @Test
     void identifiesEveryObstacleWithoutItsMessage() {
-        CheckResult run = CheckResult.compose("run", List.of(
-                CheckResult.unknown("nemesis", "n2 did not restart").withDetails(new Assessment.Obstacles(List.of("not-healed/kill"))),
-                CheckResult.valid("watch", "fine"),
-                VIOLATION.withUnchecked(List.of("key 3: timeout"))));
+        CheckResult run = CheckResult.compose(
+                "run",
+                List.of(
+                        CheckResult.unknown("nemesis", "n2 did not restart")
+                                .withDetails(new Assessment.Obstacles(List.of("not-healed/kill"))),
+                        CheckResult.valid("watch", "fine"),
+                        VIOLATION.withUnchecked(List.of("key 3: timeout"))));
 
         assertThat(Assessment.obstacles(run)).containsExactly("nemesis/not-healed/kill", "set");
         assertThat(Assessment.of(run).incompleteReason()).hasValue("nemesis: n2 did not restart");

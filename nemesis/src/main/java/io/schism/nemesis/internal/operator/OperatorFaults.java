@@ -1,7 +1,7 @@
 package io.schism.nemesis.internal.operator;
 
-import java.time.Duration;
 import io.schism.nemesis.family.FaultFamily;
+import java.time.Duration;
 import java.util.List;
 
 /** The families of faults that simulate operator actions. */

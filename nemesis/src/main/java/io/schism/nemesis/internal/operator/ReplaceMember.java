@@ -66,8 +66,6 @@ record ReplaceMember(Node node, Controls controls, MemberReplacement membership)
         return Optional.of(Hazard.MEMBERSHIP_CHANGE);
     }
 
-    
-
     @Override
     public Duration extraTimeout() {
         return OperatorFaults.MEMBERSHIP_EXTRA_TIMEOUT;

@@ -1,6 +1,5 @@
 package io.schism.nemesis.internal.operator;
 
-import java.time.Duration;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -14,6 +13,7 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.Target;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package io.schism.nemesis.spi.run;
 
-import java.util.ArrayList;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;

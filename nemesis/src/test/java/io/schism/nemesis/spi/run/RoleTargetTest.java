@@ -1,7 +1,5 @@
 package io.schism.nemesis.spi.run;
 
-import java.util.function.LongSupplier;
-import java.util.concurrent.atomic.AtomicBoolean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,8 +30,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -166,7 +166,8 @@ class RoleTargetTest {
             nemesis.start(new Plan(List.of(
                     new PlannedFault(1, Duration.ZERO, hold, "partition", "leader-drop-inbound", 1, Map.of()),
                     new PlannedFault(2, Duration.ofMillis(130), hold, "partition", "leader", 1, Map.of()))));
-            nemesis.awaitUnlessStopped(() -> nemesis.summary().injected() + nemesis.summary().skipped() == 2);
+            nemesis.awaitUnlessStopped(
+                    () -> nemesis.summary().injected() + nemesis.summary().skipped() == 2);
 
             assertThat(nemesis.summary().describeSkipped()).isEmpty();
         }

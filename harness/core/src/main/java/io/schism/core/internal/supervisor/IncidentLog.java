@@ -1,6 +1,5 @@
 package io.schism.core.internal.supervisor;
 
-import io.schism.results.Assessment;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.GuaranteeTally;
@@ -8,6 +7,7 @@ import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.event.ResultSource;
+import io.schism.results.Assessment;
 import io.schism.results.Incident;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
@@ -40,7 +40,8 @@ public final class IncidentLog implements ResultSource {
         try {
             JsonLines.add(file, incident);
         } catch (RunStoreException e) {
-            incidents.add(new Incident.Inconclusive(incident.time(), "incident not stored", String.valueOf(e.getMessage())));
+            incidents.add(
+                    new Incident.Inconclusive(incident.time(), "incident not stored", String.valueOf(e.getMessage())));
         }
     }
 

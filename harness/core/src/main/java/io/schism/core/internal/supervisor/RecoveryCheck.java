@@ -224,8 +224,8 @@ public final class RecoveryCheck {
             run.repair(family, name, node, work);
             return true;
         } catch (FaultException e) {
-            supervisor.incidents.add(
-                    new Incident.Inconclusive(supervisor.now(), "repair failed", node + " could not be repaired: " + e.getMessage()));
+            supervisor.incidents.add(new Incident.Inconclusive(
+                    supervisor.now(), "repair failed", node + " could not be repaired: " + e.getMessage()));
             return false;
         }
     }
@@ -343,7 +343,8 @@ public final class RecoveryCheck {
      * @param signature what all stalls of this kind have in common
      */
     public void undecided(String signature, String symptom, String doubt) {
-        supervisor.incidents.add(new Incident.Inconclusive(supervisor.now(), signature, symptom + " after healing, but " + doubt));
+        supervisor.incidents.add(
+                new Incident.Inconclusive(supervisor.now(), signature, symptom + " after healing, but " + doubt));
     }
 
     private Optional<String> doubt(List<Node> nodes, Duration duration) {

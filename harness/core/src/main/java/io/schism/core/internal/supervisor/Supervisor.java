@@ -347,7 +347,7 @@ public final class Supervisor implements AutoCloseable {
         closed = true;
         inspector.shutdown();
         sampler.shutdown();
-        problem.ifPresent(reason ->
-                incidents.add(new Incident.Inconclusive(now(), "exits not inspected", "crashes may have gone unnoticed: " + reason)));
+        problem.ifPresent(reason -> incidents.add(
+                new Incident.Inconclusive(now(), "exits not inspected", "crashes may have gone unnoticed: " + reason)));
     }
 }

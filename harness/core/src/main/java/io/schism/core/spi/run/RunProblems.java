@@ -1,11 +1,8 @@
 package io.schism.core.spi.run;
 
-import io.schism.nemesis.plan.PlannedFault;
-import java.util.concurrent.ConcurrentHashMap;
-import io.schism.api.event.RunEvent.FaultChanged;
-import io.schism.results.Assessment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.event.EventStream;
+import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.event.RunEvent.Noted;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
@@ -17,7 +14,9 @@ import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.recording.HarnessFailed;
 import io.schism.core.spi.run.RunProgress.Phase;
 import io.schism.nemesis.event.Problem;
+import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.run.NemesisSummary;
+import io.schism.results.Assessment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**

@@ -1,11 +1,9 @@
 package io.schism.core.internal.faults;
 
-import io.schism.nemesis.event.Problem;
-import io.schism.api.event.RunEvent.FaultChanged;
-import io.schism.results.Assessment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.internal.event.EventBus;
@@ -19,12 +17,14 @@ import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.nemesis.spi.run.NemesisSummary.Missed;
+import io.schism.results.Assessment;
 import io.schism.results.spec.FaultPlan;
 import io.schism.results.spec.TestKey;
 import java.io.IOException;

@@ -7,7 +7,6 @@ import io.schism.api.system.AdminRequests;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.CompositeSession;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.replica.Observation;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.internal.progress.IdleControl;
 import io.schism.core.internal.progress.ProgressCheck;
@@ -23,7 +22,6 @@ import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.Session;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -180,6 +178,4 @@ class IdleFaultsTest {
         assertThat(incidents.result().allEvidence())
                 .anyMatch(found -> found.anomaly().id().startsWith("no-progress"));
     }
-
-    
 }

@@ -5,16 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
-import io.schism.checkers.replica.Observation;
 import io.schism.checkers.spi.liveness.MemberOutages;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.internal.progress.ServingCheck;
 import io.schism.nemesis.Hazard;
-import io.schism.nemesis.control.Node;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -124,7 +121,8 @@ class ServingCheckTest {
             for (int second = 0; second < 600; second++) {
                 supervisor.load.record(Duration.ofSeconds(second).toNanos(), 0);
             }
-            ServingCheck check = new ServingCheck(new RecoveryCheck(supervisor, limit, new ScriptedRun()), NODES, history, healedAt);
+            ServingCheck check =
+                    new ServingCheck(new RecoveryCheck(supervisor, limit, new ScriptedRun()), NODES, history, healedAt);
             check.conclude(probed, limit, stopped);
             excused = check.exemptions()
                     .map(result -> result.guarantees().get(0).excusedCases())
@@ -132,6 +130,4 @@ class ServingCheckTest {
         }
         return incidents.result().verdict();
     }
-
-    
 }

@@ -1,6 +1,5 @@
 package io.schism.core.internal.supervisor;
 
-import io.schism.results.Assessment;
 import static io.schism.core.internal.supervisor.ScriptedCluster.N1;
 import static io.schism.core.internal.supervisor.ScriptedCluster.N2;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,12 +8,12 @@ import io.schism.api.system.Lifecycle;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.replica.Observation;
 import io.schism.core.internal.event.EventBus;
 import io.schism.nemesis.Hazard;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.family.Hazards;
+import io.schism.results.Assessment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -316,7 +315,8 @@ class SupervisorTest {
     void anUndecidedStallIsUnknown() {
         assertThat(result().verdict()).isEqualTo(Verdict.VALID);
 
-        new RecoveryCheck(supervisor, Duration.ZERO, new RepairableRun()).undecided("no write", "n2 served no write", "the run was stopped");
+        new RecoveryCheck(supervisor, Duration.ZERO, new RepairableRun())
+                .undecided("no write", "n2 served no write", "the run was stopped");
 
         assertThat(result().verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(Assessment.obstacles(result())).containsExactly("supervisor/no write");
@@ -354,17 +354,15 @@ class SupervisorTest {
     }
 
     private final class RepairableRun extends ScriptedRun {
-@Override
-    public Optional<String> obstacle() {
-        return obstacle;
-    }
+        @Override
+        public Optional<String> obstacle() {
+            return obstacle;
+        }
 
-    
-
-    @Override
-    public void repair(String family, String name, Node node, Runnable work) {
-        repairs.add(name);
-        work.run();
+        @Override
+        public void repair(String family, String name, Node node, Runnable work) {
+            repairs.add(name);
+            work.run();
+        }
     }
-}
 }

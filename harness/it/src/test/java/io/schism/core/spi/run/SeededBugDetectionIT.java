@@ -1,7 +1,5 @@
 package io.schism.core.spi.run;
 
-import io.schism.results.Assessment;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
@@ -10,9 +8,11 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
+import io.schism.results.Assessment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
@@ -72,7 +72,8 @@ class SeededBugDetectionIT {
 
     /** On a busy machine, an election can outlast the pause between two rounds of the plan, whose faults need a leader. */
     private static boolean onlySkippedAFault(CheckResult result) {
-        return result.verdict() == Verdict.UNKNOWN && Assessment.obstacles(result).equals(List.of("nemesis/not-exercised"));
+        return result.verdict() == Verdict.UNKNOWN
+                && Assessment.obstacles(result).equals(List.of("nemesis/not-exercised"));
     }
 
     private static void assertDetected(IntFunction<RunOptions> configuration) throws Exception {

@@ -230,7 +230,7 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
             output.headline(result.outcome(), "", result.story());
             if (result.story().isPresent()) {
                 result.bug().ifPresent(bug -> output.row("known", bug.id() + ": " + bug.reason()));
-                } else if (result.episode().isPresent()) {
+            } else if (result.episode().isPresent()) {
                 CheckResult protocol = result.episode().get().result().parts().get(0);
                 output.row("rules", FailureStory.inSteps(protocol.reason()));
             }

@@ -97,7 +97,12 @@ public final class BuildComparison {
      * @param rejected returns the violations of a trial that no baseline accepts
      */
     public BuildComparison(
-            EpisodePool tested, Reference reference, Catalog catalog, EpisodeSource source, Limits limits, Function<Episode, List<Occurrence>> rejected) {
+            EpisodePool tested,
+            Reference reference,
+            Catalog catalog,
+            EpisodeSource source,
+            Limits limits,
+            Function<Episode, List<Occurrence>> rejected) {
         this.tested = tested;
         this.reference = reference;
         this.catalog = catalog;
@@ -213,8 +218,7 @@ public final class BuildComparison {
                         .add(index, hit));
     }
 
-    private void compareFurtherEpisode(Deadline deadline)
-            throws IOException {
+    private void compareFurtherEpisode(Deadline deadline) throws IOException {
         int index = nextIndex++;
         Optional<Episode> episode = source.play(tested, index, deadline);
         if (episode.isPresent()) {

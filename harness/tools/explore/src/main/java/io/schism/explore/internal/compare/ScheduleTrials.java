@@ -43,7 +43,13 @@ final class ScheduleTrials {
      */
     record Result(Hit shrunk, boolean reproduced, Sample sample) {}
 
-    ScheduleTrials(EpisodePool tested, Reference reference, Catalog catalog, int ordinal, BooleanSupplier shrinkTime, BooleanSupplier running) {
+    ScheduleTrials(
+            EpisodePool tested,
+            Reference reference,
+            Catalog catalog,
+            int ordinal,
+            BooleanSupplier shrinkTime,
+            BooleanSupplier running) {
         this.tested = tested;
         this.reference = reference;
         this.catalog = catalog;

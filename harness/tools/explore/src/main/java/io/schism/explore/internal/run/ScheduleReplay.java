@@ -135,14 +135,16 @@ old.addAll(ofLibrary(pool, played.get().episode()));
                 int number = i + 1;
                 Optional<Line> actual = cluster.apply(expected.step());
                 Optional<Divergence> divergence = compare(expected, actual)
-                        .map(difference -> new Divergence(number, "step " + number + " (" + expected.step() + ") " + difference));
+                        .map(difference ->
+                                new Divergence(number, "step " + number + " (" + expected.step() + ") " + difference));
                 divergence.ifPresent(divergences::add);
                 if (actual.isEmpty()) {
                     divergence.ifPresent(skipped::add);
                 }
             }
         });
-        return new Played(episode, divergences.stream().findFirst(), skipped.stream().findFirst());
+        return new Played(
+                episode, divergences.stream().findFirst(), skipped.stream().findFirst());
     }
 
     static Optional<String> compare(Line expected, Optional<Line> actual) {
@@ -162,7 +164,8 @@ old.addAll(ofLibrary(pool, played.get().episode()));
         List<CheckResult> parts =
                 new ArrayList<>(episode.map(shown -> shown.result().parts()).orElse(List.of()));
         // A fixed build must react differently, so only a step that did not apply leaves the schedule untested.
-        String applied = divergence.isEmpty() ? " applied as in the schedule" : " applied, with other reactions than recorded";
+        String applied =
+                divergence.isEmpty() ? " applied as in the schedule" : " applied, with other reactions than recorded";
         CheckResult recording = problem.or(() -> episode.flatMap(Episode::stuck).map(Episode.Stuck::describe))
                 .or(() -> played.flatMap(Played::skipped).map(found -> "the replay diverged: " + found.description()))
                 .map(reason -> CheckResult.unknown("recording", reason))

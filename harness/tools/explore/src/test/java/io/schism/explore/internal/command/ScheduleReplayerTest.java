@@ -44,7 +44,11 @@ class ScheduleReplayerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"none, read n1, VALID, PASSED", "amnesia, read n1, INVALID, FAILED", "none, start n1, UNKNOWN, INCONCLUSIVE"})
+    @CsvSource({
+        "none, read n1, VALID, PASSED",
+        "amnesia, read n1, INVALID, FAILED",
+        "none, start n1, UNKNOWN, INCONCLUSIVE"
+    })
     void aReplayWithOtherReactionsPassesOnlyIfEveryStepAppliesWithoutAViolation(
             String flaw, String lastStep, Verdict verdict, Replayer.Finding finding) throws IOException {
         Path schedule = Files.writeString(directory.resolve("regression.schedule"), """

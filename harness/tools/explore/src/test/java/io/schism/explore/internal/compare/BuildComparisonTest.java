@@ -325,7 +325,9 @@ class BuildComparisonTest {
         transientFlaw = Optional.of("amnesia");
         continuationSteps = "write check-logs";
 
-        assertThat(classify("assert_log", "none", LOST_WRITE)).map(hit -> Harm.of(hit.failure())).hasValue(Harm.LOGGED_ERROR);
+        assertThat(classify("assert_log", "none", LOST_WRITE))
+                .map(hit -> Harm.of(hit.failure()))
+                .hasValue(Harm.LOGGED_ERROR);
         assertThat(classify("assert_log", "assert_log", LOST_WRITE)).isEmpty();
     }
 

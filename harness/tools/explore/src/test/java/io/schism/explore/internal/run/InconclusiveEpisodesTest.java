@@ -1,17 +1,17 @@
 package io.schism.explore.internal.run;
 
-import io.schism.core.spi.verdict.StatusRule;
-import io.schism.explore.internal.compare.InconclusiveTrials;
-import io.schism.explore.internal.search.Deadline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.ToyStore;
+import io.schism.explore.internal.compare.InconclusiveTrials;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.search.Deadline;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.results.Status;
 import java.io.IOException;

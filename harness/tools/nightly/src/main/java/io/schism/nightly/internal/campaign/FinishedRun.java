@@ -56,7 +56,8 @@ record FinishedRun(
             return read(stored, result, failures, incomplete, campaign, plugins, builds);
         } catch (RunStoreException damaged) {
             return read(
-                    Optional.empty(), Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
                     failures,
                     Optional.of(String.valueOf(damaged.getMessage())),
                     campaign,
@@ -67,8 +68,8 @@ record FinishedRun(
 
     private CampaignRun read(
             Optional<RunDirectory> stored,
-Optional<CheckResult> result,
-List<Failure> failures,
+            Optional<CheckResult> result,
+            List<Failure> failures,
             Optional<String> incomplete,
             CampaignDirectory campaign,
             Plugins plugins,
@@ -78,8 +79,7 @@ List<Failure> failures,
         stored.ifPresent(builds.tested()::requireUsedBy);
         search.ifPresent(
                 found -> builds.reference().requireDigest(found.reference().sha256()));
-        Map<String, Double> metrics = new HashMap<>(
-                CampaignRun.metrics(result.orElse(null)));
+        Map<String, Double> metrics = new HashMap<>(CampaignRun.metrics(result.orElse(null)));
         search.ifPresent(found -> metrics.put(CampaignRun.EPISODES, (double) found.episodes()));
 
         CampaignRun run = new CampaignRun(
@@ -107,7 +107,7 @@ List<Failure> failures,
                                 ? Explanation.of(found)
                                 : Explanation.of(found, builds.tested().description()))
                         .orElse(Explanation.NONE)
-.withObstacles(result.map(Assessment::obstacles).orElse(List.of())));
+                        .withObstacles(result.map(Assessment::obstacles).orElse(List.of())));
         return search.map(run::withSearch).orElse(run);
     }
 
@@ -144,7 +144,9 @@ List<Failure> failures,
         }
         // Doubts about accepted failures depend on the baseline, so the gate derives them anew.
         boolean dependsOnBaseline = replay.isEmpty() && !failures.isEmpty();
-        return Assessment.of(result.get()).incompleteReason().or(() -> Optional.of(outcome.reason())
-                .filter(reason -> outcome.verdict() == Verdict.UNKNOWN && !dependsOnBaseline));
+        return Assessment.of(result.get())
+                .incompleteReason()
+                .or(() -> Optional.of(outcome.reason())
+                        .filter(reason -> outcome.verdict() == Verdict.UNKNOWN && !dependsOnBaseline));
     }
 }

@@ -1,11 +1,11 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
 import io.schism.results.spec.TestKey;
@@ -15,9 +15,7 @@ import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * What one replay on one build has shown. Immutable.
@@ -58,7 +56,11 @@ record ReplayedRun(
                 ? List.of(CampaignRun.unidentifiedFailure(outcome.reason()))
                 : List.of();
         return new ReplayedRun(
-                Optional.ofNullable(outcome.directory()), announced, List.of(), Optional.of(outcome.reason()), List.of());
+                Optional.ofNullable(outcome.directory()),
+                announced,
+                List.of(),
+                Optional.of(outcome.reason()),
+                List.of());
     }
 
     private static ReplayedRun of(RunDirectory run, CheckResult result) {

@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.results.Failure;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.UsageException;
@@ -17,6 +16,7 @@ import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.Purpose;
 import io.schism.results.Decision;
+import io.schism.results.Failure;
 import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunInfo;
 import io.schism.results.Status;
@@ -289,7 +289,10 @@ final class Triage {
     private static boolean wasDecidedByRun(Failure failure, Gate gate) {
         return failure.comparison() instanceof ReferenceEvidence.NoReference
                 || (failure.comparison() instanceof ReferenceEvidence.KnownInReference
-                        && gate.baseline().find(failure.bug()).map(KnownBug::builtin).orElse(true));
+                        && gate.baseline()
+                                .find(failure.bug())
+                                .map(KnownBug::builtin)
+                                .orElse(true));
     }
 
     /** Returns the run, in which no entry whose reproducer passes accepts a failure. */

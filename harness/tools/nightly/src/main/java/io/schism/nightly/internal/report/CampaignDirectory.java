@@ -219,7 +219,9 @@ public final class CampaignDirectory {
         if (recorded.contains(run)) {
             return;
         }
-        write(RUNS_FILE, recorded.stream()
+        write(
+                RUNS_FILE,
+                recorded.stream()
                         .map(each -> Json.line(each.isSameAttempt(run) ? run : each) + "\n")
                         .collect(Collectors.joining()));
     }

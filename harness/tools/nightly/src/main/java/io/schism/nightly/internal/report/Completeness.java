@@ -147,9 +147,10 @@ final class Completeness {
 
     List<Group> groups() {
         Set<Purpose> unknown = unknown().stream().map(CampaignRun::purpose).collect(Collectors.toSet());
-        Function<CampaignRun, List<String>> groupKey = run -> run.explanation().obstacles().isEmpty()
-                ? List.of(run.incomplete())
-                : run.explanation().obstacles();
+        Function<CampaignRun, List<String>> groupKey =
+                run -> run.explanation().obstacles().isEmpty()
+                        ? List.of(run.incomplete())
+                        : run.explanation().obstacles();
         Map<List<String>, List<CampaignRun>> groups = runs.stream()
                 .filter(CampaignRun::inconclusive)
                 .collect(Collectors.groupingBy(groupKey, LinkedHashMap::new, Collectors.toList()));

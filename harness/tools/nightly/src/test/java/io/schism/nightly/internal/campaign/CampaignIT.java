@@ -404,7 +404,8 @@ class CampaignIT {
         assertThat(directory().runs().get(1).arguments()).doesNotContain("read=logged");
 
         Files.writeString(file, "seed: 2\n", StandardOpenOption.APPEND);
-        assertThat(fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(3)).verdict())
+        assertThat(fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(3))
+                        .verdict())
                 .isEqualTo(Verdict.VALID);
     }
 

@@ -17,7 +17,9 @@ class RunExecutorTest {
         Files.createFile(run.resolve("history.jsonl"));
         assertThat(RunExecutor.hasUndecidedIncident(run)).isFalse();
 
-        JsonLines.add(RunStore.open(run).incidentsFile(), new Incident.Inconclusive(1, "node not ready", "n2 did not become ready"));
+        JsonLines.add(
+                RunStore.open(run).incidentsFile(),
+                new Incident.Inconclusive(1, "node not ready", "n2 did not become ready"));
 
         assertThat(RunExecutor.hasUndecidedIncident(run)).isTrue();
     }

@@ -171,10 +171,10 @@ final class SimulatedCampaign {
                         run.resolve("run.json"),
                         Json.line(Map.of("system", "etcd", "workload", "register", "configuration", test.toMap())));
                 if (!results.contains(ANNOUNCED)) {
-Files.writeString(
-                        run.resolve("verdict.json"),
-                        Json.line(Map.of("verdict", result.verdict(), "checkers", parts, "failures", failures)));
-}
+                    Files.writeString(
+                            run.resolve("verdict.json"),
+                            Json.line(Map.of("verdict", result.verdict(), "checkers", parts, "failures", failures)));
+                }
                 return new Outcome(result.verdict(), result.reason(), run, Duration.ofMinutes(1));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

@@ -1,20 +1,16 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.checkers.Verdict;
-import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.file.DirectoryTree;
-import java.util.stream.Collectors;
-import java.util.Set;
-import io.schism.nightly.internal.report.CampaignRun;
 import static io.schism.nightly.internal.campaign.SimulatedCampaign.INCONCLUSIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.campaign.SimulatedCampaign.Kind;
 import io.schism.nightly.internal.report.CampaignReport;
+import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.Cause;
 import io.schism.results.Failure;
 import io.schism.results.spec.Expectation;
@@ -22,6 +18,8 @@ import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,9 +28,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -294,8 +294,8 @@ class SimulatedCampaignTest {
 
     @Test
     void violationThatAReplayAnnouncedBeforeItDiedCounts() {
-        CampaignReport report = campaign.run(
-                call -> List.of(call.kind() == Kind.ON_BUILD && call.number() == 1 ? SimulatedCampaign.ANNOUNCED : LOST));
+        CampaignReport report = campaign.run(call ->
+                List.of(call.kind() == Kind.ON_BUILD && call.number() == 1 ? SimulatedCampaign.ANNOUNCED : LOST));
 
         assertStatus("unknown", report);
         assertThat(campaign.lines).anyMatch(line -> line.matches(" *also .*: replay reported a violation"));
@@ -324,16 +324,22 @@ class SimulatedCampaignTest {
     void onlyTrialsThatPassedAreReducedToTheirSummaries() throws IOException {
         campaign.run(call -> call.kind() == Kind.ON_REFERENCE ? when(call.number() == 1, INCONCLUSIVE) : List.of(LOST));
 
-        Map<Verdict, Set<Boolean>> hasHistory = DirectoryTree.entries(plannedRun().resolve("trials/runs")).stream()
+        Map<Verdict, Set<Boolean>> hasHistory = DirectoryTree.entries(
+                        plannedRun().resolve("trials/runs"))
+                .stream()
                 .collect(Collectors.groupingBy(
-                        trial -> RunStore.open(trial).readVerdict().orElseThrow().verdict(),
+                        trial ->
+                                RunStore.open(trial).readVerdict().orElseThrow().verdict(),
                         Collectors.mapping(trial -> Files.exists(trial.resolve("history.jsonl")), Collectors.toSet())));
-        assertThat(hasHistory).isEqualTo(
-                Map.of(Verdict.VALID, Set.of(false), Verdict.UNKNOWN, Set.of(true), Verdict.INVALID, Set.of(true)));
+        assertThat(hasHistory)
+                .isEqualTo(Map.of(
+                        Verdict.VALID, Set.of(false), Verdict.UNKNOWN, Set.of(true), Verdict.INVALID, Set.of(true)));
     }
 
     private Path plannedRun() {
-        return campaign.directory().path().resolve(campaign.directory().runs().get(1).directory());
+        return campaign.directory()
+                .path()
+                .resolve(campaign.directory().runs().get(1).directory());
     }
 
     private void assertStatus(String expected, CampaignReport report) {

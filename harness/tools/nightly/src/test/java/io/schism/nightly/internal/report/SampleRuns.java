@@ -34,8 +34,13 @@ public final class SampleRuns {
         return run(number, incomplete, failedFast, verifiedFaults, CampaignRun.Explanation.NONE, failures);
     }
 
-    private static CampaignRun run(int number, String incomplete, boolean failedFast, List<String> verifiedFaults,
-            CampaignRun.Explanation explanation, Failure... failures) {
+    private static CampaignRun run(
+            int number,
+            String incomplete,
+            boolean failedFast,
+            List<String> verifiedFaults,
+            CampaignRun.Explanation explanation,
+            Failure... failures) {
         Verdict verdict = incomplete.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
         return new CampaignRun(
                 Purposes.of(number),
