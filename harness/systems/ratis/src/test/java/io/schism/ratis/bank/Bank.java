@@ -5,6 +5,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.MD5FileUtil;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.DivisionInfo;
 import java.util.Objects;
@@ -27,6 +28,7 @@ import java.nio.channels.FileChannel;
 import org.apache.ratis.server.storage.FileInfo;
 
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 
@@ -141,8 +143,10 @@ public class Bank extends BaseStateMachine {
         Path unfinished = Files.write(file.resolveSibling("unfinished"), lines);
         sync(unfinished);
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        // After a restart, Ratis prefers an older snapshot that has a digest to a newer one without.
+        MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
         sync(file.getParent());
-        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, null), last));
+        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, digest), last));
         return last.getIndex();
     }
 
