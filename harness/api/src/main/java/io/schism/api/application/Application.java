@@ -166,8 +166,8 @@ public final class Application<S> implements Serializable {
      * Excludes fields that may differ between replicas, from both the state and {@linkplain #decodeResponses decoded
      * responses}.
      *
-     * @param fields each either {@code Class.field}, with the simple name of the declaring class, or {@code field} for
-     *     any class
+     * @param fields each a path from the root without keys and indexes, such as {@code accounts.lastRead}; or {@code
+     *     Class.field}, with the simple name of the declaring class; or a plain field name, for any class
      */
     public Application<S> ignore(String... fields) {
         return with(copy -> copy.ignored.addAll(List.of(fields)));

@@ -1,4 +1,6 @@
 package io.schism.api.application;
+
+import java.util.stream.Collectors;
 import java.util.ArrayDeque;
 import java.util.regex.Pattern;
 import java.io.RandomAccessFile;
@@ -154,7 +156,7 @@ final class FieldReader {
             return StateFields.EMPTY;
         }
         if (++values > MAX_VALUES || ancestors.size() > MAX_DEPTH) {
-            throw new UsageException("the state is too large to compare, at " + path.stream().limit(4).toList()
+            throw new UsageException("the state is too large to compare, at " + path.stream().limit(4).collect(Collectors.joining("."))
                     + "; ignore one of these fields, or select the replicated state with state(...)");
         }
         Optional<String> plain = plain(value);
@@ -249,14 +251,17 @@ final class FieldReader {
     }
 
     private void putField(Map<String, StateFields> fields, String name, @Nullable Object value) {
-        if (ignored.contains(name) || ignored.contains(lastSegment(name))) {
-            return;
+        path.addLast(lastSegment(name));
+        if (!isIgnored(name)) {
+            StateFields content = read(value);
+            // Whether a replica has created its executor or opened its file is not replicated state either.
+            fields.put(name, content.equals(NOT_COMPARED) ? StateFields.EMPTY : content);
         }
-        path.addLast(name);
-        StateFields content = read(value);
         path.removeLast();
-        // Whether a replica has created its executor or opened its file is not replicated state either.
-        fields.put(name, content.equals(NOT_COMPARED) ? StateFields.EMPTY : content);
+    }
+
+    private boolean isIgnored(String field) {
+        return !ignored.isEmpty() && (ignored.contains(field) || ignored.contains(path.getLast()) || ignored.contains(String.join(".", path)));
     }
 
     /** Adds an element. Keys that differ only in what is not compared are numbered in the order of their values. */

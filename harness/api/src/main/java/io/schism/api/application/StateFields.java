@@ -1,4 +1,6 @@
 package io.schism.api.application;
+
+import java.util.stream.Stream;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashMap;
@@ -49,16 +51,17 @@ public record StateFields(String value, Map<String, StateFields> children) {
     /** Returns the first difference in each field, taking this state as the expected one. Empty if the states are equal. */
     public List<FieldDifference> differences(StateFields actual) {
         Map<String, FieldDifference> byField = new LinkedHashMap<>();
-        compare(actual, "", "", byField);
+        compare(actual, "", List.of(), byField);
         return List.copyOf(byField.values());
     }
 
-    private void compare(StateFields actual, String path, String field, Map<String, FieldDifference> byField) {
+    private void compare(StateFields actual, String path, List<String> fields, Map<String, FieldDifference> byField) {
         if (equals(actual)) {
             return;
         }
         if (!value.equals(actual.value) && !(isCollection() && actual.isCollection())) {
-            String one = inline();
+            String field = narrowestName(fields);
+String one = inline();
             String other = actual.inline();
             int mismatch = Arrays.mismatch(one.toCharArray(), other.toCharArray());
             byField.putIfAbsent(field, new FieldDifference(path, field, around(one, mismatch), around(other, mismatch)));
@@ -70,8 +73,18 @@ public record StateFields(String value, Map<String, StateFields> children) {
             boolean element = key.startsWith("[");
             String step = (element || path.isEmpty() ? "" : ".") + abbreviate(shortName(key));
             children.getOrDefault(key, ABSENT)
-                    .compare(actual.children.getOrDefault(key, ABSENT), path + step, element ? field : key, byField);
+                    .compare(actual.children.getOrDefault(key, ABSENT), path + step, element ? fields : Stream.concat(fields.stream(), Stream.of(key)).toList(), byField);
         }
+    }
+
+    /**
+     * Returns the name that ignores the last of these nested fields and little else. That is its path, since its class may
+     * hold replicated state elsewhere, unless the path is one of many in a recursive structure.
+     */
+    private static String narrowestName(List<String> fields) {
+        boolean recursive = Set.copyOf(fields).size() < fields.size();
+        return recursive || fields.size() == 1 ? fields.get(fields.size() - 1)
+                : fields.stream().map(StateFields::shortName).collect(Collectors.joining("."));
     }
 
     private boolean isCollection() {

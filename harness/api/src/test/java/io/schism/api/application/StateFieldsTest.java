@@ -31,6 +31,14 @@ class StateFieldsTest {
     }
 
     @Test
+    void ignoresNestedFieldOnlyAtItsPath() {
+        Account expected = new Account(1, new Account(1, null));
+        Account actual = new Account(2, new Account(2, null));
+        assertThat(read(expected).differences(read(actual))).extracting(FieldDifference::field).containsExactly("Account.balance", "extra.balance");
+        assertThat(read(expected, "extra.balance").differences(read(actual, "extra.balance"))).extracting(FieldDifference::path).containsExactly("balance");
+    }
+
+    @Test
     void comparesOrderOfListsButNotOfSets() {
         assertThat(differences(List.of(1, 2), List.of(2, 1))).containsExactly("[0] is 2 instead of 1");
         assertThat(differences(new LinkedHashSet<>(List.of(1, 2)), new LinkedHashSet<>(List.of(2, 1)))).isEmpty();
