@@ -22,6 +22,7 @@
     <module>environments/ssh</module>
     <module>environments/external</module>
     <module>systems/ratis</module>
+    <module>systems/sofajraft</module>
     <module>systems/jetcd</module>
     <module>systems/jetcd-latest</module>
     <module>systems/etcd</module>

@@ -75,6 +75,8 @@ class PackageLayoutTest {
                                 && EXTENSIBLE.matcher(source.text()).find())
                         // This base class would make the API depend on Testcontainers.
                         .filter(source -> !source.name().equals("ContainerCluster"))
+                        // These would make it depend on SOFAJRaft.
+                        .filter(source -> !source.packageName().equals("io.schism.sofajraft.binding"))
                         .map(Source::module)
                         .distinct())
                 .isSubsetOf("api", "checkers", "nemesis", "workloads", "results", "state-machine", "simulation");
@@ -95,6 +97,7 @@ class PackageLayoutTest {
                         "cli",
                         "junit",
                         "explore",
+                        "sofajraft",
                         "docker");
     }
 

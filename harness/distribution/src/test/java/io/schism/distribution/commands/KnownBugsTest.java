@@ -63,10 +63,10 @@ class KnownBugsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"sofajraft, jraft-store", "jgroups-raft, jgroups-store"})
-    void listsOfTheExamplesAreValid(String example, String system) throws IOException {
-        assertThat(KnownBug.parse(Files.readString(Path.of(
-                        "../../examples", example, "src/main/resources/META-INF/schism/bugs", system + ".yaml"))))
+    @CsvSource({"harness/systems/sofajraft, sofajraft", "examples/jgroups-raft, jgroups-store"})
+    void listsOfOtherPluginsAreValid(String plugin, String system) throws IOException {
+        assertThat(KnownBug.parse(Files.readString(
+                        Path.of("../..", plugin, "src/main/resources/META-INF/schism/bugs", system + ".yaml"))))
                 .isNotEmpty();
     }
 
@@ -95,11 +95,11 @@ class KnownBugsTest {
     }
 
     @Test
-    void plansOfTheExamplesAreValid() throws IOException {
+    void plansOfOtherPluginsAreValid() throws IOException {
         List<Path> plans = new ArrayList<>();
-        for (String example : List.of("sofajraft", "jgroups-raft")) {
+        for (String plugin : List.of("harness/systems/sofajraft", "examples/jgroups-raft")) {
             try (Stream<Path> files =
-                    Files.list(Path.of("../../examples", example, "src/main/resources/META-INF/schism/plans"))) {
+                    Files.list(Path.of("../..", plugin, "src/main/resources/META-INF/schism/plans"))) {
                 files.forEach(plans::add);
             }
         }

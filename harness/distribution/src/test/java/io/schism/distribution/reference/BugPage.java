@@ -24,7 +24,7 @@ final class BugPage {
                 The reproduction rates were measured on two busy cores; `--repeat 10` measures them on your machine.
                 Each system lists its bugs in the [format of a baseline](baseline.md). A bug that crashes or hangs a server has no reproducer. [Further reports](../found/README.md) describe those that only `explore` meets.
                 [Some known etcd bugs](../measurements/bug-detection.md#etcd-bugs-without-an-entry) are not listed, because they need rare conditions.
-                A plug-in can describe further bugs, as the examples for [SOFAJRaft](../../examples/sofajraft/README.md) and [jgroups-raft](../../examples/jgroups-raft/README.md) do. `./schism --plugin PATH replay --list` shows them.
+                A plug-in can describe further bugs, as those for [SOFAJRaft](../../harness/systems/sofajraft/README.md) and [jgroups-raft](../../examples/jgroups-raft/README.md) do. `./schism --plugin PATH replay --list` shows them.
                 """);
         BUGS.all().stream().filter(bug -> !bug.documented()).forEach(bug -> page.append(section("##", bug)));
 
