@@ -1,4 +1,6 @@
 package io.schism.core.spi.plugin;
+import java.io.InputStream;
+import java.util.Properties;
 
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.input.InputValue;
@@ -28,12 +30,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A child-first class loader for plug-ins, which may need other library versions than Schism. Schism's own classes are
- * always loaded from the parent.
+ * loaded from the parent. The adapter of a library that the plug-in bundles is defined again by this loader, because it
+ * exchanges that library's types with the plug-in. Adapters declare themselves in {@value #ADAPTERS}.
  */
 final class PluginClassLoader extends URLClassLoader {
     private static final String CLASS = ".class";
     private static final String SCHISM_PACKAGE = "io.schism.";
     private static final String SERVICES = "META-INF/services/";
+
+    private static final String ADAPTERS = "META-INF/schism/adapters.properties";
+
+    private final List<String> relinkedPackages = new ArrayList<>();
 
     /** The class path entries that hold the plug-in's own code, without its libraries. */
     private final List<Path> pluginEntries;
@@ -52,6 +59,26 @@ final class PluginClassLoader extends URLClassLoader {
                 PluginClassLoader.class.getClassLoader());
         this.path = path;
         this.pluginEntries = pluginEntries;
+        getParent().resources(ADAPTERS).forEach(this::addAdapters);
+    }
+
+    private void addAdapters(URL resource) {
+        Properties adapters = new Properties();
+        try (InputStream in = resource.openStream()) {
+            adapters.load(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        for (String libraryClass : adapters.stringPropertyNames()) {
+            if (findResource(libraryClass.replace('.', '/') + CLASS) != null) {
+                relinkedPackages.addAll(List.of(adapters.getProperty(libraryClass).split(" ")));
+            }
+        }
+    }
+
+    /** Returns whether a class belongs to the adapter of a library that the plug-in bundles. */
+    boolean relinks(String className) {
+        return relinkedPackages.stream().anyMatch(name -> className.startsWith(name + "."));
     }
 
     /**
@@ -203,7 +230,7 @@ final class PluginClassLoader extends URLClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (name.startsWith(SCHISM_PACKAGE)) {
+        if (name.startsWith(SCHISM_PACKAGE) && !relinks(name)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {
@@ -212,7 +239,7 @@ final class PluginClassLoader extends URLClassLoader {
                 try {
                     loaded = getPlatformClassLoader().loadClass(name);
                 } catch (ClassNotFoundException notInPlatform) {
-                    loaded = loadChildFirst(name);
+                    loaded = relinks(name) ? relink(name) : loadChildFirst(name);
                 }
             }
             if (resolve) {
@@ -241,6 +268,18 @@ final class PluginClassLoader extends URLClassLoader {
         boolean bundled =
                 !service.startsWith(SCHISM_PACKAGE) && findResource(service.replace('.', '/') + CLASS) != null;
         return bundled ? findResources(name) : super.getResources(name);
+    }
+
+    private Class<?> relink(String name) throws ClassNotFoundException {
+        try (InputStream in = getParent().getResourceAsStream(name.replace('.', '/') + CLASS)) {
+            if (in == null) {
+                return findClass(name);
+            }
+            byte[] code = in.readAllBytes();
+            return defineClass(name, code, 0, code.length, getParent().loadClass(name).getProtectionDomain());
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
     }
 
     private Class<?> loadChildFirst(String name) throws ClassNotFoundException {

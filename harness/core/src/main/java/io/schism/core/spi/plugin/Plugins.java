@@ -1,4 +1,5 @@
 package io.schism.core.spi.plugin;
+import io.schism.api.spi.application.ApplicationProvider;
 
 import io.schism.api.cluster.Cluster;
 import io.schism.api.environment.provider.EnvironmentProvider;
@@ -76,7 +77,7 @@ public final class Plugins {
         for (DatabaseProvider system : systems) {
             if (!names.add(system.name())) {
                 throw new UsageException(
-                        "two systems have the name " + system.name() + "; rename your class or override name()");
+                        "two systems have the name " + system.name() + (system instanceof ApplicationProvider ? "; give each application its own with named(...)" : "; rename your class or override name()"));
             }
         }
         return new Providers(systems, userSystems, services(FaultProvider.class));
@@ -129,9 +130,16 @@ public final class Plugins {
 
     /** Returns a new instance of every implementation of a service, in class path order. */
     public <T> List<T> services(Class<T> service) {
-        return ServiceLoader.load(service, loader).stream()
-                .map(ServiceLoader.Provider::get)
-                .toList();
+        return ServiceLoader.load(service, loader).stream().map(provider -> installed(service, provider).get()).toList();
+    }
+
+    /** A built-in system keeps its own library, even if its adapter is also linked against that of a plug-in. */
+    private <T> ServiceLoader.Provider<T> installed(Class<T> service, ServiceLoader.Provider<T> provider) {
+        String name = provider.type().getName();
+        if (!(loader instanceof PluginClassLoader plugin) || !plugin.relinks(name)) {
+            return provider;
+        }
+        return ServiceLoader.load(service, loader.getParent()).stream().filter(own -> own.type().getName().equals(name)).findFirst().orElse(provider);
     }
 
     /**
@@ -231,12 +239,16 @@ public final class Plugins {
     }
 
     /**
-     * Returns the system to test when {@code --system} is omitted.
+     * Returns the system to test when {@code --system} is omitted: the user's application, if there is one.
      *
-     * @throws UsageException if there is no system
+     * @throws UsageException if there is no system, or several applications
      */
     public DatabaseProvider defaultSystem() {
-        return systems().stream().findFirst().orElseThrow(Plugins::noSystem);
+        List<DatabaseProvider> applications = userSystems().stream().filter(ApplicationProvider.class::isInstance).toList();
+        if (applications.size() > 1) {
+            throw new UsageException("--plugin has several applications; add --system " + applications.stream().map(DatabaseProvider::name).collect(Collectors.joining(" or ")));
+        }
+        return Stream.concat(applications.stream(), systems().stream()).findFirst().orElseThrow(Plugins::noSystem);
     }
 
     /**
@@ -327,7 +339,7 @@ public final class Plugins {
     /**
      * Returns the installed plug-ins together with those on the given path. A {@link DatabaseProvider}, a public
      * {@link Database} or a {@link Cluster} with a no-argument constructor is found without an entry in
-     * {@code META-INF/services}, and so is a {@link ModelWorkload} in a field.
+     * {@code META-INF/services}, and so is an application or a {@link ModelWorkload} in a field.
      *
      * @param path jars or class directories, separated as in a class path
      * @throws UsageException if the path provides nothing or a class cannot be instantiated

@@ -1,4 +1,6 @@
 package io.schism.core.spi.plugin;
+import java.util.stream.Stream;
+import io.schism.api.application.Application;
 
 import io.schism.api.cluster.Cluster;
 import io.schism.api.system.Database;
@@ -25,9 +27,7 @@ final class UserPlugins {
     static Plugins load(String path) {
         PluginClassLoader classes = PluginClassLoader.of(path);
         try {
-            List<DatabaseProvider> systems = classes.instantiable(UserPlugins::isSystem).stream()
-                    .map(UserPlugins::provider)
-                    .toList();
+            List<DatabaseProvider> systems = Stream.concat(classes.instantiable(UserPlugins::isSystem).stream().map(UserPlugins::provider), applications(classes).stream()).toList();
             List<ModelWorkload<?, ?>> workloads = new ArrayList<>();
             values(classes, ModelWorkload.class).forEach(workloads::add);
             Optional<String> loadError = classes.loadError();
@@ -41,13 +41,24 @@ final class UserPlugins {
                 throw new UsageException(
                         "--plugin (" + path + ") contains no system or workload; add a public class with"
                                 + " a no-argument constructor that extends ProcessCluster or implements Database,"
-                                + " or a ModelWorkload field");
+                                + " or a field of type Application or ModelWorkload");
             }
             var unused = plugins.faults(); // rejects duplicate names
             return plugins;
         } catch (ServiceConfigurationError e) {
             throw new UsageException("--plugin (" + path + "): " + e.getMessage() + "; check its META-INF/services", e);
         }
+    }
+
+    /** An application without commands is only the common base of others. */
+    private static List<DatabaseProvider> applications(PluginClassLoader classes) {
+        List<DatabaseProvider> systems = new ArrayList<>();
+        for (Application<?> application : values(classes, Application.class)) {
+            if (!application.commandNames().isEmpty()) {
+                systems.add(application.system());
+            }
+        }
+        return systems;
     }
 
     /** A database that is not public belongs to a provider, and must not become a second system. */

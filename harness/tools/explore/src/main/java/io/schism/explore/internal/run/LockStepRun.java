@@ -1,4 +1,5 @@
 package io.schism.explore.internal.run;
+import io.schism.api.application.Application;
 import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -72,7 +73,7 @@ final class LockStepRun {
         configuration.put("binary", target.program().orElse(null));
         configuration.put("set", target.settings());
         target.name().ifPresent(name -> configuration.put("target-name", name));
-        Plugins.pathOf(target.system().getClass().getClassLoader())
+        Plugins.pathOf(target.application().map(Application::classLoader).orElse(target.system().getClass().getClassLoader()))
                 .ifPresent(path -> configuration.put(RunInfo.PLUGIN, path));
         configuration.put("models", List.of());
         Map<String, String> versions = pool.describe(settings);

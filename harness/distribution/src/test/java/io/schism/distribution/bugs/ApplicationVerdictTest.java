@@ -1,0 +1,60 @@
+package io.schism.distribution.bugs;
+import java.util.List;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.checkers.Verdict;
+import io.schism.ratis.Ratis;
+import io.schism.results.RunRecord;
+import java.util.Map;
+import io.schism.results.RunVerdict;
+import io.schism.checkers.CheckResult;
+import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.history.HistoryArchive;
+import java.util.Optional;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+import io.schism.checkers.Anomaly;
+import io.schism.results.Status;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+
+class ApplicationVerdictTest extends RecognitionFixture {
+    private static final DatabaseProvider APPLICATION = Ratis.application(directory -> new BaseStateMachine()).command("any", (any, state) -> "").system();
+
+    private static CheckResult violation(String checker, String anomaly) {
+        Evidence evidence = new Evidence(Anomaly.of(anomaly), anomaly, anomaly, List.of(), Map.of(), null);
+        return CheckResult.invalid(checker, anomaly, Map.of(), List.of(evidence));
+    }
+
+    private RunVerdict verdictOf(CheckResult... results) {
+        others = List.of(results);
+        RunRecord run = record(APPLICATION.name(), RATIS).with(CheckResult.compose("run", others), List.of());
+        return new CheckedRun(run, HistoryArchive.of(run.history()), Optional.of(APPLICATION), List.of(), budget, false).verdict(Baseline.EMPTY, problem -> {});
+    }
+
+    @Test
+    void listsFailureOfLibraryWithoutFailingRun() {
+        RunVerdict verdict = verdictOf(violation("application", "stale-read"));
+        assertThat(verdict.verdict()).isEqualTo(Verdict.VALID);
+        assertThat(verdict.decisions()).extracting(decision -> decision.status()).containsExactly(Status.OLD);
+    }
+
+    @Test
+    void leadsWithFailureOfApplicationBesideOneOfLibrary() {
+        RunVerdict verdict = verdictOf(violation("protocol", "election-safety"), violation("application", "application-response-diverged"));
+        assertThat(verdict.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(verdict.reason()).isEqualTo("application-response-diverged");
+    }
+
+    @Test
+    void countsUnexplainedCrashAgainstApplication() {
+        assertThat(verdictOf(violation("system", "crash")).verdict()).isEqualTo(Verdict.INVALID);
+    }
+
+    @Test
+    void isUnknownWhenFailureOfLibraryLeftApplicationUnchecked() {
+        CheckResult diverged = violation("application", "replicas-diverged").withUnchecked(List.of("the rest of the log"));
+        assertThat(verdictOf(diverged).verdict()).isEqualTo(Verdict.UNKNOWN);
+    }
+}
