@@ -33,7 +33,7 @@ public interface Fault {
         return Optional.empty();
     }
 
-    /** Returns extra time to add to the injection timeout, for faults that block, for example on a cluster restart. */
+    /** Returns extra time for injecting and for each healing attempt, for faults that block, as on a cluster restart. */
     default Duration extraTimeout() {
         return Duration.ZERO;
     }

@@ -1,5 +1,6 @@
 package io.schism.nemesis.control;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +12,12 @@ import java.util.Optional;
  * <p>To enable more faults, also implement {@link MemberReplacement} or {@link Learners}.
  */
 public interface MembershipControl {
+    /**
+     * The extra time for a fault that changes the membership. A change may wait for other changes, for an isolated leader
+     * to step down and for a new node to start and catch up, and then be rolled back.
+     */
+    Duration EXTRA_TIMEOUT = Duration.ofSeconds(90);
+
     /** Returns why membership changes are unsupported, with a hint, or empty if they are supported. */
     Optional<String> unsupportedReason();
 

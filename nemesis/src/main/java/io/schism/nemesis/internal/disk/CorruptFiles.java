@@ -103,6 +103,11 @@ record CorruptFiles(Node node, Damage damage, long seed, Controls controls) impl
     }
 
     @Override
+    public Duration extraTimeout() {
+        return MembershipControl.EXTRA_TIMEOUT;
+    }
+
+    @Override
     public ActiveFault inject() {
         if (damage.part() == Part.SNAPSHOT) {
             requestSnapshot();

@@ -54,7 +54,7 @@ record AddLearner(Controls controls) implements Fault {
 
     @Override
     public Duration extraTimeout() {
-        return OperatorFaults.MEMBERSHIP_EXTRA_TIMEOUT;
+        return MembershipControl.EXTRA_TIMEOUT;
     }
 
     @Override

@@ -46,7 +46,7 @@ record GrowCluster(Controls controls) implements Fault {
 
     @Override
     public Duration extraTimeout() {
-        return OperatorFaults.MEMBERSHIP_EXTRA_TIMEOUT;
+        return MembershipControl.EXTRA_TIMEOUT;
     }
 
     @Override

@@ -1,19 +1,12 @@
 package io.schism.nemesis.internal.operator;
 
 import io.schism.nemesis.family.FaultFamily;
-import java.time.Duration;
 import java.util.List;
 
 /** The families of faults that simulate operator actions. */
 public final class OperatorFaults {
     static final String MEMBERS = "the member list before and after, as the members report it";
     static final String VERSIONS = "the version that each node reports";
-
-    /**
-     * The extra time for injecting a membership change. It may wait for other changes, for an isolated leader to step down
-     * and for a new node to start, and then be rolled back. If the nemesis gave up first, the run would be unknown.
-     */
-    static final Duration MEMBERSHIP_EXTRA_TIMEOUT = Duration.ofSeconds(60);
 
     private OperatorFaults() {}
 

@@ -68,7 +68,7 @@ record ReplaceMember(Node node, Controls controls, MemberReplacement membership)
 
     @Override
     public Duration extraTimeout() {
-        return OperatorFaults.MEMBERSHIP_EXTRA_TIMEOUT;
+        return MembershipControl.EXTRA_TIMEOUT;
     }
 
     @Override

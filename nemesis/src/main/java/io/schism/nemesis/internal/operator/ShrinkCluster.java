@@ -58,7 +58,7 @@ record ShrinkCluster(Node node, Controls controls, MembershipControl membership)
 
     @Override
     public Duration extraTimeout() {
-        return OperatorFaults.MEMBERSHIP_EXTRA_TIMEOUT;
+        return MembershipControl.EXTRA_TIMEOUT;
     }
 
     @Override

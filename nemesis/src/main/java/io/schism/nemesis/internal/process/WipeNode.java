@@ -19,6 +19,7 @@ import io.schism.nemesis.internal.Plurals;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.Target;
 import io.schism.nemesis.spi.thread.Uninterrupted;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +64,11 @@ record WipeNode(Node node, Controls controls, MembershipControl membership) impl
     @Override
     public Optional<Hazard> hazard() {
         return Optional.of(Hazard.MEMBERSHIP_CHANGE);
+    }
+
+    @Override
+    public Duration extraTimeout() {
+        return MembershipControl.EXTRA_TIMEOUT;
     }
 
     @Override

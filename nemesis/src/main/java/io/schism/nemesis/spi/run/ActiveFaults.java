@@ -24,6 +24,7 @@ final class ActiveFaults {
     private final List<Integer> choosing = new ArrayList<>();
 
     private long removals;
+    private Duration longestExtraTimeout = Duration.ZERO;
 
     /** Whether a fault may be injected alongside the active faults. */
     enum Admission {
@@ -136,6 +137,16 @@ final class ActiveFaults {
         }
         ends.remove(id);
         choosing.remove(Integer.valueOf(id));
+    }
+
+    /** Records the extra time that an admitted fault may take to be injected or healed. */
+    synchronized void allowFor(Duration extraTimeout) {
+        longestExtraTimeout = Collections.max(List.of(longestExtraTimeout, extraTimeout));
+    }
+
+    /** Returns the longest such time so far. */
+    synchronized Duration longestExtraTimeout() {
+        return longestExtraTimeout;
     }
 
     /** Returns the number of active faults. */

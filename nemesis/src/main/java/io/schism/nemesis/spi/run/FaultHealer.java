@@ -24,7 +24,7 @@ final class FaultHealer {
     private final List<Unhealed> unhealed = new ArrayList<>();
 
     /** An injected fault, with the name and the targets under which its events are recorded. */
-    record Injected(PlannedFault planned, String name, List<Node> targets, ActiveFault handle) {}
+    record Injected(PlannedFault planned, String name, List<Node> targets, ActiveFault handle, Duration extraTimeout) {}
 
     /** A fault whose healing failed; {@code obstructed} is whether another fault was active meanwhile. */
     record Unhealed(Injected fault, boolean obstructed) {}
@@ -88,7 +88,10 @@ final class FaultHealer {
             boolean interrupted = Thread.interrupted();
             try {
                 TimedCall.call(
-                        "healing " + fault.name(), options.healTimeout(), () -> closed(fault.handle()), tooLate -> {});
+                        "healing " + fault.name(),
+                        options.healTimeout().plus(fault.extraTimeout()),
+                        () -> closed(fault.handle()),
+                        tooLate -> {});
                 controls.hazards().end(fault.planned().id(), false);
                 Healed healed = new Healed(Duration.ofNanos(events.now() - startNanos), attempt);
                 events.event(fault.planned(), fault.name(), fault.targets(), healed);

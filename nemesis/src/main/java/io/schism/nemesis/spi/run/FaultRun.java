@@ -9,7 +9,6 @@ import io.schism.nemesis.Polling;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.control.ProbeResults;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.event.FaultEvent.Aborted;
 import io.schism.nemesis.event.FaultEvent.Before;
@@ -23,9 +22,8 @@ import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
 import io.schism.nemesis.spi.run.ActiveFaults.Admission;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -68,6 +66,7 @@ final class FaultRun implements Runnable {
     private final CountDownLatch settled = new CountDownLatch(1);
     private volatile String name;
     private volatile List<Node> targets = List.of();
+    private volatile Duration extraTimeout = Duration.ZERO;
     private volatile boolean unhealed;
     private volatile boolean ended;
     /**
@@ -249,6 +248,8 @@ final class FaultRun implements Runnable {
             if (admission == Admission.ADMITTED) {
                 name = fault.name();
                 targets = fault.impact().targets();
+                extraTimeout = Collections.max(List.of(Duration.ZERO, fault.extraTimeout()));
+                activeFaults.allowFor(extraTimeout);
                 return Optional.of(fault);
             }
             if (admission == Admission.MASKED && starting != null) {
@@ -267,7 +268,7 @@ final class FaultRun implements Runnable {
     }
 
     private void execute(Fault fault) {
-        Before before = before(fault);
+        Before before = TargetStates.capture(fault, controls, options.verifyTimeout());
         if (System.nanoTime() - chosenNanos > ROLE_VALIDITY.toNanos()) {
             requireSameLeader();
         }
@@ -345,31 +346,6 @@ final class FaultRun implements Runnable {
         Begun begun = new Begun(
                 Duration.ofNanos(effect - startNanos), late, before, fault.impact(), controls.takeChoice(planned));
         events.begun(planned, effect, name, targets, begun);
-    }
-
-    /**
-     * Captures the targets' state just before the injection, so that the fault log shows whether a target was already
-     * down.
-     */
-    private Before before(Fault fault) {
-        String task = "reading the state before " + name;
-        Map<String, String> states = Map.of();
-        try {
-            states = TimedCall.call(task, options.verifyTimeout(), this::states, tooLate -> {});
-            Optional<ProbeResults> probes =
-                    TimedCall.call(task, options.verifyTimeout(), fault::probeBefore, tooLate -> {});
-            return new Before(states, probes.orElse(null), null);
-        } catch (FaultException e) {
-            return new Before(states, null, String.valueOf(e.getMessage())); // inject the fault anyway
-        }
-    }
-
-    private Map<String, String> states() {
-        Map<String, String> states = new LinkedHashMap<>();
-        for (Node target : targets) {
-            states.put(target.name(), controls.processes().state(target).name().toLowerCase(Locale.ROOT));
-        }
-        return states;
     }
 
     private void verifyAndHold(ActiveFault activeFault, Duration gracePeriod) {
@@ -455,7 +431,7 @@ final class FaultRun implements Runnable {
     }
 
     private void heal(ActiveFault activeFault) {
-        if (!healer.heal(new FaultHealer.Injected(planned, name, targets, activeFault))) {
+        if (!healer.heal(new FaultHealer.Injected(planned, name, targets, activeFault, extraTimeout))) {
             unhealed = true;
         }
     }

@@ -247,7 +247,7 @@ public final class Nemesis implements AutoCloseable {
      */
     public void stop() {
         requestStop();
-        Duration timeout = options.stopTimeout();
+        Duration timeout = options.stopTimeout().plus(activeFaults.longestExtraTimeout());
         if (!await(timeout)) {
             threads.stream()
                     .filter(Thread::isAlive)

@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * @param injectTimeout the timeout for choosing targets and, separately, for injecting; a fault may add time to inject
  * @param verifyTimeout the timeout for one measurement
- * @param healTimeout the timeout for one healing attempt
+ * @param healTimeout the timeout for one healing attempt, to which a fault may add time too
  * @param healRetryTimeout how long to retry healing; some faults need a quorum and must wait for other faults to end
  * @param verifyGracePeriod how long past its hold time to keep a fault active that shows no effect yet
  */

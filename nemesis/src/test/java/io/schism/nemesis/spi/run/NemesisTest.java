@@ -407,6 +407,20 @@ class NemesisTest {
     }
 
     @Test
+    void addsTheExtraTimeOfAFaultToItsHealingTimeout() {
+        CountDownLatch release = new CountDownLatch(1);
+        fault.onClose = () -> awaitUninterruptibly(release);
+        fault.waits = SHORT;
+        try (Nemesis nemesis = nemesis(catalog(), new NemesisOptions(LONG, LONG, SHORT, Duration.ZERO, SHORT))) {
+            nemesis.start(plan(planned(1, "scripted", SHORT)));
+            awaitCondition(() -> kinds(1).contains(Problem.class));
+            release.countDown();
+
+            assertThat(nemesis.summary().problems().get(0).message()).endsWith("timed out after 100 ms");
+        }
+    }
+
+    @Test
     void retriesHealing() {
         fault.onClose = () -> {
             if (fault.healAttempts.get() < 3) {

@@ -20,6 +20,9 @@ import java.util.Set;
 public final class CatchUpMembership<C extends OperatorClient.Connection> implements MemberReplacement {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
+    /** The extra time for a new node to catch up. A later attempt would not help, because it starts without data again. */
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(40);
+
     private final OperatorClient<C> operator;
     private final MemberApi<C> api;
     private final Duration timeout;
@@ -29,7 +32,7 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
     /**
      * Creates the membership control of one cluster.
      *
-     * @param timeout how long a change is retried
+     * @param timeout how long a change is retried, apart from the time for a new node to catch up
      * @param joining nodes that join the existing cluster at their next start instead of bootstrapping one; modified by
      *     this class
      */
@@ -195,7 +198,8 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
     }
 
     private void change(Change change) {
-        var unused = operator.callWithQuorum(change.describe(), timeout, leader -> {
+        Duration extension = change.joins().isPresent() ? CATCH_UP_TIMEOUT : Duration.ZERO;
+        var unused = operator.callWithQuorum(change.describe(), Node.CLIENTS, timeout, extension, leader -> {
             // An earlier attempt may have succeeded even though its response was lost.
             if (api.isChanging(leader) || !change.isAppliedTo(listMembers(leader))) {
                 api.change(leader, change);

@@ -147,7 +147,12 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
      * @throws FaultException if the request does not succeed within the timeout
      */
     public <T> T callWithQuorum(String action, Node avoided, Duration timeout, Function<C, T> request) {
-        long end = System.nanoTime() + timeout.toNanos();
+        return callWithQuorum(action, avoided, timeout, Duration.ZERO, request);
+    }
+
+    /** Retries for a further {@code extension} after the timeout, as long as some node can reach a quorum. */
+    <T> T callWithQuorum(String action, Node avoided, Duration timeout, Duration extension, Function<C, T> request) {
+        long start = System.nanoTime();
         while (true) {
             String lastError = quorum.noQuorumMessage();
             Optional<Node> target = quorum.find(this, avoided);
@@ -158,9 +163,10 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
                     lastError = target.get() + " returned " + e.getMessage();
                 }
             }
-            if (System.nanoTime() > end) {
+            Duration limit = target.isPresent() ? timeout.plus(extension) : timeout;
+            if (System.nanoTime() - start > limit.toNanos()) {
                 throw new FaultException(
-                        "the cluster failed to " + action + " within " + timeout.toSeconds() + " s: " + lastError);
+                        "the cluster failed to " + action + " within " + limit.toSeconds() + " s: " + lastError);
             }
             sleepBeforeRetry("to " + action);
         }

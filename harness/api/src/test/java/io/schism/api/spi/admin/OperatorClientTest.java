@@ -10,7 +10,11 @@ import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -18,9 +22,10 @@ class OperatorClientTest {
     @ParameterizedTest
     @EnumSource
     void reportsFailureAsIndeterminateUnlessErrorIsDefinite(Kind kind) {
-        Throwable failure = catchThrowable(() -> operator().call(new Node("n1"), "compact", connection -> {
-            throw new StoreException(kind, "no", null);
-        }));
+        Throwable failure =
+                catchThrowable(() -> operator(Optional::empty).call(new Node("n1"), "compact", connection -> {
+                    throw new StoreException(kind, "no", null);
+                }));
 
         assertThat(failure).hasMessage("n1 failed to compact: no");
         if (kind.definite()) {
@@ -33,7 +38,22 @@ class OperatorClientTest {
         }
     }
 
-    private static OperatorClient<OperatorClient.Connection> operator() {
+    @Test
+    void retriesBeyondTheTimeoutOnlyWhileThereIsAQuorum() {
+        AtomicInteger attempts = new AtomicInteger();
+        var operator = operator(() -> Optional.of(new Node("n1")).filter(leader -> attempts.get() < 3));
+
+        Throwable failure = catchThrowable(() ->
+                operator.callWithQuorum("add n4", Node.CLIENTS, Duration.ZERO, Duration.ofMinutes(1), connection -> {
+                    attempts.incrementAndGet();
+                    throw new StoreException(Kind.TIMEOUT, "n4 is catching up", null);
+                }));
+
+        assertThat(attempts).hasValue(3);
+        assertThat(failure).hasMessage("the cluster failed to add n4 within 0 s: no quorum");
+    }
+
+    private static OperatorClient<OperatorClient.Connection> operator(Supplier<Optional<Node>> leader) {
         Environment unused = (Environment) Proxy.newProxyInstance(
                 Environment.class.getClassLoader(), new Class<?>[] {Environment.class}, (proxy, method, arguments) -> {
                     throw new UnsupportedOperationException(method.getName());
@@ -41,7 +61,7 @@ class OperatorClientTest {
         return new OperatorClient<>(unused, (node, timeout) -> () -> {}, new OperatorClient.QuorumFinder<>() {
             @Override
             public Optional<Node> find(OperatorClient<OperatorClient.Connection> operator, Node avoided) {
-                return Optional.empty();
+                return leader.get();
             }
 
             @Override
