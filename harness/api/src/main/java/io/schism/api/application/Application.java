@@ -1,4 +1,5 @@
 package io.schism.api.application;
+import java.time.Duration;
 import io.schism.api.system.DatabaseProvider;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -246,6 +247,15 @@ public final class Application<S> implements Serializable {
         return factory.getClass().getClassLoader();
     }
 
+    /** Returns a copy whose classes are loaded anew, so that its state machines share no static fields with others. */
+    public Application<?> isolatedCopy() {
+        return isolatedCopy(Duration.ZERO);
+    }
+
+    Application<?> isolatedCopy(Duration clockOffset) {
+        return ApplicationCodec.decode(ApplicationCodec.encode(this), new ReplicaLoader(classLoader(), clockOffset));
+    }
+
     /** Returns the Raft library. */
     public RaftLibrary<S> library() {
         return library;
@@ -341,6 +351,13 @@ public final class Application<S> implements Serializable {
     /** Copies the replicated state. The state machine must not apply a command meanwhile. */
     public StateFields capture(S stateMachine) {
         return StateFields.of(call("the state function", () -> view.apply(stateMachine)), ignored, library::owns);
+    }
+
+    /** Returns the paths of the fields that refer to files or databases, whose content {@link #capture} leaves out. */
+    Set<String> externalState(S stateMachine) {
+        FieldReader reader = new FieldReader(ignored, library::owns);
+        var unused = reader.read(call("the state function", () -> view.apply(stateMachine)));
+        return reader.external();
     }
 
     /** Returns the description of the first invariant that does not hold. */

@@ -1,4 +1,7 @@
 package io.schism.api.application;
+import java.util.Set;
+
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.List;
 import java.util.LinkedHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,7 +18,10 @@ final class CheckCounts {
     final AtomicLong restarts = new AtomicLong();
     final AtomicLong installs = new AtomicLong();
 
-    private final Map<String, Long> successes = new ConcurrentHashMap<>();
+    /** The fields whose files or databases were not compared. */
+final Set<String> externalState = new ConcurrentSkipListSet<>();
+
+private final Map<String, Long> successes = new ConcurrentHashMap<>();
     private final Map<String, String> lastRejections = new ConcurrentHashMap<>();
 
     void succeeded(ApplicationRequest request) {

@@ -1,4 +1,8 @@
 package io.schism.api.application;
+import java.util.TreeSet;
+import java.nio.channels.FileChannel;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
 
 import java.util.stream.Collectors;
 import java.util.ArrayDeque;
@@ -92,7 +96,8 @@ final class FieldReader {
     private final Predicate<Class<?>> ofLibrary;
     private final Set<Object> ancestors = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Deque<String> path = new ArrayDeque<>();
-    private int values;
+    private final Set<String> external = new TreeSet<>();
+private int values;
 
     /**
      * How to read a class.
@@ -151,6 +156,11 @@ final class FieldReader {
         this.ofLibrary = ofLibrary;
     }
 
+    /** Returns the paths of the fields read so far that refer to files or databases. */
+    Set<String> external() {
+        return external;
+    }
+
     StateFields read(@Nullable Object value) {
         if (value == null) {
             return StateFields.EMPTY;
@@ -187,6 +197,8 @@ final class FieldReader {
             byte[] bytes = new byte[buffer.remaining()];
             buffer.duplicate().get(bytes);
             return plain(bytes);
+        } else if (value instanceof ByteArrayOutputStream written) {
+            return plain(written.toByteArray());
         } else if (value instanceof Date date) {
             return plain(Instant.ofEpochMilli(date.getTime()));
         } else if (value instanceof Calendar calendar) {
@@ -236,10 +248,14 @@ final class FieldReader {
             if (!(content instanceof Map<?, ?> byDescriptor)) {
                 return read(content);
             }
-            byDescriptor.forEach((descriptor, part) -> putField(fields, type + "." + lastSegment(descriptor.toString()), part));
+            byDescriptor.forEach((descriptor, part) -> putField(fields, type + "." + lastSegment(descriptor.toString()), unorderedIfMap(part)));
         } else if (type.equals("EnumValueDescriptor")) {
             return leaf(value.toString());
         } else if (layout.infrastructure() || ofLibrary.test(value.getClass())) {
+            if (value instanceof File || value instanceof Path || value instanceof FileChannel || value instanceof RandomAccessFile
+                    || value.getClass().getName().startsWith("org.rocksdb.")) {
+                external.add(String.join(".", path));
+            }
             return NOT_COMPARED;
         }
         for (Map.Entry<String, Field> field : layout.fields().entrySet()) {
@@ -248,6 +264,12 @@ final class FieldReader {
             }
         }
         return new StateFields(type, fields);
+    }
+
+    /** Protobuf returns a map field as a list of entries, in the order of their insertion. */
+    private static Object unorderedIfMap(Object field) {
+        return field instanceof List<?> list && list.stream().allMatch(entry -> entry.getClass().getName().endsWith(".protobuf.MapEntry"))
+                ? Set.copyOf(list) : field;
     }
 
     private void putField(Map<String, StateFields> fields, String name, @Nullable Object value) {

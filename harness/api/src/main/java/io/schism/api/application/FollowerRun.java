@@ -1,4 +1,7 @@
 package io.schism.api.application;
+import java.util.stream.Stream;
+import java.util.Map;
+import java.util.HashMap;
 import java.util.stream.LongStream;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -145,11 +148,8 @@ final class FollowerRun implements AutoCloseable {
     private void kill() throws IOException {
         catchUp();
         Path image = Files.createTempDirectory(home, "killed");
-        try {
-            DirectoryTree.copy(data, image);
-        } catch (NoSuchFileException e) {
-            // A background thread removed a file during the copy, so no kill could have left this image.
-            restart();
+        if (!copiedAtRest(image)) {
+restart();
             return;
         }
         checker.step("the follower is killed and restarts");
@@ -157,6 +157,27 @@ final class FollowerRun implements AutoCloseable {
         DirectoryTree.remove(data);
         Files.move(image, data);
         recover();
+    }
+
+    /** Returns false if a background thread changed the files meanwhile, since no kill could have left such a copy. */
+    private boolean copiedAtRest(Path image) throws IOException {
+        try {
+            Map<Path, List<Object>> before = fileVersions();
+            DirectoryTree.copy(data, image);
+            return before.equals(fileVersions());
+        } catch (NoSuchFileException | UncheckedIOException e) {
+            return false;
+        }
+    }
+
+    private Map<Path, List<Object>> fileVersions() throws IOException {
+        Map<Path, List<Object>> versions = new HashMap<>();
+        try (Stream<Path> files = Files.walk(data)) {
+            for (Path file : files.toList()) {
+                versions.put(file, List.of(Files.size(file), Files.getLastModifiedTime(file)));
+            }
+        }
+        return versions;
     }
 
     /**

@@ -1,4 +1,5 @@
 package io.schism.api.application;
+import java.util.Set;
 import java.util.Optional;
 import java.util.Objects;
 import io.schism.checkers.UsageException;
@@ -98,6 +99,10 @@ final class Instance<S> implements AutoCloseable {
             throw new Unsupported("cannot read the state (" + Application.describe(e.thrown())
                     + "); return a copy of it from state(...)", e.thrown());
         }
+    }
+
+    Set<String> externalState() {
+        return guarded("reading the state", () -> application.externalState(replica.stateMachine()));
     }
 
     Optional<String> brokenInvariant() {

@@ -22,9 +22,9 @@ final class Instances {
         return application;
     }
 
-    /** Gives each further instance its own static fields. */
-    void isolate() {
-        isolated = true;
+    /** Sets whether each further instance gets its own static fields. */
+void setIsolated(boolean value) {
+isolated = value;
     }
 
     boolean isolated() {
@@ -69,7 +69,7 @@ final class Instances {
 
     private Application<?> copy(Duration offset) {
         try {
-            return ApplicationCodec.decode(ApplicationCodec.encode(application), new ReplicaLoader(application.classLoader(), offset));
+            return application.isolatedCopy(offset);
         } catch (LinkageError e) {
             throw new Instance.Unsupported("the application cannot be loaded a second time (" + Application.describe(e)
                     + "); use check().clockOffset(Duration.ZERO)", e);

@@ -91,11 +91,13 @@ final class LeaderRun {
         reference.append(entry);
         Map<Long, ApplicationResponse> expected = reference.apply(List.of(entry), true);
 
-        Optional<Exchange> exchange = command.map(request -> new Exchange(request, Objects.requireNonNull(expected.get(index))));
+        // Some state machines respond only on the leader.
+        ApplicationResponse returned = actual.getOrDefault(index, new ApplicationResponse(false, Payload.EMPTY));
+        Optional<Exchange> exchange = command.map(request -> new Exchange(request, expected.getOrDefault(index, returned)));
         log.add(new ReferenceLog.Applied(entry, exchange, reference.state()));
-        exchange.ifPresent(served -> compare(served, Objects.requireNonNull(actual.get(index))));
+        exchange.ifPresent(served -> compare(served, returned));
         compareState();
-        if (!log.stateAt(index).equals(log.stateAt(index - 1))) {
+        if (command.isPresent() && !log.stateAt(index).equals(log.stateAt(index - 1))) {
             checker.counts().stateChanges.incrementAndGet();
         }
         reference.brokenInvariant().ifPresent(invariant -> checker.fail(ReplicaFailure.Category.INVARIANT, invariant,

@@ -79,7 +79,7 @@ private final Application<?> application;
 
     /**
      * Gives every instance its own static fields, by loading its classes anew, which is much slower. Schism does so by itself
-     * if the commands of one instance change the state or the query results of another.
+     * if it notices that instances affect each other.
      */
     public StandaloneCheck isolated() {
         isolated = true;
@@ -95,9 +95,7 @@ private final Application<?> application;
     public StandaloneReport run() {
         Watchdog watchdog = new Watchdog(callTimeout);
         Instances instances = new Instances(application, watchdog, clockOffset);
-        if (isolated) {
-            instances.isolate();
-        }
+        instances.setIsolated(isolated);
         Path scratch = createScratch();
         StandaloneSearch search = new StandaloneSearch(instances, scratch);
         Optional<Instance.Unsupported> stopped = Optional.empty();

@@ -43,7 +43,7 @@ public interface StandaloneReplica<S> {
      * Applies entries as one batch, and waits for all of them. Indexes ascend, but may skip the library's own entries.
      *
      * @param withClients whether a client waits for each command, as on a leader
-     * @return the responses by index. With clients, every command has one; otherwise, it depends on the library.
+     * @return the responses by index, without the commands to which the state machine returned none
      */
     Map<Long, ApplicationResponse> apply(List<CommittedEntry> batch, boolean withClients) throws Exception;
 

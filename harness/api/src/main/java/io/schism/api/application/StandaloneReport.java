@@ -19,7 +19,7 @@ public final class StandaloneReport {
         CheckCounts counts = search.counts();
         failures = search.failures();
         unknownReasons = stopped.map(reason -> List.of(String.valueOf(reason.getMessage())))
-                .orElseGet(() -> failures.isEmpty() ? counts.neverSucceeded(application) : List.of());
+                .orElseGet(() -> failures.isEmpty() ? gaps(application, counts) : List.of());
         cause = failures.stream().flatMap(failure -> failure.thrown().stream()).findFirst()
                 .or(() -> stopped.map(Throwable::getCause));
 
@@ -55,6 +55,14 @@ public final class StandaloneReport {
         return cause;
     }
 
+    private static List<String> gaps(Application<?> application, CheckCounts counts) {
+        List<String> gaps = new ArrayList<>(counts.neverSucceeded(application));
+        if (counts.stateChanges.get() == 0 && application.queryNames().isEmpty()) {
+            gaps.add("no command changed a compared field, and there are no queries; add one, or select the state with state(...)");
+        }
+        return gaps;
+    }
+
     private void describeFailures() {
         for (int rank = 0; rank < failures.size(); rank++) {
             ReplicaFailure failure = failures.get(rank);
@@ -79,6 +87,10 @@ public final class StandaloneReport {
                 .collect(Collectors.joining(", ")));
         if (failures.isEmpty() && counts.installs.get() == 0) {
             addRow("not checked", "installing snapshots: the state machine took none that its library would send");
+        }
+        if (failures.isEmpty() && !counts.externalState.isEmpty()) {
+            addRow("not checked", "the files or databases of " + StateFields.abbreviate(String.join(", ", counts.externalState))
+                    + "; return their content from state(...)");
         }
         if (failures.isEmpty() && counts.stateChanges.get() == 0) {
             addRow("not checked", "the state: no command changed a compared field; select it with state(...)");

@@ -1,4 +1,7 @@
 package io.schism.api.application;
+import io.schism.checkers.UsageException;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -40,7 +43,9 @@ final class StandaloneSearch {
     private final CheckCounts counts = new CheckCounts();
     private final Map<String, Counterexample> found = new ConcurrentHashMap<>();
 
-    private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<CaseStep> steps) {}
+    private boolean triedIsolation;
+
+private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<CaseStep> steps) {}
 
     StandaloneSearch(Instances instances, Path scratch) {
         this.instances = instances;
@@ -70,27 +75,53 @@ final class StandaloneSearch {
         RandomGenerator probes = new SplittableRandom(seed).split();
         for (int probe = 0; probe < STATIC_STATE_PROBES && !instances.isolated(); probe++) {
             if (inScratch(home -> sharesState(CaseStep.drawCase(application, probes), home))) {
-                instances.isolate();
+                instances.setIsolated(true);
             }
         }
         RandomGenerator random = new SplittableRandom(seed);
-        runCase(random);
+        runCase(CaseStep.drawCase(application, random));
         long deadline = System.nanoTime() + timeLimit.toNanos();
         for (int left = cases - 1; left > 0 && System.nanoTime() - deadline < 0; left--) {
-            runCase(random);
+            runCase(CaseStep.drawCase(application, random));
             if (!found.isEmpty()) {
                 left = Math.min(left, CASES_AFTER_FAILURE);
             }
         }
     }
 
-    private void runCase(RandomGenerator random) {
-        List<CaseStep> steps = CaseStep.drawCase(application, random);
+    private void runCase(List<CaseStep> steps) {
         Comparator<Counterexample> simpler = Comparator.comparing(Counterexample::path)
                 .thenComparing(each -> each.failure().steps().size());
         play(steps, EnumSet.allOf(ReplicaPath.class), counts,
                 failing -> found.merge(failing.failure().id(), failing, BinaryOperator.minBy(simpler)));
         counts.cases.incrementAndGet();
+        Optional<Counterexample> onLeader = ranked().stream().filter(each -> each.path() == ReplicaPath.LEADER).findFirst();
+        if (onLeader.isPresent() && !instances.isolated() && !triedIsolation) {
+            triedIsolation = true;
+            isolateIfCausedByStaticFields(onLeader.get());
+        }
+    }
+
+    /**
+     * Two instances that draw IDs from one static counter differ, although two servers would not. If a failure always repeats
+     * with shared classes, and never with separate ones, all failing cases run again with separate ones.
+     */
+    private void isolateIfCausedByStaticFields(Counterexample suspect) {
+        IntPredicate repeats = trial -> reproduces(suspect, suspect.steps());
+        if (!IntStream.range(0, STATIC_STATE_PROBES).allMatch(repeats)) {
+            return;
+        }
+        instances.setIsolated(true);
+        try {
+            instances.setIsolated(IntStream.range(0, STATIC_STATE_PROBES).noneMatch(repeats));
+        } catch (UsageException | Instance.Unsupported cannotBeCopied) {
+            instances.setIsolated(false);
+        }
+        if (instances.isolated()) {
+            List<List<CaseStep>> failing = ranked().stream().map(Counterexample::steps).distinct().toList();
+            found.clear();
+            failing.forEach(this::runCase);
+        }
     }
 
     void shrink(Duration timeLimit) {
@@ -148,7 +179,8 @@ final class StandaloneSearch {
                 run.play(remaining.getFirst()).ifPresent(played::add);
                 remaining.removeFirst();
             }
-            return Optional.of(run.log());
+            checker.counts().externalState.addAll(reference.externalState());
+return Optional.of(run.log());
         } catch (Instance.Failed e) {
             remaining.stream().findFirst().ifPresent(played::add);
             checker.fail(e);

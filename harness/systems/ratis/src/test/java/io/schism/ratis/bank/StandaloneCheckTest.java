@@ -1,4 +1,6 @@
 package io.schism.ratis.bank;
+import java.util.Set;
+import java.nio.file.Path;
 import io.schism.ratis.Ratis;
 import io.schism.api.application.StandaloneCheck;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,7 +143,30 @@ class StandaloneCheckTest {
     @Test
     void namesChecksThatDidNotApply() {
         Application<?> echo = Ratis.application(directory -> new BaseStateMachine()).command("echo", (any, state) -> any.name());
-        assertThat(run(echo).toString()).contains("not checked  installing snapshots", "not checked  the state");
+        assertThat(run(echo).toString()).startsWith("UNKNOWN").contains("not checked  installing snapshots", "not checked  the state");
+
+        record OnDisk(Set<String> accounts, Path ledger) {}
+        Application<Bank> bank = Bank.application(Bug.NONE).state(state -> new OnDisk(state.accounts(), Path.of("ledger").toAbsolutePath()));
+        assertThat(run(bank).toString()).startsWith("VALID").contains("not checked  the files or databases of ledger");
+    }
+
+    @Test
+    void passesStateMachineThatRespondsOnlyOnLeader() {
+        Application<Bank> bank = Bank.application(directory -> new Bank(Bug.NONE) {
+            @Override
+            public synchronized CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+                return super.applyTransaction(transaction).thenApply(reply -> transaction.getClientRequest() == null ? null : reply);
+            }
+        });
+        assertThat(run(bank).verdict()).isEqualTo(Verdict.VALID);
+    }
+
+    @Test
+    void isolatesInstancesThatShareOnlyIdCounter() {
+        Application<StaticCounter> counter = Ratis.application(directory -> new StaticCounter())
+                .command("increment", (any, state) -> "increment")
+                .query("ping", (any, state) -> "ping");
+        assertThat(check(counter).cases(1).verify().toString()).contains("its own static fields");
     }
 
     @Test

@@ -153,7 +153,7 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
                 server.setAppliedIndex(entry.index());
             }
             for (Map.Entry<Long, CompletableFuture<Message>> reply : pending.entrySet()) {
-                responses.put(reply.getKey(), await(reply.getValue()));
+                await(reply.getValue()).ifPresent(response -> responses.put(reply.getKey(), response));
             }
         });
         return responses;
@@ -197,7 +197,7 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
     @Override
     public ApplicationResponse query(Payload query) throws InterruptedException {
         try {
-            return await(stateMachine.query(message(query)));
+            return await(stateMachine.query(message(query))).orElse(new ApplicationResponse(false, Payload.EMPTY));
         } catch (RuntimeException e) {
             return ApplicationResponse.ofError(e.toString());
         } finally {
@@ -205,12 +205,11 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
         }
     }
 
-    private static ApplicationResponse await(CompletableFuture<Message> future) throws InterruptedException {
+    private static Optional<ApplicationResponse> await(CompletableFuture<Message> future) throws InterruptedException {
         try {
-            Message reply = future.get();
-            return ApplicationResponse.of((reply == null ? Message.EMPTY : reply).getContent().toByteArray());
+            return Optional.ofNullable(future.get()).map(reply -> ApplicationResponse.of(reply.getContent().toByteArray()));
         } catch (ExecutionException e) {
-            return ApplicationResponse.ofError(String.valueOf(e.getCause()));
+            return Optional.of(ApplicationResponse.ofError(String.valueOf(e.getCause())));
         }
     }
 
