@@ -44,6 +44,12 @@ public interface Workload {
      */
     Client open(SessionFactory stores, int node);
 
+    /**
+     * Loads a client library before the main phase, whose first calls would otherwise time out. Must not change any
+     * data. Does nothing by default.
+     */
+    default void warmUp(SessionFactory stores) {}
+
     /** Returns the default rate in operations per second, or 0 for no limit. */
     default double defaultRate() {
         return 400;

@@ -1,8 +1,6 @@
 package io.schism.core;
-import java.util.stream.Collectors;
-import io.schism.results.RunVerdict;
-import io.schism.api.application.Application;
 
+import io.schism.api.application.Application;
 import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Killable;
@@ -30,6 +28,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.spi.report.ConsoleSummary;
 import io.schism.workloads.SessionWorkload;
 import java.nio.file.Path;
@@ -41,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Configures and runs one test of a built-in system, a {@link ProcessCluster}, any other {@link Database}, or a
@@ -209,6 +209,12 @@ public final class ClusterTest {
         return this;
     }
 
+    /** Sets how long a client waits for a response. The default is 1 s for most systems and workloads. */
+    public ClusterTest callTimeout(Duration timeout) {
+        options.callTimeout(timeout);
+        return this;
+    }
+
     /** Sets the total rate of all clients in operations per second; 0 means no limit. */
     public ClusterTest rate(double perSecond) {
         options.rate(perSecond);
@@ -341,13 +347,16 @@ public final class ClusterTest {
      * report.
      */
     public static String explanation(Outcome outcome) {
-        String summary = ConsoleSummary.ofFailure(outcome.record(), outcome.directory().toAbsolutePath().toString());
+        String summary = ConsoleSummary.ofFailure(
+                outcome.record(), outcome.directory().toAbsolutePath().toString());
         RunVerdict verdict = outcome.verdict();
         if (verdict.accepted().isEmpty()) {
             return summary;
         }
         return verdict.verdict().name() + "  " + verdict.reason() + "\n"
-                + verdict.accepted().stream().map(decision -> decision.describe() + "\n").collect(Collectors.joining())
+                + verdict.accepted().stream()
+                        .map(decision -> decision.describe() + "\n")
+                        .collect(Collectors.joining())
                 + "\nWith the library's failures, the run is:\n" + summary;
     }
 }

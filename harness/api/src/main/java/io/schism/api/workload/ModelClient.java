@@ -80,6 +80,18 @@ final class ModelClient<C> implements Client {
         }
     }
 
+    /** Opens the client and sends a read, if there is one. Each step may take the whole timeout. */
+    void warmUp(Optional<Operation> read) {
+        try {
+            connect().opened.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            read.ifPresent(this::invoke);
+        } catch (ExecutionException | TimeoutException e) {
+            // The run records this error if it persists.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     private Outcome call(Connection current, C client, Operation invocation) throws InterruptedException {
         ModelOperation<C, ?, ?> operation = model.find(invocation.f()).orElseThrow();
         try {

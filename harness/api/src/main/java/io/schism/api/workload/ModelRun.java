@@ -4,6 +4,7 @@ import io.schism.api.system.ClientContext;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.GeneratedCall;
+import io.schism.checkers.history.Operation;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.FinalReads;
@@ -12,6 +13,7 @@ import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.SessionFactory;
+import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
@@ -128,12 +130,21 @@ record ModelRun<C, S>(ClientSource<C> clients, FunctionalModel<C, S> model, bool
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        // The reason why nothing succeeded is more useful than that nothing was checked, so it comes first.
-        return List.of(new OperationSuccess(operationNames()), Linearizable.of(model), finalReads());
+        return List.of(Linearizable.of(model), new OperationSuccess(operationNames()), finalReads());
     }
 
     @Override
-    public Client open(SessionFactory sessions, int node) {
+    public void warmUp(SessionFactory sessions) {
+        Optional<Operation> read = operations(true).stream()
+                .findFirst()
+                .map(operation -> Context.of(1, 0).invocation(0, operation.generate(new SplittableRandom(0))));
+        try (ModelClient<C> client = open(sessions, 0)) {
+            client.warmUp(read);
+        }
+    }
+
+    @Override
+    public ModelClient<C> open(SessionFactory sessions, int node) {
         // A node can have another address when its client is replaced.
         Supplier<ClientContext> context =
                 () -> sessions.context(node, ClientContext.class).orElseThrow();

@@ -226,6 +226,18 @@ class ModelWorkloadTest {
     }
 
     @Test
+    void warmsUpWithAReadOnly() {
+        List<String> sent = new ArrayList<>();
+        var workload = ModelWorkload.of("warm", 0, node -> sent)
+                .write("poke", (client, key) -> client.add("poke"), state -> state)
+                .read("peek", (client, key) -> client.add("peek"), state -> true);
+
+        workload.withKeyPrefix("").warmUp(new WithoutSessions(1, Duration.ofMinutes(1)));
+
+        assertThat(sent).containsExactly("peek");
+    }
+
+    @Test
     void rejectsAmbiguousNames() {
         assertThatThrownBy(() -> ModelWorkload.of("register", 0, node -> "client"))
                 .hasMessageContaining("is built in");

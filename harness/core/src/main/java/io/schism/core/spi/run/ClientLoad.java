@@ -1,5 +1,4 @@
 package io.schism.core.spi.run;
-import io.schism.workloads.StatefulWorkload;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.event.RunEvent.OperationRecorded;
@@ -21,6 +20,7 @@ import io.schism.core.spi.recording.RunRecording;
 import io.schism.core.spi.run.RunProgress.Phase;
 import io.schism.results.spec.TestKey;
 import io.schism.workloads.FinalPhase;
+import io.schism.workloads.StatefulWorkload;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.SessionFactory;
@@ -54,7 +54,7 @@ final class ClientLoad {
         this.run = run;
         this.configuration = run.configuration();
         Workload selected = configuration.selectedWorkload();
-this.workload = selected instanceof StatefulWorkload stateful ? stateful.newRun() : selected;
+        this.workload = selected instanceof StatefulWorkload stateful ? stateful.newRun() : selected;
         this.options = RunFacts.workload(configuration, run.system());
         this.finalPhase = new FinalPhaseFeed(workload.finalPhase(options));
         // Fail early if the workload rejects these options.
@@ -81,6 +81,7 @@ this.workload = selected instanceof StatefulWorkload stateful ? stateful.newRun(
             options = RunFacts.workload(configuration, run.system());
             finalPhase = new FinalPhaseFeed(workload.finalPhase(options));
         }
+        workload.warmUp(sessions(environment, PROBE_TIMEOUT));
         workload.untested(options).ifPresent(run.events()::note);
         run.events().subscribeRequired(OperationRecorded.class, event -> finalPhase.onOperation(event.operation()));
     }
