@@ -1,6 +1,7 @@
 package io.schism.checkers.spi.liveness;
 
 import io.schism.checkers.history.ErrorKind;
+import io.schism.checkers.history.GeneratedCall;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
 import io.schism.checkers.stats.UnexpectedErrors;
@@ -92,7 +93,7 @@ public record Attempt(Operation invocation, @Nullable Operation completion, long
     }
 
     public boolean blocking() {
-        return BLOCKING.contains(invocation.f());
+        return BLOCKING.contains(invocation.f()) && !GeneratedCall.isValueOf(invocation);
     }
 
     /**

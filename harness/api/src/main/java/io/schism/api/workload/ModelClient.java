@@ -9,6 +9,7 @@ import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +34,8 @@ final class ModelClient<C> implements Client {
 
     /** After this many operations have waited in vain, the client is opened anew. */
     private static final int MAX_OPEN_WAITS = 10;
+
+    private static final int MAX_CAUSES = 20;
 
     private final FunctionalModel<C, ?> model;
     private final Callable<Opened<C>> opener;
@@ -129,7 +132,7 @@ final class ModelClient<C> implements Client {
 
     private Outcome classify(Operation invocation, Throwable thrown) {
         Optional<Object> response = model.asResponse(thrown);
-        if (response.isPresent()) {
+        if (response.isPresent() && !mayHaveLostResponse(thrown)) {
             return Outcome.ok(response.get());
         } else if (thrown instanceof NotAppliedException refusal) {
             String error = "not applied: " + refusal.getMessage();
@@ -141,6 +144,22 @@ final class ModelClient<C> implements Client {
                 invocation,
                 thrown instanceof TimeoutException ? ErrorKind.TIMEOUT : ErrorKind.UNCLASSIFIED,
                 thrown.toString());
+    }
+
+    /** Returns whether an error stems from a timeout or a broken connection, whatever class wraps it. */
+    private static boolean mayHaveLostResponse(Throwable thrown) {
+        Throwable cause = thrown;
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+            if (cause instanceof TimeoutException
+                    || cause instanceof IOException
+                    || cause instanceof InterruptedException
+                    || (cause instanceof StoreException store
+                            && store.kind().errorKind().unserved())) {
+                return true;
+            }
+            cause = cause.getCause();
+        }
+        return false;
     }
 
     /** Replaces the client even after a read, because it could take a late response for that of its next request. */

@@ -180,7 +180,8 @@ public final class ModelWorkload<C, S> {
 
     /**
      * Treats exceptions of exactly this class as responses: the client must throw one if and only if the model does, and
-     * the state then stays the same. The client must not use this class for timeouts or lost connections.
+     * the state then stays the same. The client must not use this class for timeouts or lost connections,
+     * unless the cause of the exception shows them.
      */
     public ModelWorkload<C, S> expecting(Class<? extends RuntimeException> error) {
         return new ModelWorkload<>(clients, model.expecting(error), independentKeys);

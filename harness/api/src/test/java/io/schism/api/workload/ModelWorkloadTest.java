@@ -238,6 +238,19 @@ class ModelWorkloadTest {
     }
 
     @Test
+    void lostConnectionIsNeverAnExpectedError() {
+        var workload = constant(0)
+                .write("lost", (client, key) -> failure(new IllegalStateException(new IOException())), state -> state)
+                .write("denied", (client, key) -> failure(new IllegalStateException()), state -> state)
+                .expecting(IllegalStateException.class);
+
+        assertThat(run(workload, 30, Duration.ofMinutes(1)))
+                .extracting(call -> call.f() + " " + call.type())
+                .contains("lost INFO", "denied OK")
+                .doesNotContain("lost OK");
+    }
+
+    @Test
     void rejectsAmbiguousNames() {
         assertThatThrownBy(() -> ModelWorkload.of("register", 0, node -> "client"))
                 .hasMessageContaining("is built in");
