@@ -41,10 +41,6 @@ abstract class ForwardingStateMachine implements StateMachine, StateMachine.Even
         return delegate().followerEvent();
     }
 
-    @Override
-    public void close() throws IOException {
-        delegate().close();
-    }
 
     @Override
     public String toString() {

@@ -47,6 +47,7 @@ final class RecordingProbe implements StateMachineProbe {
     private final Map<Long, Integer> failedReads = new ConcurrentHashMap<>();
     private volatile TermIndex delivered = TermIndex.valueOf(0, -1);
     private volatile long snapshotIndex;
+    private volatile boolean closed;
 
     /** Whether Ratis has delivered entries out of order, which a state machine may reject. */
     private volatile boolean misdelivered;
@@ -108,6 +109,7 @@ final class RecordingProbe implements StateMachineProbe {
 
     @Override
     public void restored(TermIndex last) {
+        misdelivered = false;
         delivered = last;
         snapshotIndex = last.getIndex();
         recorder.restored(last.getIndex());
@@ -191,7 +193,7 @@ final class RecordingProbe implements StateMachineProbe {
                 violated("state-machine-data", "DataApi.read returned other data than was written for an entry, and Ratis sends it"
                         + " to followers; keep the data unchanged while its entry is in the log");
             }
-        } else if (!isExternal(failure) && failedReads.merge(entry.getIndex(), 1, Integer::sum) >= MAX_FAILED_READS) {
+        } else if (!closed && failedReads.merge(entry.getIndex(), 1, Integer::sum) >= MAX_FAILED_READS) {
             violated("state-machine-data", "DataApi.read keeps failing for an entry (" + describe(failure)
                     + "), so a follower cannot catch up; keep the data while its entry is in the log");
         }
@@ -204,18 +206,17 @@ final class RecordingProbe implements StateMachineProbe {
 
     @Override
     public boolean failed(String method, Throwable failure) {
-        if (misdelivered || isExternal(failure)) {
+        if (misdelivered || closed || failure instanceof OutOfMemoryError) {
             return false;
         }
         violated("stopped-server", method + " failed with " + describe(failure) + ", which stops the Ratis server; the node's log has the stack trace");
-        return true;
+        // The checker excuses an injected error, from which the node recovers by a restart.
+        return causes(failure).noneMatch(cause -> DISK_ERROR.matcher(String.valueOf(cause.getMessage())).find());
     }
 
-    /** Returns whether a disk fault or the shutdown of the server caused a failure. */
-    private static boolean isExternal(Throwable failure) {
-        return causes(failure).anyMatch(cause -> cause instanceof InterruptedException
-                || cause instanceof ClosedByInterruptException
-                || DISK_ERROR.matcher(String.valueOf(cause.getMessage())).find());
+    @Override
+    public void closing() {
+        closed = true;
     }
 
     private static String describe(Throwable failure) {

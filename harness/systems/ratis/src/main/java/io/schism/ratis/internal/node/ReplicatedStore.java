@@ -140,8 +140,11 @@ class ReplicatedStore extends BaseStateMachine {
      */
     @Override
     public synchronized void pause() {
-        getLifeCycle().transition(LifeCycle.State.PAUSING);
-        getLifeCycle().transition(LifeCycle.State.PAUSED);
+        // Another snapshot can arrive before the first has been loaded.
+        if (getLifeCycleState() != LifeCycle.State.PAUSED) {
+            getLifeCycle().transition(LifeCycle.State.PAUSING);
+            getLifeCycle().transition(LifeCycle.State.PAUSED);
+        }
     }
 
     @Override
@@ -173,13 +176,13 @@ class ReplicatedStore extends BaseStateMachine {
     }
 
     /**
-     * Takes a snapshot. Runs on the apply thread, so the state is consistent with the
+     * Takes a snapshot, unless one is being installed. Runs on the apply thread, so the state is consistent with the
      * last applied index.
      */
     @Override
     public synchronized long takeSnapshot() throws IOException {
         TermIndex last = getLastAppliedTermIndex();
-        if (last == null || last.getIndex() < 0 ) {
+        if (last == null || last.getIndex() < 0 || getLifeCycleState() == LifeCycle.State.PAUSED ) {
             return -1;
         }
         save(last);

@@ -69,10 +69,13 @@ interface StateMachineProbe {
     /** Called when the state machine has read the data of an entry, or has failed to. */
     default void readData(LogEntryProto entry, @Nullable ByteString data, @Nullable Throwable failure) {}
 
+    /** Called before the state machine is closed. Ratis closes its log later, so further calls may fail. */
+    default void closing() {}
+
     /** Called when the state machine breaks a rule of Ratis. */
     default void violated(String rule, String message) {}
 
-    /** Called when a method fails in a way that stops the server. Returns whether that was reported to the harness. */
+    /** Called when a method fails in a way that stops the server. Returns whether the node should stay up to report it. */
     default boolean failed(String method, Throwable failure) {
         return false;
     }

@@ -46,7 +46,7 @@ import io.schism.ratis.internal.store.Request;
 
 /**
  * What the Ratis server of every node runs. It passes each call to an application's unmodified state machine, shows it to a
- * {@link StateMachineProbe}, and works around the known bugs of Ratis. Thread-safe.
+ * {@link StateMachineProbe}, and works around known bugs in Ratis' storage. It adds no locking, which would hide the application's races. Thread-safe.
  */
 final class StateMachineWrapper extends ForwardingStateMachine {
     /**
@@ -169,7 +169,7 @@ final class StateMachineWrapper extends ForwardingStateMachine {
     private <T, E extends Exception> T call(String method, CheckedSupplier<T, E> body) throws E {
         try {
             return body.get();
-        } catch (Exception | AssertionError e) {
+        } catch (Exception | Error e) {
             if (installations.get() <= 1) {
                 probe.failed(method, e);
             }
@@ -204,9 +204,9 @@ final class StateMachineWrapper extends ForwardingStateMachine {
         probe.restored(last);
     }
 
-    /** Called before an installation. Waits for a snapshot that is being written, because Ratis replaces its directory. */
+    
     @Override
-    public synchronized void pause() {
+    public void pause() {
         if (options.log().guardedInstall()) {
             try {
                 guard.beforeInstall(division().getRaftStorage().getStorageDir(), division().getRaftLog());
@@ -215,14 +215,12 @@ final class StateMachineWrapper extends ForwardingStateMachine {
             }
         }
         boolean first = installations.incrementAndGet() == 1;
-        // Another snapshot can arrive before the first has been loaded.
-        if (delegate.getLifeCycleState() != LifeCycle.State.PAUSED) {
+        
             probe.restoring();
             run("pause", delegate::pause);
             if (first && delegate.getLifeCycleState() != LifeCycle.State.PAUSED) {
                 probe.violated("not-paused", "the life cycle state is " + delegate.getLifeCycleState()
                         + " after pause(), but Ratis requires PAUSED; make that transition in pause()");
-            }
         }
     }
 
@@ -245,18 +243,16 @@ final class StateMachineWrapper extends ForwardingStateMachine {
         NodeLog.repeat(() -> "successfully install the entire snapshot-" + deliveredIndex);
     }
 
-    /** Takes a snapshot, unless one is being installed. */
+    
     @Override
-    public synchronized long takeSnapshot() throws IOException {
-        if (delegate.getLifeCycleState() == LifeCycle.State.PAUSED) {
-            return RaftLog.INVALID_LOG_INDEX;
-        }
+    public long takeSnapshot() throws IOException {
+        
         probe.snapshotting();
         try {
             long index = delegate.takeSnapshot();
             probe.tookSnapshot(index);
             return index;
-        } catch (RuntimeException | AssertionError e) {
+        } catch (RuntimeException | Error e) {
             // Ratis survives an IOException.
             probe.failed("takeSnapshot", e);
             throw e;
@@ -351,6 +347,12 @@ final class StateMachineWrapper extends ForwardingStateMachine {
     @Override
     public CompletableFuture<Message> queryStale(Message request, long minIndex) {
         return query(request, query -> delegate.queryStale(query, minIndex));
+    }
+
+    @Override
+    public void close() throws IOException {
+        probe.closing();
+        delegate.close();
     }
 
     @Override
