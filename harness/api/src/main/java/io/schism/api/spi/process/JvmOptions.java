@@ -1,5 +1,7 @@
 package io.schism.api.spi.process;
 
+import java.lang.management.ManagementFactory;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,13 @@ public final class JvmOptions {
     private static final List<String> VARIABLES = List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
     private JvmOptions() {}
+
+    /** Returns this JVM's {@code --add-opens} and {@code --add-exports}, which a user's classes also need on the nodes. */
+    public static List<String> moduleOptions() {
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.startsWith("--add-opens=") || option.startsWith("--add-exports="))
+                .toList();
+    }
 
     /**
      * Removes the environment variables from which a JVM takes options, such as {@code JAVA_TOOL_OPTIONS}. A child JVM

@@ -108,6 +108,7 @@ final class RatisSystem
     private final RatisBuild build;
     private final Optional<Application<?>> application;
     private final Map<String, String> properties;
+    private final ArgumentFile argumentFile = new ArgumentFile();
     private final Set<Node> joining = ConcurrentHashMap.newKeySet();
     private final Map<Environment, OperatorClient<PinnedChannel>> operators = new ConcurrentHashMap<>();
 
@@ -186,9 +187,14 @@ final class RatisSystem
     @Override
     public LaunchSpec launch(NodeConfig site, List<NodeConfig> all) {
         List<String> command = javaCommand();
-        command.addAll(options(site, all, application.map(ApplicationCodec::encode)).arguments());
+        NodeOptions options = options(site, all, application.map(ApplicationCodec::encode));
         // Pass the class path in the environment; it would make the command line too long for the process table.
-        return new LaunchSpec(command, Map.of("CLASSPATH", build.classPath()));
+        Map<String, String> environment = Map.of("CLASSPATH", build.classPath());
+        if (application.isPresent()) {
+            return argumentFile.launch(command, options, environment);
+        }
+        command.addAll(options.arguments());
+        return new LaunchSpec(command, environment);
     }
 
     NodeOptions options(NodeConfig site, List<NodeConfig> all, Optional<String> encodedApplication) {
@@ -218,7 +224,10 @@ final class RatisSystem
 
     private List<String> javaCommand() {
         List<String> command = new ArrayList<>(JVM);
-        command.addAll(application.isPresent() ? APPLICATION_MEMORY : List.of());
+        if (application.isPresent()) {
+            command.addAll(APPLICATION_MEMORY);
+            command.addAll(JvmOptions.moduleOptions());
+        }
         command.addAll(build.classDataOptions());
         command.add(RatisNode.class.getName());
         return command;

@@ -1,5 +1,8 @@
 package io.schism.ratis.internal.node;
 
+import java.nio.file.Files;
+import java.io.IOException;
+
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.net.URLDecoder;
@@ -67,6 +70,9 @@ public record NodeOptions(
      * format is that of {@code KeyValueStore.save}.
      */
     public static final String RESTORE_FILE = "restored.db";
+
+    /** Starts an argument that names a file with further arguments, one per line. */
+    public static final String INCLUDE = "include=";
 
     public NodeOptions {
         peers = Map.copyOf(peers);
@@ -168,6 +174,15 @@ public record NodeOptions(
         new TreeMap<>(properties).forEach((key, value) -> arguments.add("property." + key + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8)));
         application.ifPresent(encoded -> arguments.add("application=" + encoded));
         return arguments;
+    }
+
+    /** Like {@link #parse}, for arguments that may {@linkplain #INCLUDE include} files. */
+    static NodeOptions read(List<String> arguments) throws IOException {
+        List<String> all = new ArrayList<>();
+        for (String argument : arguments) {
+            all.addAll(argument.startsWith(INCLUDE) ? Files.readAllLines(Path.of(argument.substring(INCLUDE.length()))) : List.of(argument));
+        }
+        return parse(all);
     }
 
     /** Parses the output of {@link #arguments()}. */

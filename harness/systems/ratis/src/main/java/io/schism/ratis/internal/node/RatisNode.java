@@ -44,7 +44,7 @@ public final class RatisNode implements Closeable {
         Thread.currentThread().setUncaughtExceptionHandler(RatisNode::exit);
         NodeLog.install();
         NodeOptions options =
-                NodeOptions.parse(arguments.length == 1 ? awaitArguments(Path.of(arguments[0])) : List.of(arguments));
+                NodeOptions.read(arguments.length == 1 ? awaitArguments(Path.of(arguments[0])) : List.of(arguments));
         if (options.proxyPort().isPresent()) {
             NameResolverRegistry.getDefaultRegistry()
                     .register(ProxyTunnelResolverProvider.create(

@@ -1,0 +1,36 @@
+package io.schism.ratis.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.nio.file.Files;
+import java.util.Map;
+import io.schism.api.environment.LaunchSpec;
+import io.schism.api.environment.EnvironmentException;
+import org.jspecify.annotations.Nullable;
+import java.nio.file.Path;
+import java.io.IOException;
+import io.schism.ratis.internal.node.NodeOptions;
+
+/** Keeps the arguments that may be long or secret off the command lines of a cluster's nodes. Thread-safe. */
+final class ArgumentFile {
+    private @Nullable Path file;
+
+    /** Returns the launch of a node whose application and properties are in a file. They must be the same for all nodes. */
+    synchronized LaunchSpec launch(List<String> java, NodeOptions options, Map<String, String> environment) {
+        List<String> command = new ArrayList<>(java);
+        List<String> hidden = new ArrayList<>();
+        for (String argument : options.arguments()) {
+            (argument.startsWith("application=") || argument.startsWith("property.") ? hidden : command).add(argument);
+        }
+        try {
+            if (file == null) {
+                file = Files.write(Files.createTempFile("schism-ratis", ".arguments").toAbsolutePath(), hidden);
+                file.toFile().deleteOnExit();
+            }
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot write a temporary file (" + e + "); check java.io.tmpdir", e);
+        }
+        command.add(NodeOptions.INCLUDE + file);
+        return new LaunchSpec(command, environment, List.of(file));
+    }
+}
