@@ -1,4 +1,6 @@
 package io.schism.api.spi.application;
+
+import java.util.Map;
 import java.util.Optional;
 import io.schism.api.bugs.KnownBugs;
 import java.util.List;
@@ -14,6 +16,15 @@ public interface ApplicationProvider extends DatabaseProvider, SystemWorkloads, 
 
     /** Returns the application. */
     Application<?> application();
+
+    /**
+     * Describes how the nodes differ from a server that has only the application's settings. Runs show these notes.
+     *
+     * @param settings the {@code --set} values
+     */
+    default List<String> deviations(Map<String, String> settings, boolean lockStep) {
+        return List.of();
+    }
 
     @Override
     default String name() {

@@ -1,5 +1,7 @@
 package io.schism.core.spi.run;
 
+import io.schism.api.spi.application.ApplicationProvider;
+
 import io.schism.api.event.RunEvent;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -116,6 +118,9 @@ final class RunConclusion {
 
     private void collectNotes(CheckResult result) {
         notes.addAll(run.problems().notes());
+        if (run.configuration().system() instanceof ApplicationProvider provider) {
+            notes.addAll(provider.deviations(run.configuration().settings(), false));
+        }
         Statistics.untested(result).ifPresent(notes::add);
         recorder.problem().ifPresent(notes::add);
         run.events().describeSlowdown().ifPresent(notes::add);

@@ -1,5 +1,8 @@
 package io.schism.ratis.internal;
 
+import java.util.stream.Stream;
+import java.util.ArrayList;
+
 import org.apache.ratis.util.SizeInBytes;
 import java.util.HashMap;
 import java.util.TreeMap;
@@ -20,7 +23,7 @@ import java.util.Map;
 
 /**
  * Applies the properties of a user's application to a cluster. Those that Schism must know become the defaults of its own
- * settings, a few are {@linkplain #replaced replaced}, and the rest reach the servers unchanged. Immutable.
+ * settings, a few are {@linkplain #deviations replaced}, and the rest reach the servers unchanged. Immutable.
  */
 final class ApplicationSettings {
     /** The transport and the files belong to the environment, and a test needs snapshots and purges within seconds. */
@@ -105,9 +108,31 @@ final class ApplicationSettings {
         }
     }
 
-    /** Returns the keys of the application whose values Schism chooses. */
-    List<String> replaced() {
-        return replaced;
+    /** Describes what differs from the application's properties and, for the other keys, from Ratis' defaults. */
+    List<String> deviations(Settings settings) {
+        List<String> notes = new ArrayList<>();
+        notes.add("Schism chose the ports, directories, log segments, purges and a snapshot threshold of "
+                + settings.get(RatisSettings.SNAPSHOT_THRESHOLD) + ", and the timeouts and cache sizes that the application does not set"
+                + (lockStep ? "; entries are limited to 1 MiB" : "")
+                + (replaced.isEmpty() ? "" : "; it ignored " + String.join(", ", replaced)));
+        List<String> workarounds = Stream.of(
+                        Map.entry(RatisSettings.APPEND.name(), "composed"),
+                        Map.entry(RatisSettings.BOOTSTRAP.name(), "per-node"),
+                        Map.entry(RatisSettings.SNAPSHOT_INSTALL.name(), "plain"))
+                .filter(usual -> !usual.getValue().equals(settings.all().get(usual.getKey())))
+                .map(Object::toString)
+                .toList();
+        if (!workarounds.isEmpty()) {
+            notes.add("The nodes avoid known bugs of Ratis that your servers may have; for Ratis' own behavior, set " + String.join(", ", workarounds));
+        }
+        if (fetchesSnapshots(properties(settings))) {
+            notes.add("The log is never purged, because the application would fetch snapshots from a server of its own");
+        }
+        return notes;
+    }
+
+    private static boolean fetchesSnapshots(Map<String, String> properties) {
+        return "false".equalsIgnoreCase(properties.get(RaftServerConfigKeys.Log.Appender.INSTALL_SNAPSHOT_ENABLED_KEY));
     }
 
     /** Returns what {@code --set} accepts. */
@@ -133,8 +158,7 @@ final class ApplicationSettings {
 
         limit = parse(limitKey, Objects.requireNonNull(properties.get(limitKey)), SizeInBytes::valueOf).getSize();
         properties.putIfAbsent(RaftServerConfigKeys.Log.WRITE_BUFFER_SIZE_KEY, Long.toString(limit + ENTRY_FRAME_BYTES));
-        if ("false".equalsIgnoreCase(properties.get(RaftServerConfigKeys.Log.Appender.INSTALL_SNAPSHOT_ENABLED_KEY))) {
-            // The state machine would fetch snapshots from a server of its own, so followers need the whole log.
+        if (fetchesSnapshots(properties)) {
             properties.putIfAbsent(RaftServerConfigKeys.Log.PURGE_GAP_KEY, Integer.toString(Integer.MAX_VALUE));
         }
         return properties;

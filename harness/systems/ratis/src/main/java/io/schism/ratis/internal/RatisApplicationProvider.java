@@ -26,7 +26,7 @@ import java.util.Map;
 final class RatisApplicationProvider implements ApplicationProvider, TestDefaults, Binaries, LogFormat, LockStep {
     private final RatisProvider library = new RatisProvider();
     private final Map<Optional<String>, RatisBuild> builds = new ConcurrentHashMap<>();
-    private final AtomicBoolean announced = new AtomicBoolean();
+    
     private final Application<?> application;
 
     RatisApplicationProvider(Application<?> application) {
@@ -58,15 +58,19 @@ final class RatisApplicationProvider implements ApplicationProvider, TestDefault
 
     private RatisSystem system(SystemOptions options, boolean lockStep) {
         ApplicationSettings own = new ApplicationSettings(application.settings(), lockStep);
-        if (!own.replaced().isEmpty() && !announced.getAndSet(true)) {
-            options.progress().accept("Schism chooses the ports, directories and snapshot frequency, and ignores " + String.join(", ", own.replaced()));
-        }
+        
         Settings settings = own.settings(options.settings());
         return new RatisSystem(settings, build(options.program(), options.progress()), Optional.of(application), own.properties(settings));
     }
 
     private RatisBuild build(Optional<String> program, Consumer<String> progress) {
         return builds.computeIfAbsent(program, first -> RatisBuild.select(application.classLoader(), program, progress));
+    }
+
+    @Override
+    public List<String> deviations(Map<String, String> settings, boolean lockStep) {
+        ApplicationSettings own = new ApplicationSettings(application.settings(), lockStep);
+        return own.deviations(own.settings(settings));
     }
 
     @Override

@@ -32,9 +32,12 @@ class ApplicationSettingsTest {
                 "raft.server.log.appender.buffer.byte-limit", "16MB",
                 "bank.audit.dir", "audit"), false);
 
-        assertThat(own.replaced()).containsExactly("raft.grpc.server.port", "raft.server.snapshot.auto.trigger.threshold", "raft.server.storage.dir");
+        String[] managed = {"raft.grpc.server.port", "raft.server.snapshot.auto.trigger.threshold", "raft.server.storage.dir"};
+        assertThat(own.deviations(own.settings(Map.of("append", "composed")))).satisfiesExactly(
+                note -> assertThat(note).endsWith("it ignored " + String.join(", ", managed)),
+                note -> assertThat(note).endsWith("set bootstrap=per-node, snapshot-install=plain"));
         assertThat(own.properties(own.settings(Map.of())))
-                .doesNotContainKeys(own.replaced().toArray(String[]::new))
+                .doesNotContainKeys(managed)
                 .containsEntry("bank.audit.dir", "audit")
                 .containsEntry("raft.server.log.appender.buffer.byte-limit", "16777216")
                 .containsEntry("raft.server.log.write.buffer.size", "16777280");

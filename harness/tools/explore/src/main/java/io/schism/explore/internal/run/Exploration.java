@@ -244,6 +244,8 @@ options.focus().requireSupport(pool.servers(variants.usual()));
 
     private RunOutcome conclude(LockStepRun run, FailureSearch failures, Optional<String> problem) throws IOException {
         List<String> notes = new ArrayList<>(List.of(ScheduleReplay.TIME_NOTE));
+        notes.addAll(target.deviations());
+        target.deviations().forEach(progress::log);
         Optional<Investigation> found = failures.found();
         if (found.isPresent()) {
             problem.ifPresent(reason -> notes.add("the failure was not examined to the end: " + reason));

@@ -33,6 +33,11 @@ public record LockStepTarget(
         return (LockStep) system;
     }
 
+    /** See {@link ApplicationProvider#deviations}. */
+    List<String> deviations() {
+        return system instanceof ApplicationProvider provider ? provider.deviations(settings, true) : List.of();
+    }
+
     /** Returns the user's application, if that is what the system runs. */
     public Optional<Application<?>> application() {
         return system instanceof ApplicationProvider provider ? Optional.of(provider.application()) : Optional.empty();
