@@ -34,7 +34,7 @@ public record JraftLibrary<S extends StateMachine>(
     private static final Pattern MACHINERY = Pattern.compile(
             "com\\.alipay\\.sofa\\.jraft\\.([A-Z]|(closure|conf|core|option|rpc|storage|util\\.(concurrent|timer))\\.)"
                     + "|(com\\.alipay\\.remoting|com\\.lmax\\.disruptor)\\."
-                    + "|io\\.schism\\.sofajraft\\.internal\\.(CheckedIterator|Proposal|Standalone)");
+                    + "|io\\.schism\\.sofajraft\\.internal\\.(CheckedIterator|JraftSnapshots|Proposal|Standalone)");
 
     @Override
     public String name() {

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class StandaloneIterator implements Iterator {
     private final Deque<LogEntry> remaining = new ArrayDeque<>();
     private final Map<Long, Proposal> proposals;
-    private final StandaloneSnapshots snapshots;
+    private final JraftSnapshots snapshots;
     private long index;
 
-    StandaloneIterator(List<CommittedEntry> commands, Map<Long, Proposal> proposals, StandaloneSnapshots snapshots) {
+    StandaloneIterator(List<CommittedEntry> commands, Map<Long, Proposal> proposals, JraftSnapshots snapshots) {
         this.proposals = proposals;
         this.snapshots = snapshots;
         index = commands.get(0).index();

@@ -37,7 +37,7 @@ final class StandaloneJraft<S extends StateMachine> implements StandaloneReplica
     private final S stateMachine;
     private final PeerId self;
     private final NodeOptions options;
-    private final StandaloneSnapshots snapshots;
+    private final JraftSnapshots snapshots;
 
     /** The first failure. It is kept because the state machine may catch it, or cause it on another thread. */
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
@@ -60,7 +60,7 @@ final class StandaloneJraft<S extends StateMachine> implements StandaloneReplica
                 .map(SteppedRpc::peer)
                 .toList()));
         stateMachine = application.create(directory);
-        snapshots = new StandaloneSnapshots(stateMachine, options, this::fail);
+        snapshots = new JraftSnapshots(stateMachine, options, this::fail);
     }
 
     static <S extends StateMachine> StandaloneJraft<S> open(

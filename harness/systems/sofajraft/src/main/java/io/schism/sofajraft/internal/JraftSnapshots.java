@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * The snapshots of a {@link StandaloneJraft}, with SOFAJRaft's own writer, reader and directory layout, but without its
  * threads and fsyncs. Not thread-safe, except that the state machine may finish saving on any thread.
  */
-final class StandaloneSnapshots {
+final class JraftSnapshots {
     /** The parts of a {@link SnapshotCopy}: the files that a leader sends, and the names of those that it does not. */
     private static final String SENT = "sent";
 
@@ -50,7 +50,7 @@ final class StandaloneSnapshots {
     private CompletableFuture<Status> saved = CompletableFuture.completedFuture(Status.OK());
     private WeakReference<Closure> saveClosure = new WeakReference<>(null);
 
-    StandaloneSnapshots(StateMachine stateMachine, NodeOptions node, Consumer<? super ContractViolation> violations)
+    JraftSnapshots(StateMachine stateMachine, NodeOptions node, Consumer<? super ContractViolation> violations)
             throws IOException {
         this.stateMachine = stateMachine;
         this.root = Files.createDirectories(Path.of(node.getSnapshotUri()));
