@@ -1,4 +1,14 @@
 package io.schism.sofajraft.internal;
+import io.schism.api.environment.LaunchSpec;
+import java.nio.file.Path;
+import io.schism.api.environment.NodeConfig;
+import java.util.concurrent.ConcurrentHashMap;
+import java.io.IOException;
+import java.util.TreeMap;
+import io.schism.api.spi.process.JvmOptions;
+import io.schism.api.environment.EnvironmentException;
+import java.nio.file.Files;
+import java.util.ArrayList;
 
 import io.schism.api.application.Application;
 import io.schism.api.application.ApplicationCodec;
@@ -12,6 +22,7 @@ import java.util.stream.Stream;
 /** The system whose nodes run a user's application. */
 final class JraftApplicationCluster extends JraftCluster implements ApplicationProvider {
     private final Application<?> application;
+    private final Map<Map<String, String>, Path> filesBySettings = new ConcurrentHashMap<>();
 
     JraftApplicationCluster(Application<?> application) {
         this.application = application;
@@ -37,16 +48,47 @@ final class JraftApplicationCluster extends JraftCluster implements ApplicationP
         return JraftOptions.configured(application, settings);
     }
 
-    /** Opens the same packages as in this JVM, because serializers such as Hessian need that. */
+    @Override
+    public List<String> deviations(Map<String, String> settings, boolean lockStep) {
+        Map<String, String> defaults = new TreeMap<>(JraftOptions.FREQUENT_SNAPSHOTS);
+        if (lockStep) {
+            defaults = EmbeddedJraft.withDefaults(defaults);
+        }
+        defaults.keySet().removeAll(application.settings().keySet());
+        defaults.keySet().removeAll(settings.keySet());
+        List<String> notes = new ArrayList<>();
+        if (!defaults.isEmpty()) {
+            notes.add("These settings differ from SOFAJRaft's defaults: " + defaults + ". Override them with Application.set.");
+        }
+        notes.add("Only Application.verify() reports a snapshot that the state machine declines or never finishes.");
+        return notes;
+    }
+
     @Override
     List<String> jvmOptions() {
-        return Stream.concat(
-                        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                                .filter(option -> option.startsWith("--add-opens=")),
-                        Stream.of(
-                                "-Xmx512m",
-                                JraftNode.option(
-                                        JraftNode.APPLICATION, ApplicationCodec.encode(configured(this::setting)))))
-                .toList();
+        return Stream.concat(JvmOptions.moduleOptions().stream(),
+                Stream.of("-Xmx512m", JraftNode.option(JraftNode.APPLICATION, applicationFile().toString()))).toList();
+    }
+
+    @Override
+    public LaunchSpec launch(NodeConfig config, List<NodeConfig> all) {
+        LaunchSpec spec = super.launch(config, all);
+        return new LaunchSpec(spec.command(), spec.environment(), List.of(applicationFile()));
+    }
+
+    /** Returns a file with the encoded application, whose captured values may be secret, or too long for an argument. */
+    private Path applicationFile() {
+        Application<?> configured = configured(this::setting);
+        return filesBySettings.computeIfAbsent(configured.settings(), settings -> write(configured));
+    }
+
+    private static Path write(Application<?> configured) {
+        try {
+            Path file = Files.createTempFile("schism-sofajraft", ".application").toAbsolutePath();
+            file.toFile().deleteOnExit();
+            return Files.writeString(file, ApplicationCodec.encode(configured));
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot write a temporary file (" + e + "); check java.io.tmpdir", e);
+        }
     }
 }

@@ -1,4 +1,5 @@
 package io.schism.sofajraft.internal;
+import io.schism.api.application.ApplicationCodec;
 
 import com.alipay.sofa.jraft.StateMachine;
 import com.google.protobuf.MessageLite;
@@ -34,7 +35,7 @@ public record JraftLibrary<S extends StateMachine>(
     private static final Pattern MACHINERY = Pattern.compile(
             "com\\.alipay\\.sofa\\.jraft\\.([A-Z]|(closure|conf|core|option|rpc|storage|util\\.(concurrent|timer))\\.)"
                     + "|(com\\.alipay\\.remoting|com\\.lmax\\.disruptor)\\."
-                    + "|io\\.schism\\.sofajraft\\.internal\\.(CheckedIterator|JraftSnapshots|Proposal|Standalone)");
+                    + "|io\\.schism\\.sofajraft\\.internal\\.(Checked|JraftSnapshots|Proposal|Standalone)");
 
     @Override
     public String name() {
@@ -63,6 +64,7 @@ public record JraftLibrary<S extends StateMachine>(
         requireCurrentAsm();
         requireQueryHandler(application);
         var unused = JraftOptions.of(application.settings());
+        var unusedText = ApplicationCodec.encode(application); // fails here rather than at the start of a node
         return new JraftApplicationCluster(application);
     }
 

@@ -1,4 +1,5 @@
 package io.schism.sofajraft.internal;
+import java.nio.file.Files;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.JRaftUtils;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
 
 /** A node in real time. {@link JraftCluster} configures it with system properties, and {@link JraftLauncher} starts it. */
 public final class JraftNode {
-    /** The property with a user's encoded application. Without it, the node runs {@link JraftKeyValue}. */
+    /** The property with the file of a user's encoded application. Without it, the node runs {@link JraftKeyValue}. */
     static final String APPLICATION = "application";
 
     private static final String PREFIX = "schism.node.";
@@ -70,7 +71,7 @@ public final class JraftNode {
         if (property(APPLICATION).isEmpty()) {
             return JraftKeyValue.server(JraftNode::property, id, data);
         }
-        Application<?> application = ApplicationCodec.decode(property(APPLICATION), JraftNode.class.getClassLoader());
+        Application<?> application = ApplicationCodec.decode(Files.readString(Path.of(property(APPLICATION))), JraftNode.class.getClassLoader());
         return JraftServer.create(application, id, data, Optional.of(new EventJournal(data)));
     }
 

@@ -15,15 +15,18 @@ import java.util.function.UnaryOperator;
 
 /** Turns settings into SOFAJRaft's options. A setting is a property of {@link NodeOptions} or {@link RaftOptions}. */
 final class JraftOptions {
-    /** SOFAJRaft's defaults, except that no test would last until its hourly snapshot. */
-    private static final Map<String, String> CLUSTER_DEFAULTS =
-            Map.of("electionTimeoutMs", "1000", "readOnlyOptions", "ReadOnlySafe", "snapshotIntervalSecs", "3");
+    /** No test would last until SOFAJRaft's hourly snapshot. */
+    static final Map<String, String> FREQUENT_SNAPSHOTS = Map.of("snapshotIntervalSecs", "3");
+
+    /** Defaults of SOFAJRaft that every run can override. */
+    private static final Map<String, String> CLUSTER_DEFAULTS = Map.of("electionTimeoutMs", "1000", "readOnlyOptions", "ReadOnlySafe");
 
     private JraftOptions() {}
 
     /** Returns the settings of an application's cluster, which a run can override. */
     static Map<String, String> settingsOf(Application<?> application) {
         Map<String, String> settings = new TreeMap<>(CLUSTER_DEFAULTS);
+        settings.putAll(FREQUENT_SNAPSHOTS);
         settings.putAll(application.settings());
         return settings;
     }

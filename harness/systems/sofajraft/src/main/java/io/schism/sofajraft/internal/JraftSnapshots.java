@@ -74,7 +74,7 @@ final class JraftSnapshots {
             Save save = new Save(writer(applied), listener);
             saved = save.result;
             saveClosure = new WeakReference<>(save);
-            stateMachine.onSnapshotSave(save.writer, save);
+            stateMachine.onSnapshotSave(save.writer, new CheckedSave(save.writer, save, violations));
         }
     }
 
@@ -230,41 +230,20 @@ final class JraftSnapshots {
         }
 
         @Override
-        public synchronized void run(Status status) {
+        public void run(Status status) {
             try {
-                if (result.isDone()) {
-                    throw JraftRule.SNAPSHOT_CLOSURE_RUN_TWICE.violation("onSnapshotSave ran its closure twice");
+                if (status.isOk() && writer.isOk()) {
+                    writer.saveMeta(writer.meta);
+                    writer.sync();
+                    publish(writer.getSnapshotIndex());
                 }
-                finish(status);
                 listener.run(status);
-            } catch (ContractViolation violation) {
-                violations.accept(violation);
             } catch (IOException e) {
                 result.completeExceptionally(new UncheckedIOException(e));
             } finally {
                 result.complete(status);
                 Reference.reachabilityFence(this);
             }
-        }
-
-        /** Any error other than EIO only declines the snapshot, as {@code StateMachineAdapter} does by default. */
-        private void finish(Status status) throws IOException {
-            if (status.getCode() == RaftError.EIO.getNumber()) {
-                throw JraftRule.SNAPSHOT_SAVE_FAILED.violation("onSnapshotSave reported " + status);
-            }
-            if (!status.isOk() || !writer.isOk()) {
-                return;
-            }
-            for (String name : writer.listFiles()) {
-                Path file = Path.of(writer.getPath(), name).normalize();
-                if (!Files.isRegularFile(file) || !file.startsWith(temporary().normalize())) {
-                    throw JraftRule.SNAPSHOT_FILE_MISSING.violation(
-                            "onSnapshotSave added " + name + ", which is not a file under writer.getPath()");
-                }
-            }
-            writer.saveMeta(writer.meta);
-            writer.sync();
-            publish(writer.getSnapshotIndex());
         }
     }
 }

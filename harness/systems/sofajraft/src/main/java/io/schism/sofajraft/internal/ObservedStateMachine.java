@@ -66,7 +66,8 @@ final class ObservedStateMachine implements StateMachine {
                 },
                 this::report);
         call("onApply", () -> checked.applyTo(delegate));
-        // A state machine may collect the whole batch first, so an entry has certainly taken effect only now.
+        // A state machine may collect the whole batch first, but must have applied it by now: SOFAJRaft's reads and
+        // snapshots rely on that. Only the closures may run later.
         if (recorder.isPresent() && !checked.rolledBack()) {
             batch.forEach((index, proposal) -> applied(recorder.get(), index, proposal));
             recorder.get().betweenEntries();
@@ -86,7 +87,7 @@ final class ObservedStateMachine implements StateMachine {
         started();
         recorder.ifPresent(
                 present -> present.snapshotting(writer.getCurrentMeta().getLastIncludedIndex()));
-        call("onSnapshotSave", () -> delegate.onSnapshotSave(writer, done));
+        call("onSnapshotSave", () -> delegate.onSnapshotSave(writer, new CheckedSave(writer, done, this::report)));
     }
 
     @Override
@@ -97,7 +98,7 @@ final class ObservedStateMachine implements StateMachine {
                 report(JraftRule.SNAPSHOT_LOAD_FAILED.violation("onSnapshotLoad returned false"));
                 return false;
             }
-        } catch (RuntimeException | AssertionError e) {
+        } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
             report(JraftRule.SNAPSHOT_LOAD_FAILED.violation(threw("onSnapshotLoad", e)));
             return false;
         }
@@ -150,7 +151,7 @@ final class ObservedStateMachine implements StateMachine {
             callback.run();
         } catch (ContractViolation reported) {
             throw reported;
-        } catch (RuntimeException | AssertionError e) {
+        } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
             report(JraftRule.EXCEPTION.violation(threw(method, e)));
             throw e;
         }
