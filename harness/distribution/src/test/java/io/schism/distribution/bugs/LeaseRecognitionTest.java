@@ -192,6 +192,25 @@ class LeaseRecognitionTest extends RecognitionFixture {
         assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
     }
 
+    /** The lease is due between seconds 39 and 39.1. Process 3 is a client of the leader. */
+    @ParameterizedTest
+    @CsvSource({
+        "3, 38.7, 39.2,  38.5,  etcd-renewed-while-running-out",
+        "4, 38.7, 39.2,  38.5,  none",
+        "3, 39,   39.05, 38.5,  none",
+        "3, 37,   38.5,  38.5,  none",
+        "3, 38.7, 39.2,  39.05, none"
+    })
+    void confirmsARenewalOfAnExpiringLeaseWithoutAFaultOnlyIfTheLeaderWasSlow(
+            int process, double from, double to, double sent, String expected) {
+        grant("a", 30, 30.1, 9, 0);
+        leasedKey("a", 30.2, 42);
+        renew("a", sent, 40, 9, 0);
+        grant("other", from, to, 9, process);
+
+        assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
+    }
+
     /** Without its leadership check, a build revokes leases after any stall, such as one that overlaps a partition. */
     @ParameterizedTest
     @CsvSource({"disk, partition", "disk, pause", "clock, clock"})

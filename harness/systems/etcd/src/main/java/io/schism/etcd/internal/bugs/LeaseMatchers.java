@@ -25,6 +25,9 @@ final class LeaseMatchers {
     /** How long a leader may take to apply a committed entry while no fault holds it up, in nanoseconds. */
     private static final long APPLY_DELAY = TimeUnit.SECONDS.toNanos(2);
 
+    /** The time above which etcd itself reports a request as slow, in nanoseconds. */
+    private static final long SLOW_REQUEST = TimeUnit.MILLISECONDS.toNanos(100);
+
     /** The requests whose node responds only after it has applied every earlier entry. */
     private static final Set<String> APPLIED_LOCALLY = Set.of("grant", "put", "revoke");
 
@@ -76,7 +79,7 @@ final class LeaseMatchers {
                 + APPLY_DELAY;
     }
 
-    /** Returns whether a keep-alive within the last TTL was waiting at a leader with a disk fault when the lease was due. */
+    /** Returns whether a keep-alive within the last TTL was waiting at a slow leader when the lease was due. */
     static boolean renewedWhileExpiring(Violation violation) {
         if (violation.cause().isPresent()) {
             return false; // a former leader revoked the lease
@@ -89,7 +92,8 @@ final class LeaseMatchers {
             return renewal.sent() < previous.acknowledged() + previous.ttl()
                     && renewal.acknowledged() > previous.earliestExpiry()
                     && violation.time().stream().anyMatch(expired -> renewal.earliestExpiry() > expired)
-                    && waitedForDisk(violation.run(), renewal);
+                    && (waitedForDisk(violation.run(), renewal)
+ || (renewal.sent() < previous.earliestExpiry() && waitedWithAWrite(violation.run(), renewal)));
         });
     }
 
@@ -101,6 +105,16 @@ final class LeaseMatchers {
                         && fault.targets().contains(leader)
                         && fault.start() < renewal.acknowledged()
                         && fault.endOr(Long.MAX_VALUE) > renewal.sent());
+    }
+
+    /** A busy machine slows the leader down without any fault, which shows in the writes of its own clients. */
+    private static boolean waitedWithAWrite(RunRecord run, LeaseRenewal renewal) {
+        String leader = leader(run, renewal.acknowledged()).orElse("");
+        return !run.info().inLockStep() && RecordedCall.of(run.history()).stream()
+                .filter(call -> call.outcome() == Operation.Type.OK && APPLIED_LOCALLY.contains(call.invocation().f()))
+                .filter(call -> leader.equals(run.info().nodeOf(call.invocation().process())))
+                .mapToLong(call -> Math.min(call.end(), renewal.acknowledged()) - Math.max(call.start(), renewal.sent()))
+                .anyMatch(overlap -> overlap >= SLOW_REQUEST);
     }
 
     /** Returns the node that was last elected before a time. */
