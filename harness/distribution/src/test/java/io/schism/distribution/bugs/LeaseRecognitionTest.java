@@ -3,6 +3,7 @@ package io.schism.distribution.bugs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.results.NodeEvent;
+import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.util.List;
 import java.util.Map;
@@ -192,21 +193,23 @@ class LeaseRecognitionTest extends RecognitionFixture {
         assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
     }
 
-    /** The lease is due between seconds 39 and 39.1. Process 3 is a client of the leader. */
+    /** The lease is due between seconds 39 and 39.1. The other grant goes through n1. */
     @ParameterizedTest
     @CsvSource({
-        "3, 38.7, 39.2,  38.5,  etcd-renewed-while-running-out",
-        "4, 38.7, 39.2,  38.5,  none",
-        "3, 39,   39.05, 38.5,  none",
-        "3, 37,   38.5,  38.5,  none",
-        "3, 38.7, 39.2,  39.05, none"
+        "n1, 38.7, 39.2,  38.5,  etcd-renewed-while-running-out",
+        "n2, 38.7, 39.2,  38.5,  none",
+        "n1, 39,   39.05, 38.5,  none",
+        "n1, 37,   38.5,  38.5,  none",
+        "n1, 38.7, 39.2,  39.05, none"
     })
     void confirmsARenewalOfAnExpiringLeaseWithoutAFaultOnlyIfTheLeaderWasSlow(
-            int process, double from, double to, double sent, String expected) {
+            String leader, double from, double to, double sent, String expected) {
+        roles.clear();
+        roles.add(role(leader, 0, RoleChange.Role.LEADER, 1));
         grant("a", 30, 30.1, 9, 0);
         leasedKey("a", 30.2, 42);
         renew("a", sent, 40, 9, 0);
-        grant("other", from, to, 9, process);
+        grant("other", from, to, 9, 0);
 
         assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
     }

@@ -93,7 +93,8 @@ final class LeaseMatchers {
                     && renewal.acknowledged() > previous.earliestExpiry()
                     && violation.time().stream().anyMatch(expired -> renewal.earliestExpiry() > expired)
                     && (waitedForDisk(violation.run(), renewal)
- || (renewal.sent() < previous.earliestExpiry() && waitedWithAWrite(violation.run(), renewal)));
+                            || (renewal.sent() < previous.earliestExpiry()
+                                    && waitedWithAWrite(violation.run(), renewal)));
         });
     }
 
@@ -110,11 +111,15 @@ final class LeaseMatchers {
     /** A busy machine slows the leader down without any fault, which shows in the writes of its own clients. */
     private static boolean waitedWithAWrite(RunRecord run, LeaseRenewal renewal) {
         String leader = leader(run, renewal.acknowledged()).orElse("");
-        return !run.info().inLockStep() && RecordedCall.of(run.history()).stream()
-                .filter(call -> call.outcome() == Operation.Type.OK && APPLIED_LOCALLY.contains(call.invocation().f()))
-                .filter(call -> leader.equals(run.info().nodeOf(call.invocation().process())))
-                .mapToLong(call -> Math.min(call.end(), renewal.acknowledged()) - Math.max(call.start(), renewal.sent()))
-                .anyMatch(overlap -> overlap >= SLOW_REQUEST);
+        return !run.info().inLockStep()
+                && RecordedCall.of(run.history()).stream()
+                        .filter(call -> call.outcome() == Operation.Type.OK
+                                && APPLIED_LOCALLY.contains(call.invocation().f()))
+                        .filter(call -> leader.equals(
+                                run.info().nodeOf(call.invocation().process())))
+                        .mapToLong(call ->
+                                Math.min(call.end(), renewal.acknowledged()) - Math.max(call.start(), renewal.sent()))
+                        .anyMatch(overlap -> overlap >= SLOW_REQUEST);
     }
 
     /** Returns the node that was last elected before a time. */

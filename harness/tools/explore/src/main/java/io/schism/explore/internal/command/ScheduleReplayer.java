@@ -6,7 +6,6 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.Verdict;
 import io.schism.core.spi.options.TestNames;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -24,6 +23,7 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.nemesis.input.InputValue;
+import io.schism.results.Assessment;
 import io.schism.results.Failure;
 import io.schism.results.RunVerdict;
 import io.schism.results.spec.TestFile;
@@ -205,13 +205,9 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
             if (failures.anyMatch(this::isExpected)) {
                 return Finding.FAILED;
             }
-            boolean tookEveryStep = result.episode()
-                    .filter(episode ->
-                            episode.result().parts().stream().noneMatch(part -> part.verdict() == Verdict.UNKNOWN))
-                    .filter(episode ->
-                            episode.lines().size() == schedule.lines().size())
-                    .isPresent();
-            return checked.verdict() == Verdict.VALID || tookEveryStep ? Finding.PASSED : Finding.INCONCLUSIVE;
+            boolean complete =
+                    Assessment.of(checked.result()).incompleteReason().isEmpty();
+            return complete ? Finding.PASSED : Finding.INCONCLUSIVE;
         }
 
         private boolean listsAsOld(Failure failure) {

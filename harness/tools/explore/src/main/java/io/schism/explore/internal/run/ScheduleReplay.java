@@ -1,18 +1,18 @@
 package io.schism.explore.internal.run;
-import java.util.Set;
-import io.schism.explore.internal.compare.Attribution;
-import java.util.stream.Collectors;
-
-import io.schism.explore.internal.compare.Reference;
 
 import io.schism.api.bugs.KnownBugs;
+import io.schism.api.spi.application.ApplicationCall;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.compare.Attribution;
 import io.schism.explore.internal.compare.Catalog;
+import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -23,14 +23,18 @@ import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
+import io.schism.results.RecordedCall;
 import io.schism.results.spec.KnownBug;
+import io.schism.statemachine.Route;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** One run of {@code replay}: plays a schedule once, and compares the episode with the recording. */
 public final class ScheduleReplay {
@@ -105,9 +109,10 @@ public final class ScheduleReplay {
             Optional<Played> played = Optional.empty();
             Optional<String> problem = Optional.empty();
             List<Occurrence> old = new ArrayList<>(schedule.old());
-try { pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
+            try {
+                pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
                 played = Optional.of(play(pool, shape));
-old.addAll(ofLibrary(pool, played.get().episode()));
+                old.addAll(ofLibrary(pool, played.get().episode()));
             } catch (IOException e) {
                 problem = Optional.of(String.valueOf(e.getMessage()));
             }
@@ -122,7 +127,9 @@ old.addAll(ofLibrary(pool, played.get().episode()));
         }
         try (Reference control = Reference.controlOf(pool)) {
             control.open(episode.shape().voters());
-            return Attribution.of(episode, control, new Catalog(target.system(), pool, control)).ofLibrary().keySet();
+            return Attribution.of(episode, control, new Catalog(target.system(), pool, control))
+                    .ofLibrary()
+                    .keySet();
         }
     }
 
@@ -157,17 +164,23 @@ old.addAll(ofLibrary(pool, played.get().episode()));
                         + reaction + "\"");
     }
 
-    private Result conclude(LockStepRun run, Optional<Played> played, List<Occurrence> old, Optional<String> problem) throws IOException {
+    private Result conclude(LockStepRun run, Optional<Played> played, List<Occurrence> old, Optional<String> problem)
+            throws IOException {
 
         Optional<Episode> episode = played.map(Played::episode);
         Optional<Divergence> divergence = played.flatMap(Played::divergence);
         List<CheckResult> parts =
                 new ArrayList<>(episode.map(shown -> shown.result().parts()).orElse(List.of()));
-        // A fixed build must react differently, so only a step that did not apply leaves the schedule untested.
+        // A fixed build must react differently, so that alone does not leave the schedule untested.
         String applied =
                 divergence.isEmpty() ? " applied as in the schedule" : " applied, with other reactions than recorded";
         CheckResult recording = problem.or(() -> episode.flatMap(Episode::stuck).map(Episode.Stuck::describe))
                 .or(() -> played.flatMap(Played::skipped).map(found -> "the replay diverged: " + found.description()))
+                .or(
+                        () -> episode.filter(shown -> divergence.isPresent() && rejectsAllCommands(shown.history()))
+                                .map(
+                                        shown ->
+                                                "the replay diverged, and no command succeeded; if their encoding has changed, record the schedule again"))
                 .map(reason -> CheckResult.unknown("recording", reason))
                 .orElseGet(() -> CheckResult.valid(
                         "recording", Formats.count(schedule.lines().size(), "step") + applied));
@@ -176,23 +189,36 @@ old.addAll(ofLibrary(pool, played.get().episode()));
         if (result.verdict() == Verdict.VALID) {
             result = result.withReason("no violation; " + recording.reason());
         } else if (result.verdict() == Verdict.INVALID
-                && episode.filter(shown -> old.containsAll(shown.violations()))
-                        .isPresent()) {
+                && episode.filter(shown -> old.containsAll(shown.violations())).isPresent()) {
             String excused = target.application().isPresent()
-  ? "of the library (" + episode.orElseThrow().failures().stream().map(failure -> failure.anomaly().id()).collect(Collectors.joining(", ")) + ")"
-  : "that the schedule lists as old";
- result = result.withReason("only violations " + excused + "; " + recording.reason());
+                    ? "of the library ("
+                            + episode.orElseThrow().failures().stream()
+                                    .map(failure -> failure.anomaly().id())
+                                    .collect(Collectors.joining(", "))
+                            + ")"
+                    : "that the schedule lists as old";
+            result = result.withReason("only violations " + excused + "; " + recording.reason());
         } else if (result.verdict() == recording.verdict()) {
             result = result.withReason(recording.reason());
         }
-        RunOutcome outcome =
-                run.conclude(episode, result, List.of(TIME_NOTE), LockStepRun.reproduced(episode, old));
+        RunOutcome outcome = run.conclude(episode, result, List.of(TIME_NOTE), LockStepRun.reproduced(episode, old));
         Optional<Hit> failure = episode.flatMap(
                 shown -> failureToDescribe(shown, outcome.verdict().rejected()));
         Map<String, String> build = outcome.record().info().versions();
         Optional<KnownBug> bug = failure.filter(hit -> KnownBugs.RELEASE.equals(build.get(KnownBugs.BUILD)))
                 .flatMap(hit -> Catalog.bugBehind(target.system(), hit, build));
         return new Result(outcome, episode, divergence, failure.map(FailureStory::of), bug);
+    }
+
+    /** Returns whether an application has rejected a command, and applied none. */
+    static boolean rejectsAllCommands(History history) {
+        List<Operation.Type> outcomes = RecordedCall.of(history).stream()
+                .filter(call -> ApplicationCall.of(call.invocation())
+                        .filter(sent -> sent.route() == Route.WRITE)
+                        .isPresent())
+                .map(RecordedCall::outcome)
+                .toList();
+        return outcomes.contains(Operation.Type.FAIL) && !outcomes.contains(Operation.Type.OK);
     }
 
     private Optional<Hit> failureToDescribe(Episode episode, List<Decision> rejected) {
