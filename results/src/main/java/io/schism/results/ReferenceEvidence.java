@@ -14,6 +14,7 @@ import java.util.Objects;
     @JsonSubTypes.Type(value = ReferenceEvidence.SameBuild.class, name = "same-build"),
     @JsonSubTypes.Type(value = ReferenceEvidence.KnownInReference.class, name = "known-in-reference"),
     @JsonSubTypes.Type(value = ReferenceEvidence.OfLibrary.class, name = "of-library"),
+@JsonSubTypes.Type(value = ReferenceEvidence.Unattributed.class, name = "unattributed"),
 @JsonSubTypes.Type(value = ReferenceEvidence.Reproduced.class, name = "reproduced"),
     @JsonSubTypes.Type(value = ReferenceEvidence.Sampled.class, name = "sampled"),
     @JsonSubTypes.Type(value = ReferenceEvidence.Regression.class, name = "regression")
@@ -51,6 +52,14 @@ public sealed interface ReferenceEvidence {
         @Override
         public String describe() {
             return "a failure of the Raft library, not of the application";
+        }
+    }
+
+    /** An application is under test. The failure is typical of its Raft library, but a state machine can cause it too. */
+    record Unattributed() implements ReferenceEvidence {
+        @Override
+        public String describe() {
+            return "probably a failure of the Raft library, but the application may have caused it";
         }
     }
 

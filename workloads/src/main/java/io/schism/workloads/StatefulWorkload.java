@@ -8,7 +8,7 @@ public interface StatefulWorkload extends Workload, AutoCloseable {
     /**
      * Releases the resources of the run.
      *
-     * @throws UsageException if the user's code failed during the run, which then has no verdict
+     * @throws UsageException if the user's code failed during the run
      */
     @Override
     void close();

@@ -1,4 +1,10 @@
 package io.schism.core;
+import java.util.stream.Stream;
+
+import io.schism.results.Status;
+import java.util.stream.Collectors;
+import io.schism.results.RunVerdict;
+import io.schism.api.application.Application;
 
 import io.schism.api.application.Application;
 import io.schism.api.cluster.Cluster;
@@ -109,7 +115,7 @@ public final class ClusterTest {
 
     /**
      * Creates a test of your own state machine. Each node is a JVM with the test's class path, and the workload consists
-     * of the application's commands and queries. A failure of the Raft library alone does not fail the test.
+     * of the application's commands and queries. A known bug of the Raft library does not fail the test.
      *
      * @throws UsageException if the application has no command
      */
@@ -350,13 +356,11 @@ public final class ClusterTest {
         String summary = ConsoleSummary.ofFailure(
                 outcome.record(), outcome.directory().toAbsolutePath().toString());
         RunVerdict verdict = outcome.verdict();
-        if (verdict.accepted().isEmpty()) {
+        if (verdict.decisions().stream().allMatch(decision -> decision.status() == Status.NEW)) {
             return summary;
         }
         return verdict.verdict().name() + "  " + verdict.reason() + "\n"
-                + verdict.accepted().stream()
-                        .map(decision -> decision.describe() + "\n")
-                        .collect(Collectors.joining())
+                + Stream.concat(verdict.rejected().stream(), verdict.accepted().stream()).map(decision -> decision.describe() + "\n").collect(Collectors.joining())
                 + "\nWith the library's failures, the run is:\n" + summary;
     }
 }

@@ -53,8 +53,8 @@ class ApplicationVerdictTest extends RecognitionFixture {
     }
 
     @Test
-    void isUnknownWhenFailureOfLibraryLeftApplicationUnchecked() {
-        CheckResult diverged = violation("application", "replicas-diverged").withUnchecked(List.of("the rest of the log"));
-        assertThat(verdictOf(diverged).verdict()).isEqualTo(Verdict.UNKNOWN);
+    void isUnknownWhenEitherCanHaveCausedFailure() {
+        assertThat(verdictOf(violation("application", "write-applied-twice")).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(verdictOf(violation("protocol", "election-safety")).verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 }

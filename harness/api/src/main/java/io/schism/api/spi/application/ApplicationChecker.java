@@ -1,4 +1,9 @@
 package io.schism.api.spi.application;
+import java.util.Set;
+import io.schism.api.application.StateFields;
+import java.util.ArrayList;
+
+import java.util.WeakHashMap;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.OperationPair;
 
@@ -35,6 +40,9 @@ public final class ApplicationChecker implements Checker {
     /** The name of the checker. */
     public static final String NAME = "application";
 
+    /** The applications for which loading the classes anew made no difference. Shrinking cannot afford it for each episode. */
+    private static final Set<Application<?>> CONFIRMED = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     private final Application<?> application;
     private final boolean wholeRun;
 
@@ -68,48 +76,71 @@ public final class ApplicationChecker implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        BudgetMeter meter = BudgetMeter.start(budget);
-        ApplicationHistory parsed;
         try {
-            parsed = new ApplicationHistory(history, meter);
+            CheckPass shared = checkWith(application, history, budget);
+            if (!shared.dependsOnReference() || (!wholeRun && CONFIRMED.contains(application))) {
+                return shared.result();
+            }
+            // Earlier instances in this JVM may have left their state in static fields.
+            CheckPass isolated = checkWith(application.isolatedCopy(), history, budget);
+            if (!isolated.completed() || isolated.result().reason().equals(shared.result().reason())) {
+                CONFIRMED.add(application);
+                return shared.result();
+            }
+            return isolated.result();
         } catch (BudgetMeter.BudgetExceededException e) {
             return CheckResult.unknown(NAME, String.valueOf(e.getMessage()));
         }
+    }
+
+    private record CheckPass(CheckResult result, boolean completed) {
+        boolean dependsOnReference() {
+            return !completed || result.evidence().stream().anyMatch(evidence -> blamesApplication(evidence.anomaly()));
+        }
+    }
+
+    private <S> CheckPass checkWith(Application<S> copy, History history, Budget budget) {
+        BudgetMeter meter = BudgetMeter.start(budget);
+        ApplicationHistory parsed = new ApplicationHistory(history, meter);
         ViolationCollector violations = new ViolationCollector(NAME, budget);
-        InjectedErrors errors = new InjectedErrors(history);
-        parsed.events.forEach(reported -> addReportedProblem(reported, errors, violations));
-        parsed.served.removeIf(call -> isExcusedQuery(call, errors, violations));
+        new ReplicaExemptions(history, violations).removeFrom(parsed);
+        parsed.events.forEach(reported -> addReportedProblem(reported, violations));
         AgreedLog log = new AgreedLog(parsed, violations);
-        compare(application, parsed, log, violations, meter, Collections.min(List.of(budget.time(), ReferenceReplica.CALL_TIMEOUT)));
+        boolean completed;
+        Duration callTimeout = Collections.min(List.of(budget.time(), ReferenceReplica.CALL_TIMEOUT));
+        try (ReferenceReplica<S> reference = new ReferenceReplica<>(copy, callTimeout)) {
+            completed = new ReferenceCheck<>(copy, reference, parsed, log, violations).run(meter);
+        }
         Map<String, Long> successes = countSuccesses(parsed);
-        long states = parsed.events.stream().filter(reported -> reported.event() instanceof ReplicaEvent.StateCaptured).count();
         if (wholeRun) {
             requireSuccesses(successes, parsed, violations);
             requireCatchUp(parsed, violations);
         }
-        long commands = log.entries().stream().filter(entry -> entry.data().isPresent()).count();
-        return applicationFirst(violations.result(new Successes(successes), null,
-                Formats.count(parsed.served.size(), "response") + " and " + Formats.count(states, "state")
-                        + " match a fresh instance that applied " + Formats.count(commands, "command")));
+        return new CheckPass(applicationFirst(violations.result(new Successes(successes), null, describeValid(parsed, log))), completed);
     }
 
-    private static <S> void compare(Application<S> application, ApplicationHistory history, AgreedLog log, ViolationCollector violations, BudgetMeter meter, Duration callTimeout) {
-        try (ReferenceReplica<S> reference = new ReferenceReplica<>(application, callTimeout)) {
-            new ReferenceCheck<>(application, reference, history, log, violations).run(meter);
+    private static String describeValid(ApplicationHistory history, AgreedLog log) {
+        List<StateFields> states = new ArrayList<>();
+        for (NodeReported reported : history.events) {
+            if (reported.event() instanceof ReplicaEvent.StateCaptured captured) {
+                states.add(captured.state());
+            }
         }
+        long commands = log.entries().stream().filter(entry -> entry.data().isPresent()).count();
+        String responses = Formats.count(history.served.size(), "response");
+        String match = " match a fresh instance that applied " + Formats.count(commands, "command");
+        return states.stream().allMatch(state -> state.equals(states.get(0)))
+                ? responses + match + "; no command changed a compared field, so select the state with state(...)"
+                : responses + " and " + Formats.count(states.size(), "state") + match;
     }
 
-    private static boolean isExcusedQuery(ServedCall call, InjectedErrors errors, ViolationCollector violations) {
-        OperationPair pair = call.pair();
-        return !call.isCommand() && call.reply().response().error()
-                && errors.excuse(pair.response().source(), pair.invocation().time(), pair.response().time(), violations.guarantee(QueryWindows.MATCHING));
-    }
 
-    private static void addReportedProblem(NodeReported reported, InjectedErrors errors, ViolationCollector violations) {
-        GuaranteeTally contract = violations.guarantee("library-contract");
+
+    private static void addReportedProblem(NodeReported reported,  ViolationCollector violations) {
+        GuaranteeTally contract = violations.guarantee(ReplicaExemptions.CONTRACT);
         if (reported.event() instanceof ReplicaEvent.EntryDelivered || reported.event() instanceof ReplicaEvent.Restored) {
             contract.checked();
-        } else if (reported.event() instanceof ReplicaEvent.ContractBroken broken && !errors.excuse(reported.node(), reported.since(), reported.time(), contract)) {
+        } else if (reported.event() instanceof ReplicaEvent.ContractBroken broken ) {
             violations.addOnNodes(ApplicationAnomaly.CONTRACT_BROKEN.of(broken.rule()), "Contract broken on " + reported.node() + ": " + broken.message(),
                     List.of(reported.node()), new AtIndex(broken.index()), reported.time());
         } else if (reported.event() instanceof ReplicaEvent.Unrecorded unrecorded) {
@@ -133,7 +164,7 @@ public final class ApplicationChecker implements Checker {
         successes.forEach((name, count) -> {
             String result = history.lastResults.get(name);
             if (count == 0) {
-                violations.unchecked(name + " never succeeded: " + (result == null ? "it was never generated" : "it " + result) + "; check its generator");
+                violations.unchecked(name + " never succeeded: " + (result == null ? "it was never generated" + ApplicationHistory.CHECK_GENERATOR : "it " + result));
             }
         });
     }
@@ -143,7 +174,9 @@ public final class ApplicationChecker implements Checker {
         history.lastIndexes.forEach((node, index) -> {
             if (index < acknowledged) {
                 violations.unchecked(node + " reached only index " + Math.max(0, index) + " of " + acknowledged + " by the end of the run; see its log");
-            }
+} else if (history.events.stream().noneMatch(reported -> reported.node().equals(node) && reported.event() instanceof ReplicaEvent.StateCaptured && reported.event().index() >= acknowledged)) {
+violations.unchecked("the final state of " + node + " was not compared, because it was still applying a command or did not respond");
+}
         });
     }
 

@@ -21,6 +21,9 @@ import io.schism.checkers.history.History;
 
 /** The calls and the nodes' events in a history, parsed and arranged by log index. Not thread-safe. */
 final class ApplicationHistory {
+static final String CHECK_GENERATOR = "; check its generator";
+
+
     /** The calls that have a reply, in the order of their completion. */
     final List<ServedCall> served = new ArrayList<>();
 
@@ -37,7 +40,10 @@ final class ApplicationHistory {
     final Map<String, Long> lastIndexes = new TreeMap<>();
 
     private final Map<String, ReplicaEvent.Restored> origins = new HashMap<>();
-    private final Map<String, Long> lastPolls = new HashMap<>();
+    private final Map<String, Long> highestIndexes = new HashMap<>();
+    private final Map<String, Long> replayEnds = new HashMap<>();
+    private final List<Restart> restarts = new ArrayList<>();
+    private final Map<String, Operation> lastPolls = new HashMap<>();
 private final Set<String> started = new HashSet<>();
 
     /**
@@ -68,14 +74,24 @@ private final Set<String> started = new HashSet<>();
 
     record Acknowledged(long index, OperationPair pair) {}
 
+    /** A restart that happened after the operation with the index {@code after}. */
+    private record Restart(String node, long after, long replayEnd) {}
+
     /**
      * An event of a node.
      *
      * @param since when the node's previous events were requested, in nanoseconds
      * @param time when it was fetched, in nanoseconds
      * @param origin the node's last restart or installed snapshot
+     * @param replayEnd the highest index of the node before its last restart
      */
-    record NodeReported(ReplicaEvent event, String node, long since, long time, Optional<ReplicaEvent.Restored> origin) {
+    record NodeReported(ReplicaEvent event, String node, long since, long time, Optional<ReplicaEvent.Restored> origin, long replayEnd) {
+        /** Returns whether this is a state or response that the node produced while it applied entries again. */
+        boolean isOfReplay() {
+            return (event instanceof ReplicaEvent.StateCaptured && event.index() < replayEnd)
+                    || (event instanceof ReplicaEvent.Responded && event.index() <= replayEnd);
+        }
+
         /** Names the node and how it got its state. */
         String replica() {
             return node + origin.map(restored -> " (" + describe(restored) + ")").orElse("");
@@ -115,7 +131,7 @@ private final Set<String> started = new HashSet<>();
                 }
             }
         }
-        served.forEach(call -> lastResults.put(call.name(), "returned " + call.reply().response().describe()));
+        served.forEach(call -> lastResults.put(call.name(), "returned " + call.reply().response().describe() + CHECK_GENERATOR));
         events.sort(Comparator.comparingLong(reported -> reported.event().index()));
     }
 
@@ -127,7 +143,7 @@ private final Set<String> started = new HashSet<>();
             Operation completion = pair.completion();
             if (pair.outcome() != Operation.Type.OK) {
                 boolean rejected = completion != null && completion.failedPrecondition();
-                lastResults.merge(call.request().name(), new Attempt(pair.invocation(), completion, 0).error(), (before, now) -> rejected ? now : before);
+                lastResults.merge(call.request().name(), new Attempt(pair.invocation(), completion, 0).error() + (rejected ? CHECK_GENERATOR : ""), (before, now) -> rejected ? now : before);
             }
         });
     }
@@ -138,17 +154,28 @@ private final Set<String> started = new HashSet<>();
         if (operation.type() != Operation.Type.OK) {
             return;
         }
-        long since = Objects.requireNonNullElse(lastPolls.put(node, invocation.time()), 0L);
+        Operation previous = Objects.requireNonNullElse(lastPolls.put(node, invocation), invocation);
 for (ReplicaEvent event : ReplicaEvent.fromJson(operation.value())) {
             if (event instanceof ReplicaEvent.Restored restored) {
                 lastIndexes.put(node, event.index());
+long replayEnd = restored.installed() ? CommittedLog.START : highestIndexes.getOrDefault(node, CommittedLog.START);
+replayEnds.put(node, replayEnd);
+restarts.add(new Restart(node, previous.index(), replayEnd));
                 if (!started.add(node) || restored.index() != CommittedLog.START) {
                     origins.put(node, restored);
                 }
             }
             lastIndexes.merge(node, event.index(), Math::max);
-            events.add(new NodeReported(event, node, since, operation.time(), Optional.ofNullable(origins.get(node))));
+highestIndexes.merge(node, event.index(), Math::max);
+            events.add(new NodeReported(event, node, previous.time(), operation.time(), Optional.ofNullable(origins.get(node)), replayEnds.getOrDefault(node, CommittedLog.START)));
         }
+    }
+
+    /** Returns whether a call is a local query on a node that was applying entries again. */
+    boolean isOfReplay(ServedCall call) {
+        Operation completion = call.pair().response();
+        return call.call().route() == Route.LOCAL && restarts.stream().anyMatch(restart ->
+                restart.node().equals(completion.source()) && restart.after() < completion.index() && call.reply().from() < restart.replayEnd());
     }
 
     /** Returns a phrase such as {@code deposit(alice, 3) on n1 at 4.124 s}. */

@@ -1,4 +1,5 @@
 package io.schism.api.spi.application;
+import io.schism.statemachine.Route;
 import java.util.TreeMap;
 import io.schism.checkers.UsageException;
 import io.schism.api.application.StateFields;
@@ -59,7 +60,7 @@ private static final int MAX_STATE_CHARS = 2_000_000;
         this.sink = sink;
     }
 
-    /** Reports that the state machine is about to load a snapshot. Queries fail until {@link #restored}. */
+    /** Reports that the state machine is about to load a snapshot. Local queries fail until {@link #restored}. */
     public synchronized void restoring() {
         restoring = true;
     }
@@ -113,9 +114,13 @@ private static final int MAX_STATE_CHARS = 2_000_000;
 
     /** Records the state if that is due and no command is in progress. Call it on the applying thread, around each batch. */
     public void betweenEntries() {
+capture(false);
+}
+
+private void capture(boolean requested) {
         long index;
         synchronized (this) {
-            if (restoring || !inProgress.isEmpty() || delivered < nextCapture) {
+            if (restoring || !inProgress.isEmpty() || (delivered < nextCapture && !requested)) {
                 return;
             }
             index = delivered;
@@ -162,20 +167,26 @@ private static final int MAX_STATE_CHARS = 2_000_000;
     }
 
     /**
-     * Reports that the state machine is about to run a query.
+     * Reports that the state machine is about to run a linearizable query.
      *
      * @return a function to call with the query's result, which returns the response for the client
      */
-    public synchronized Function<ApplicationResponse, byte[]> beginQuery() {
+    public Function<ApplicationResponse, byte[]> beginQuery() {
+return beginQuery(Route.READ);
+}
+
+private synchronized Function<ApplicationResponse, byte[]> beginQuery(Route route) {
         long from = inProgress.isEmpty() ? delivered : inProgress.firstEntry().getValue();
         int restoresBefore = restores;
-        return response -> endQuery(response, from, restoresBefore);
+        return response -> endQuery(route, response, from, restoresBefore);
     }
 
-    private synchronized byte[] endQuery(ApplicationResponse response, long from, int restoresBefore) {
-        return restoring || restores != restoresBefore
+    /** During an install, a state machine may refuse a query, but must not serve a linearizable one from a partial state. */
+    private synchronized byte[] endQuery(Route route, ApplicationResponse response, long from, int restoresBefore) {
+        boolean installing = restoring || restores != restoresBefore;
+        return installing && (route == Route.LOCAL || response.error())
                 ? loadingSnapshot()
-                : WireFormat.success(new ApplicationReply(response, from, delivered).toJson());
+                : WireFormat.success(new ApplicationReply(response, from, delivered, installing).toJson());
     }
 
     private static byte[] loadingSnapshot() {
@@ -183,28 +194,30 @@ private static final int MAX_STATE_CHARS = 2_000_000;
     }
 
     /**
-     * Serves any request whose route is {@link Route#LOCAL}, and returns the response for the client.
+     * Serves a {@link Route#LOCAL} request, or a {@link Route#READ} that the library has confirmed, and returns the response for the client.
      *
      * @param query runs a query on the state machine; may block
      */
     public byte[] readLocal(byte[] request, Function<Payload, ApplicationResponse> query) {
         WireFormat.WireCall call = WireFormat.call(request);
+        if (call.arguments() instanceof List<?> arguments && sink instanceof EventJournal journal) {
+            // The harness asks for the state once the log has stopped growing, when no thread is applying.
+            if ((Boolean) arguments.get(1)) {
+                capture(true);
+            }
+            EventJournal.Batch batch = journal.after((String) arguments.get(0));
+            return WireFormat.success(List.of(batch.cursor(), batch.events()));
+        }
+        Route route = Route.of(request);
         synchronized (this) {
             if (call.f().equals(WireFormat.INSPECT)) {
                 return WireFormat.success(List.of(Math.max(0, delivered)));
             }
-            if (call.arguments() instanceof List<?> arguments && sink instanceof EventJournal journal) {
-                if ((Boolean) arguments.get(1)) {
-                    nextCapture = delivered;
-                }
-                EventJournal.Batch batch = journal.after((String) arguments.get(0));
-                return WireFormat.success(List.of(batch.cursor(), batch.events()));
-            }
-            if (restoring) {
+            if (restoring && route == Route.LOCAL) {
                 return loadingSnapshot();
             }
         }
-        Function<ApplicationResponse, byte[]> respond = beginQuery();
+        Function<ApplicationResponse, byte[]> respond = beginQuery(route);
         return respond.apply(query.apply(ApplicationWire.payload(request)));
     }
 }

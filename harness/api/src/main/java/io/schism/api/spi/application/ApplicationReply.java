@@ -11,15 +11,16 @@ import io.schism.api.application.ApplicationResponse;
  *
  * @param from the index that the serving node had finished applying when the query began
  * @param to the index that it had begun to apply when the query ended
+ * @param installing whether the node was installing a snapshot, whose index may be beyond {@code to}
  */
-public record ApplicationReply(ApplicationResponse response, long from, long to) {
+public record ApplicationReply(ApplicationResponse response, long from, long to, boolean installing) {
     /** Parses the value of a successful completion. Throws a runtime exception for any other value. */
     public static ApplicationReply fromJson(@Nullable Object value) {
         Map<?, ?> json = (Map<?, ?>) Objects.requireNonNull(value);
         boolean error = json.containsKey("error");
         Payload payload = Payload.parse((String) Objects.requireNonNull(json.get(error ? "error" : "response")));
         long from = (Long) Objects.requireNonNull(json.get("index"));
-        return new ApplicationReply(new ApplicationResponse(error, payload), from, json.get("to") instanceof Long to ? to : from);
+        return new ApplicationReply(new ApplicationResponse(error, payload), from, json.get("to") instanceof Long to ? to : from, json.containsKey("installing"));
     }
 
     Map<String, Object> toJson() {
@@ -29,6 +30,9 @@ public record ApplicationReply(ApplicationResponse response, long from, long to)
         if (to != from) {
             json.put("to", to);
         }
-        return json;
+        if (installing) {
+json.put("installing", true);
+}
+return json;
     }
 }

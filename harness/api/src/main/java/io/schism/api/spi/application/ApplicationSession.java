@@ -39,7 +39,7 @@ public final class ApplicationSession implements Session {
      * Fetches events from the node's {@link EventJournal}.
      *
      * @param cursor that of the previous batch, or empty
-     * @param captureState whether the node should record its state at the next opportunity
+     * @param captureState whether the node should first record its state, unless a command is in progress
      */
     EventJournal.Batch observe(String cursor, boolean captureState) {
         List<?> result = (List<?>) send(Route.LOCAL, ReplicaEvent.OBSERVE, List.of(cursor, captureState));

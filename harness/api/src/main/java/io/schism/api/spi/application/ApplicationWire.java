@@ -19,7 +19,7 @@ public final class ApplicationWire {
 
     /** Returns the response for a command that was committed at an index. */
     public static byte[] committed(long index, ApplicationResponse response) {
-        return WireFormat.success(new ApplicationReply(response, index, index).toJson());
+        return WireFormat.success(new ApplicationReply(response, index, index, false).toJson());
     }
 
     /** Returns the response for a command that the state machine rejected before it entered the log. */

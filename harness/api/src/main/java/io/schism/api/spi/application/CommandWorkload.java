@@ -1,4 +1,5 @@
 package io.schism.api.spi.application;
+import org.jspecify.annotations.Nullable;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.workloads.SessionWorkload;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +33,9 @@ final class CommandWorkload implements SessionWorkload, StatefulWorkload {
     private static final Duration FINAL_CALLS = Duration.ofSeconds(1);
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The argument of a poll that also asks the node to record its state. */
+    private static final int STATE_ATTEMPTS = 30;
+
+/** The argument of a poll that also asks the node to record its state. */
     private static final String WITH_STATE = "with-state";
 
     private final Application<?> application;
@@ -49,6 +52,7 @@ final class CommandWorkload implements SessionWorkload, StatefulWorkload {
         final Map<Integer, String> received = new ConcurrentHashMap<>();
 
         volatile long index = CommittedLog.START;
+volatile long captured = CommittedLog.START;
     }
 
     CommandWorkload(Application<?> application) {
@@ -136,26 +140,30 @@ final class CommandWorkload implements SessionWorkload, StatefulWorkload {
             throw new UsageException("concurrency (" + options.concurrency() + ") is too low for an application; use at least two processes per node");
         }
         supply.seed(options.seed());
-        return Generators.reserve(options.nodes(), Generators.eachThread(polls()), calls);
+        return Generators.reserve(options.nodes(), Generators.eachThread(polls(null)), calls);
     }
 
-    private static Generator polls() {
-        return Generators.delay(POLL_INTERVAL, Generators.always(Task.of(ReplicaEvent.OBSERVE, null)));
+    private static Generator polls(@Nullable String argument) {
+        return Generators.delay(POLL_INTERVAL, Generators.always(Task.of(ReplicaEvent.OBSERVE, argument)));
     }
 
-    /** Has every node record its state after some more commands, and fetches all events. */
+    /** Sends some more requests, waits for every node to apply them, and fetches its final state. */
     @Override
     public FinalPhase finalPhase(WorkloadOptions options) {
-        Generator askForState = Generators.eachThread(Generators.once(Task.of(ReplicaEvent.OBSERVE, WITH_STATE)));
-        Generator catchUp = Generators.eachThread(Generators.until(this::caughtUp, polls()));
+        Generator askForState = Generators.until(this::hasFinalState, polls(WITH_STATE));
+        Generator catchUp = Generators.eachThread(Generators.sequence(Generators.until(this::caughtUp, polls(null)), Generators.limit(STATE_ATTEMPTS, askForState)));
         return FinalPhase.of(new Tracked(Generators.phases(
-                Generators.reserve(options.nodes(), askForState, Generators.nothing()),
+                
                 Generators.timeLimit(FINAL_CALLS, withPolls(options, Generators.delay(FINAL_CALL_INTERVAL, calls()))),
                 Generators.timeLimit(CATCH_UP_TIMEOUT, Generators.reserve(options.nodes(), catchUp, Generators.nothing())))));
     }
 
+    private boolean hasFinalState(Operation poll) {
+        return polled(poll).captured >= acknowledged.get();
+    }
+
     private boolean caughtUp(Operation poll) {
-        return poll.type() == Operation.Type.OK && List.of().equals(poll.value()) && polled(poll).index >= acknowledged.get();
+        return poll.type() == Operation.Type.OK  && polled(poll).index >= acknowledged.get();
     }
 
     @Override
@@ -181,7 +189,11 @@ final class CommandWorkload implements SessionWorkload, StatefulWorkload {
             node.recorded = Objects.requireNonNull(node.received.remove(operation.process()));
             for (ReplicaEvent event : ReplicaEvent.fromJson(operation.value())) {
                 supply.observed(event);
-                node.index = event instanceof ReplicaEvent.Restored ? event.index() : Math.max(node.index, event.index());
+if (event instanceof ReplicaEvent.StateCaptured) {
+node.captured = event.index();
+}
+                long before = event instanceof ReplicaEvent.Restored ? CommittedLog.START : node.index;
+node.index = Math.max(before, event.index());
             }
         } else if (operation.type() == Operation.Type.OK && OperationKind.of(operation) == OperationKind.WRITE) {
             acknowledged.accumulateAndGet(ApplicationReply.fromJson(operation.value()).to(), Math::max);

@@ -54,7 +54,8 @@ static final String MATCHING = "queries-match-state";
         OpenQuery(ServedCall served, long lastBeforeReturn) {
             this.served = served;
             required = served.preceding().filter(earlier -> served.call().route() == Route.READ).map(ApplicationHistory.Acknowledged::index).orElse(CommittedLog.START);
-            last = Math.max(served.reply().to(), served.reply().from() >= required ? required : Math.max(required, lastBeforeReturn));
+            boolean upToDate = served.reply().from() >= required && !served.reply().installing();
+last = Math.max(served.reply().to(), upToDate ? required : Math.max(required, lastBeforeReturn));
         }
     }
 
@@ -87,7 +88,7 @@ static final String MATCHING = "queries-match-state";
         }
         for (Iterator<OpenQuery> queries = open.iterator(); queries.hasNext(); ) {
             OpenQuery query = queries.next();
-            compare(query, first <= query.served.reply().to(), last >= query.required);
+            compare(query, first <= query.served.reply().to() || query.served.reply().installing(), last >= query.required);
             if ((query.matchesNode && query.matchesWindow) || last >= query.last) {
                 queries.remove();
                 conclude(query);
@@ -116,11 +117,11 @@ static final String MATCHING = "queries-match-state";
         fresh.checked(served.call().route() == Route.READ ? 1 : 0);
         if (!query.matchesNode) {
             violations.add(ApplicationAnomaly.RESPONSE_DIVERGED.of(""),
-                    "Response diverged at index " + Math.max(0, reply.to()) + ": " + served.describe() + " returned " + query.differenceOnNode
+                    "Response diverged at index " + Math.max(0, reply.to()) + ": " + served.describe() + (reply.installing() ? ", during a snapshot install," : "") + " returned " + query.differenceOnNode
                             + (reply.from() == reply.to() ? "." : ", and matches no other index since " + Math.max(0, reply.from()) + "."),
                     served.pair().operations(), new AtIndex(reply.to()));
         } else if (!query.matchesWindow) {
-            boolean overtook = reply.to() >= query.required;
+            boolean overtook = reply.to() >= query.required && !reply.installing();
 violations.add(overtook ? ApplicationAnomaly.STALE_READ.of("") : Anomaly.STALE_READ,
                     "Stale read: " + served.describe() + " returned " + reply.response().describe() + " from index " + Math.max(0, reply.from()) + ", but "
                             + ApplicationHistory.describe(served.preceding().orElseThrow().pair()) + " had already returned index " + query.required + "." + (overtook ? " The state machine had received that command, but had not finished it." : ""),

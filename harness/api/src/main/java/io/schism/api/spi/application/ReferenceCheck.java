@@ -25,7 +25,10 @@ import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
 
 /** Applies the agreed log to a fresh instance, and compares all that nodes and clients saw with it. Not thread-safe. */
 final class ReferenceCheck<S> {
-    /** One wrong field soon makes others wrong. */
+    static final String RESPONSES = "same-responses";
+static final String AFTER_RESTART = "same-state-after-restart";
+
+/** One wrong field soon makes others wrong. */
     private static final int MAX_FIELDS = 3;
 
     private final Application<S> application;
@@ -48,14 +51,15 @@ final class ReferenceCheck<S> {
         this.log = log;
         this.violations = violations;
         events = new ArrayDeque<>(history.events);
-        responses = violations.guarantee("same-responses");
+        responses = violations.guarantee(RESPONSES);
         states = violations.guarantee("same-state");
-        statesAfterRestart = violations.guarantee("same-state-after-restart");
+        statesAfterRestart = violations.guarantee(AFTER_RESTART);
         statesAfterInstall = violations.guarantee("same-state-after-snapshot-install");
         queries = new QueryWindows<>(application, reference, history.served, log.end(), violations);
     }
 
-    void run(BudgetMeter meter) {
+    /** Returns whether the reference got through the whole log. */
+boolean run(BudgetMeter meter) {
         try {
             var unused = reference.call(StandaloneReplica::stateMachine);
             Optional<ApplicationResponse> response = Optional.empty();
@@ -69,6 +73,7 @@ final class ReferenceCheck<S> {
                 }
             }
             compareThrough(log.end(), response);
+return true;
         } catch (ReferenceReplica.Stopped e) {
             if (e.getCause() instanceof ContractViolation broken) {
                 addForCommand(ApplicationAnomaly.CONTRACT_BROKEN.of(broken.rule()), "Contract broken: " + broken.getMessage());
@@ -77,7 +82,8 @@ final class ReferenceCheck<S> {
                     + (index == CommittedLog.START ? "nothing was compared" : "the log was not checked from index " + index));
         } catch (BudgetMeter.BudgetExceededException e) {
             violations.unchecked(String.valueOf(e.getMessage()));
-        }
+}
+return false;
     }
 
     private void checkInvariants() throws ReferenceReplica.Stopped {

@@ -1,4 +1,5 @@
 package io.schism.api.spi.application;
+import java.nio.file.Path;
 import java.util.Map;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.CheckResult;
@@ -256,8 +257,8 @@ private final List<Operation> history = new ArrayList<>();
         n1.commit(2, 1);
         n2.receive(2, 2, 3);
         assertOnly("replicas-diverged", "an entry of term 2");
-        new ScriptedNode("n2", 1, 0);
-        assertThat(check(ADDER).reason()).startsWith("State diverged at index 1");
+        new ScriptedNode("n3", 1, 0);
+assertThat(check(ADDER).reason()).startsWith("State diverged at index 1");
     }
 
     @Test
@@ -277,7 +278,13 @@ private final List<Operation> history = new ArrayList<>();
     void excusesFailureOnlyOnNodeWhoseDiskFails() {
         diskFault("begun");
         n2.recorder.violated(new ContractViolation("stopped", "no space left"));
-        n2.query(Route.LOCAL, () -> ApplicationResponse.ofError("no space left"));
+        ApplicationResponse error = ApplicationResponse.ofError("no space left");
+n2.query(Route.LOCAL, () -> error);
+n1.command(1, request -> {
+n2.receive(1, 2, 1);
+n2.recorder.applied(2, Optional.of(error));
+return ApplicationWire.committed(2, error);
+});
         assertValid();
         n1.recorder.violated(new ContractViolation("rule", "it is broken"));
         assertOnly("application-contract-broken (rule)", "on n1");
@@ -313,6 +320,54 @@ private final List<Operation> history = new ArrayList<>();
         assertValid();
         new ScriptedNode("n1", 4, 9);
         assertUnknown(check(ADDER), "no node reported log entry 4");
+    }
+
+    @Test
+    void comparesRestartedNodeOnceItHasRegainedItsIndex() {
+        ScriptedNode persistent = new ScriptedNode("n2", 0, 5);
+        persistent.query(Route.LOCAL, persistent.adder::get);
+        persistent.receive(1, 1, 5);
+        persistent.recorder.applied(1, Optional.of(response(-1)));
+        persistent.recorder.betweenEntries();
+        assertValid();
+        new ScriptedNode("n2", 0, 5).apply(1, 5);
+        assertOnly("application-state-diverged (Adder.sum)", "sum is 10 instead of 5");
+    }
+
+    @Test
+    void reportsReadOfPartlyInstalledSnapshot() {
+        n1.commit(2, 1);
+        n2.recorder.restoring();
+        n2.query(Route.READ, () -> response(6));
+        n2.query(Route.READ, () -> ApplicationResponse.ofError("paused"));
+        assertValid();
+        n2.query(Route.READ, () -> response(0));
+        assertOnly("application-response-diverged", "during a snapshot install");
+    }
+
+    /** Stands in for a singleton that has been used before: only a copy starts from zero. */
+    private static final class UsedFactory implements Application.StateMachineFactory<Adder> {
+        private static final long serialVersionUID = 1L;
+        private transient long leftover = 7;
+
+        @Override
+        public Adder create(Path directory) {
+            Adder adder = new Adder();
+            adder.sum = leftover;
+            return adder;
+        }
+    }
+
+    @Test
+    void dropsFailureThatIsolatedCopyDoesNotConfirm() {
+        assertThat(check(AdderLibrary.application(new UsedFactory())).verdict()).isEqualTo(Verdict.VALID);
+    }
+
+    @Test
+    void isUnknownWithoutFinalStateOfEveryNode() {
+        n1.commit(2, 1);
+        n2.receive(1, 2, 1);
+        assertUnknown(check(ADDER), "the final state of n2 was not compared");
     }
 
     @Test

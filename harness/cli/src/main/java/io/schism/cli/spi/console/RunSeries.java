@@ -1,5 +1,7 @@
 package io.schism.cli.spi.console;
 
+import io.schism.results.Status;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
@@ -175,7 +177,7 @@ public record RunSeries(
                                 outcome.directory().toString(),
                                 Terminal.OUT.supportsColor()));
         out.print(suggestion(test, outcome.record().info()));
-        if (!outcome.verdict().accepted().isEmpty() || (baseline.isPresent() && !outcome.verdict().decisions().isEmpty())) {
+        if (outcome.verdict().decisions().stream().anyMatch(decision -> baseline.isPresent() || decision.status() != Status.NEW)) {
             printDecisions(outcome.verdict());
         }
     }

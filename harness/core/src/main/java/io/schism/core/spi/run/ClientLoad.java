@@ -1,4 +1,7 @@
 package io.schism.core.spi.run;
+import java.util.Optional;
+import io.schism.checkers.UsageException;
+import io.schism.workloads.StatefulWorkload;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.event.RunEvent.OperationRecorded;
@@ -154,10 +157,16 @@ final class ClientLoad {
         return current != null;
     }
 
-    /** Releases the workload, and throws a {@link UsageException} if the user's own code has failed. */
-    void finish() {
-        if (workload instanceof StatefulWorkload stateful) {
-            stateful.close();
+    /** Releases the workload. Returns the failure of the user's own code, which prevents a valid verdict. */
+    Optional<UsageException> finish() {
+        try {
+            if (workload instanceof StatefulWorkload stateful) {
+                stateful.close();
+            }
+            return Optional.empty();
+        } catch (UsageException e) {
+            run.problems().addUnknown("workload", String.valueOf(e.getMessage()));
+            return Optional.of(e);
         }
     }
 

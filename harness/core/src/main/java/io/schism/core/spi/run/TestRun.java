@@ -1,4 +1,5 @@
 package io.schism.core.spi.run;
+import io.schism.checkers.Verdict;
 import io.schism.api.spi.application.ApplicationProvider;
 
 import io.schism.api.environment.Environment;
@@ -122,9 +123,14 @@ public final class TestRun {
         } catch (RuntimeException | Error failure) {
             run.abort(failure);
         }
-        load.finish();
+        Optional<UsageException> mistake = load.finish();
 CheckResult result = failFast.confirm(conclusion.check());
-        return conclusion.write(configuration().limits().addTo(result), baseline, failedFast());
+        RunOutcome outcome = conclusion.write(configuration().limits().addTo(result), baseline, failedFast());
+        // A violation comes first, because the state that it left may have made the generator throw.
+        if (mistake.isPresent() && outcome.verdict().verdict() != Verdict.INVALID) {
+            throw mistake.get();
+        }
+        return outcome;
     }
 
     /** Runs the workload under faults, heals them, and tests the recovery. */

@@ -1,4 +1,6 @@
 package io.schism.core.spi.verdict;
+
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.spi.application.ApplicationProvider;
@@ -86,7 +88,7 @@ public record CheckedRun(
         }
 
         List<Failure> failures = recognized.failures().stream()
-                .map(failure -> failure.withComparison(isOfLibrary(failure) ? new ReferenceEvidence.OfLibrary() : comparisons.apply(failure)))
+                .map(failure -> failure.withComparison(attributionToLibrary(failure).orElseGet(() -> comparisons.apply(failure))))
                 .toList();
         List<Decision> decisions = baseline.decide(
                 Fingerprint.target(record.info(), system),
@@ -97,14 +99,20 @@ public record CheckedRun(
                 withHidden(bugs, failures), failures, decisions, recognized.label(), recognized.cause(), failedFast);
     }
 
-    /** A crash or a stall counts against an application unless a known bug explains it. Lock-step has a control run instead. */
-    private boolean isOfLibrary(Failure failure) {
+    /** Returns what speaks for blaming an application's library. Lock-step has a control run instead. */
+    private Optional<ReferenceEvidence> attributionToLibrary(Failure failure) {
         if (system.filter(ApplicationProvider.class::isInstance).isEmpty() || record.info().inLockStep()
                 || ApplicationChecker.blamesApplication(failure.anomaly())) {
-            return false;
+            return Optional.empty();
         }
-        return List.of(ApplicationChecker.NAME, ProtocolReport.NAME).contains(failure.checker())
-                || KnownBugs.listedBy(system.orElseThrow()).stream().anyMatch(bug -> bug.id().equals(failure.bug()));
+        boolean known = KnownBugs.listedBy(system.orElseThrow()).stream().anyMatch(bug -> bug.id().equals(failure.bug()));
+        // A known crash or stall is recognized by its circumstances, which the application's own can share.
+        if ((known && failure.systemFailure().isEmpty()) || failure.anomaly().equals(Anomaly.STALE_READ)) {
+            return Optional.of(new ReferenceEvidence.OfLibrary());
+        }
+        return known || List.of(ApplicationChecker.NAME, ProtocolReport.NAME).contains(failure.checker())
+                ? Optional.of(new ReferenceEvidence.Unattributed())
+                : Optional.empty();
     }
 
     /** Returns the result with a gap in each check that met a bug whose lasting damage can hide another. */

@@ -45,7 +45,10 @@ public final class StatusRule {
         if (inBaseline) {
             return Status.ACCEPTED;
         }
-        if (comparison instanceof ReferenceEvidence.Sampled trials) {
+        if (comparison instanceof ReferenceEvidence.Unattributed) {
+return Status.UNDECIDED;
+}
+if (comparison instanceof ReferenceEvidence.Sampled trials) {
             return compareRates(trials);
         }
         return comparison instanceof ReferenceEvidence.NoReference ? Status.NEW : Status.OLD;
