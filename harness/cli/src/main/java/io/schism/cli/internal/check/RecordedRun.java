@@ -141,6 +141,9 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
             checkers = models.stream()
                     .map(name -> CheckerChoice.model(plugins, String.valueOf(name), checkerOptions))
                     .toList();
+        } else if (workload(info).isEmpty() && !CheckerChoice.names(plugins).contains(info.workload())) {
+            throw new UsageException("the run's workload (" + info.workload()
+                    + ") is not installed; load it with --plugin PATH, or specify --model");
         } else {
             checkers = workload(info)
                     .map(workload -> checkers(workload, info, checkerOptions))
