@@ -1,5 +1,4 @@
 package io.schism.ratis.bank;
-import io.schism.workloads.memory.Bug;
 import java.util.function.Supplier;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.statemachine.TransactionContext;
