@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.api.spi.application.ApplicationChecker;
 import java.util.HashMap;
 import java.util.random.RandomGenerator;
@@ -41,7 +42,9 @@ public final class ApplicationClients implements AutoCloseable {
     /** The process that observes the nodes. Each call has one of its own after it. */
     private static final int OBSERVER = 0;
 
-    private static final Map<StepKind, Route> ROUTES = Map.of(StepKind.WRITE, Route.WRITE, StepKind.HEAL, Route.WRITE, StepKind.READ, Route.READ, StepKind.READ_LOCAL, Route.LOCAL);
+    
+private static final String FAILS = " fails";
+private static final Map<StepKind, Route> ROUTES = Map.of(StepKind.WRITE, Route.WRITE, StepKind.HEAL, Route.WRITE, StepKind.READ, Route.READ, StepKind.READ_LOCAL, Route.LOCAL);
 
     private final Application<?> application;
     private final EpisodeLog log;
@@ -88,6 +91,11 @@ public final class ApplicationClients implements AutoCloseable {
     /** Returns whether a step of an application needs a request and has none. */
     static boolean lacksRequest(ScheduleStep step) {
         return ROUTES.containsKey(step.kind()) && step.applicationRequest().isEmpty();
+    }
+
+    /** Returns whether the request of a step failed at once, with no other effect. */
+    public static boolean wasRefused(ScheduleFile.Line line) {
+        return line.step().applicationRequest().filter(request -> line.reaction().equals(Optional.of(request.name() + FAILS))).isPresent();
     }
 
     /** Returns the call that a step spells out. */
@@ -142,7 +150,7 @@ public final class ApplicationClients implements AutoCloseable {
         boolean ok = outcome.type() == Operation.Type.OK;
         recordCompletion(invocation.process + 1, invocation.node, call.f(), ok ? outcome : outcome.withValue(call.json()));
         // The recording omits the response, so that it still holds once the state machine is fixed.
-        log.reacted(call.request().name() + (ok ? " returns" : " fails"));
+        log.reacted(call.request().name() + (ok ? " returns" : FAILS));
         if (ok && call.route() == Route.WRITE) {
             log.milestone(invocation.node + " acknowledged " + call.request().describe() + " at index " + ApplicationReply.fromJson(outcome.value()).from());
         }

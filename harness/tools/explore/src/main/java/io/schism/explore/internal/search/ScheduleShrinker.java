@@ -1,4 +1,6 @@
 package io.schism.explore.internal.search;
+import io.schism.explore.internal.engine.ApplicationClients;
+import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import io.schism.explore.internal.engine.Episode;
@@ -65,6 +67,9 @@ public final class ScheduleShrinker {
     }
 
     private Hit shrink() throws IOException {
+if (current.shape().kind().application()) {
+shrinkOutline();
+}
         for (ShrinkTrial before = null; !current.equals(before) && proceed.getAsBoolean(); ) {
             before = current;
             var unused = indexOfFailing(withoutPrefix());
@@ -88,6 +93,31 @@ public final class ScheduleShrinker {
                     current.shape(), Stepper.Script.of(current.steps()), tried.isEmpty() ? proceed : () -> true));
         }
         return best;
+    }
+
+    /** Most failures of a state machine depend only on its commands and snapshots, which take far fewer trials to shrink. */
+    private void shrinkOutline() throws IOException {
+        ClusterShape shape = current.on(EpisodeOutline.VOTERS, 0, false).shape();
+        for (EpisodeOutline outline : EpisodeOutline.of(best)) {
+            if (accept(pool.run(shape, outline, proceed))) {
+                removeStages(shape, outline.stages());
+                return;
+            }
+        }
+    }
+
+    private void removeStages(ClusterShape shape, List<List<ScheduleStep>> all) throws IOException {
+        List<List<ScheduleStep>> stages = all;
+        for (int size = Integer.MAX_VALUE; stages.size() < size; ) {
+            size = stages.size();
+            for (int chunk = Math.max(1, Integer.highestOneBit(size) / 4); chunk > 0; chunk /= 2) {
+                for (int end = stages.size(); end > 0; end -= chunk) {
+                    List<List<ScheduleStep>> fewer = new ArrayList<>(stages);
+                    fewer.subList(Math.max(0, end - chunk), end).clear();
+                    stages = accept(pool.run(shape, new EpisodeOutline(fewer), proceed)) ? fewer : stages;
+                }
+            }
+        }
     }
 
     private static ShrinkTrial trialOf(Hit hit) {
@@ -147,6 +177,10 @@ public final class ScheduleShrinker {
 
     private void removeClasses() throws IOException {
         List<Predicate<Item>> classes = new ArrayList<>();
+        if (current.shape().kind().application()) {
+            List<ScheduleFile.Line> lines = best.episode().lines();
+            var unused = indexOfFailing(List.of(current.without(item -> ApplicationClients.wasRefused(lines.get(item.number() - 1)))));
+        }
         classes.add(item -> item.step().kind().isRequest());
         for (StepKind kind : StepKind.values()) {
             if (kind != StepKind.DELIVER) {
