@@ -35,8 +35,7 @@ public record Attribution(List<Occurrence> ofApplication, Map<Occurrence, Refere
                 ofLibrary.put(violation, new ReferenceEvidence.Reproduced());
             } else if (blamesApplication(violation.anomaly())) {
                 ofApplication.add(violation);
-            } else if (hit.failure().checker().equals(ProtocolReport.NAME)) {
-                ofLibrary.put(violation, new ReferenceEvidence.OfLibrary());
+            
             } else if (!sameReactions && catalog.symptomOf(hit).explained()) {
                 // A known bug is no excuse if the control went through the same states without it.
                 ofLibrary.put(violation, new ReferenceEvidence.KnownInReference());

@@ -181,7 +181,7 @@ public final class BuildComparison {
                     countReproduced(index, episode, List.of(violation), evidence);
                 }
             });
-            ofApplication = open.stream().filter(attribution.ofApplication()::contains).findFirst().map(violation -> Hit.of(episode, violation));
+            ofApplication = ofApplication.or(() -> open.stream().filter(attribution.ofApplication()::contains).findFirst().map(violation -> Hit.of(episode, violation)));
         }
         if (!open.isEmpty() && ofApplication.isEmpty()) {
             replay(index, episode, open);

@@ -448,6 +448,7 @@ final ClassLoader loader;
 
         ApplicationMember(Node node, ClassLoader loader, VirtualProcess process) {
             super(node, loader, process);
+process.setApplicationClasses(servers.preemptedClasses());
         }
 
         @Override

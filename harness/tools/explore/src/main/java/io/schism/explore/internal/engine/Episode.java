@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+import io.schism.api.spi.application.ApplicationChecker;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
@@ -156,7 +157,26 @@ public record Episode(
     /** Returns why the episode proves nothing beyond its violations: it got stuck, or a checker reached no verdict. */
     public Optional<String> inconclusiveReason() {
         return stuck.map(Stuck::describe)
-                .or(() -> result.verdict() == Verdict.UNKNOWN ? Optional.of(result.reason()) : Optional.empty());
+                .or(() -> result.verdict() == Verdict.UNKNOWN ? Optional.of(result.reason()) : Optional.empty()).or(this::gapInApplication);
+    }
+
+    /**
+     * Returns what was not checked of an application, which a failure of its library must not hide. Differing logs end that check
+     * too, but are reported as a violation.
+     */
+    private Optional<String> gapInApplication() {
+        return applicationResult()
+                .filter(part -> part.allEvidence().map(Evidence::anomaly).noneMatch(anomaly -> ApplicationChecker.blamesApplication(anomaly) || anomaly.equals(Anomaly.REPLICAS_DIVERGED)))
+                .flatMap(part -> part.verdict() == Verdict.UNKNOWN ? Optional.of(part.reason()) : part.unchecked().stream().findFirst());
+    }
+
+    private Optional<CheckResult> applicationResult() {
+        return result.parts().stream().filter(part -> part.checker().equals(ApplicationChecker.NAME)).findFirst();
+    }
+
+    /** Returns how often each command and query of an application succeeded, by name. */
+    public Map<String, Long> successes() {
+        return applicationResult().flatMap(part -> part.details(ApplicationChecker.Successes.class)).map(ApplicationChecker.Successes::successes).orElse(Map.of());
     }
 
     /** Returns whether there is no {@link #inconclusiveReason}. */

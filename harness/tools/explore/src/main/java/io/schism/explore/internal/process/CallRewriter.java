@@ -400,6 +400,9 @@ final class CallRewriter {
                 initialize(owner, descriptor);
                 return;
             }
+            if (opcode == Opcodes.INVOKESTATIC && owner.startsWith("org/rocksdb/") && name.startsWith("open")) {
+                call(Type.getInternalName(UncontrolledCalls.class), "beforeNativeDatabase", "()V");
+            }
             // An interceptor may call the method that it replaces, and so may an override unless it is a thread's.
             Optional<Replacement> replacement = find(opcode == Opcodes.INVOKESTATIC, owner, name, descriptor)
                     .filter(found -> !(found.takesNode() && className.equals(nodeClass)))

@@ -1,4 +1,6 @@
 package io.schism.explore.internal.process;
+import java.util.List;
+import io.schism.api.application.Application;
 import java.nio.file.OpenOption;
 import java.util.regex.Pattern;
 import java.nio.file.Path;
@@ -18,6 +20,15 @@ public final class UncontrolledCalls {
     @Replaces(AsynchronousFileChannel.class)
     public static AsynchronousFileChannel open(Path file, OpenOption... options) {
         throw reject("uses an AsynchronousFileChannel");
+    }
+
+    /** Precedes the opening of RocksDB. Only a library's node can close it at a crash, so an application could not restart. */
+    public static void beforeNativeDatabase() {
+        List<String> prefixes = Strand.require().process.applicationClasses;
+        if (StackWalker.getInstance().walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(Application.class.getName())
+                || prefixes.stream().anyMatch(frame.getClassName()::startsWith)))) {
+            throw reject("opens RocksDB");
+        }
     }
 
     /**

@@ -74,7 +74,10 @@ public final class VirtualProcess implements ControlledProcess {
 
     @Nullable InProcessDisk disk;
 
-    /** How many of the waiting strands hold a monitor. */
+    /** See {@link #setApplicationClasses}. */
+List<String> applicationClasses = List.of();
+
+/** How many of the waiting strands hold a monitor. */
     int monitorHolders;
 
     /** Counts the calls of {@link #awaitIdle}. */
@@ -206,6 +209,11 @@ public final class VirtualProcess implements ControlledProcess {
     /** Redirects the changes of the files on a disk. Call this before the first thread runs. */
     public void mount(InProcessDisk newDisk) {
         disk = newDisk;
+    }
+
+    /** Sets the prefixes of the names of the classes that belong to a user's state machine. */
+    public void setApplicationClasses(List<String> prefixes) {
+        applicationClasses = prefixes;
     }
 
     /** Sets the object that the node's interceptors receive. */

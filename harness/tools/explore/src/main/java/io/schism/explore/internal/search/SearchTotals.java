@@ -63,10 +63,7 @@ if (episode.shape().kind().workload() != EpisodeWorkload.LIST_APPEND) {
     }
 
     private void addApplication(Episode episode) {
-        episode.result().parts().stream()
-                .filter(part -> part.checker().equals(ApplicationChecker.NAME))
-                .flatMap(part -> part.details(ApplicationChecker.Successes.class).stream())
-                .forEach(details -> details.successes().forEach((name, count) -> successes.merge(name, count, Long::sum)));
+episode.successes().forEach((name, count) -> successes.merge(name, count, Long::sum));
         for (Operation operation : episode.history().operations()) {
             if (operation.f().equals(ReplicaEvent.OBSERVE) && operation.type() == Operation.Type.OK) {
                 // An observation is no request of a client.
