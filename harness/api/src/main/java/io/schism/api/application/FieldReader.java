@@ -1,4 +1,5 @@
 package io.schism.api.application;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.nio.channels.FileChannel;
 import java.io.ByteArrayOutputStream;
@@ -147,8 +148,9 @@ private int values;
                     || Stream.of(Thread.class, Executor.class, Lock.class, Condition.class, ClassLoader.class, Random.class, Clock.class,
                             OutputStream.class, RandomAccessFile.class, Channel.class, Future.class)
                             .anyMatch(machinery -> machinery.isAssignableFrom(type))
-                    || INFRASTRUCTURE.matcher(type.getName()).lookingAt();
-        }
+                    || INFRASTRUCTURE.matcher(type.getName()).lookingAt()
+|| Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass).flatMap(each -> Stream.of(each.getInterfaces())).anyMatch(implemented -> implemented.getName().equals("org.slf4j.Logger"));
+}
     }
 
     FieldReader(Set<String> ignored, Predicate<Class<?>> ofLibrary) {
