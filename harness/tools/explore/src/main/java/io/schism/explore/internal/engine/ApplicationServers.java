@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+import java.util.LinkedHashMap;
 import io.schism.api.system.LockStep;
 import java.nio.file.Path;
 import java.util.Set;
@@ -56,7 +57,9 @@ record ApplicationServers(EmbeddedServers library, Application<?> application, C
 
     @Override
     public Map<String, String> description() {
-        return library.description();
+        Map<String, String> description = new LinkedHashMap<>(library.description());
+description.computeIfPresent("software", (key, software) -> application.name() + " with " + software);
+return description;
     }
 
     @Override

@@ -388,7 +388,7 @@ public final class Stepper {
         if (held.isEmpty()) {
             return false;
         }
-        if (step.argument().equals("snapshot")) {
+        if (step.argument().equals("snapshot") && application().isEmpty()) {
             cluster.log.milestone(step.nodes().get(1) + " received a snapshot");
         }
         cluster.deliver(held.get());
