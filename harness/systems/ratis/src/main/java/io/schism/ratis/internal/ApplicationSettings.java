@@ -58,8 +58,8 @@ final class ApplicationSettings {
         replaced = unchanged.keySet().stream().filter(MANAGED.asMatchPredicate()).toList();
         replaced.forEach(unchanged::remove);
 
-        setDefault(RatisSettings.SNAPSHOT_THRESHOLD, lockStep ? "10" : "50");
-        setDefault(RatisSettings.SEGMENT_SIZE, "2");
+        setDefault(RatisSettings.SNAPSHOT_THRESHOLD, lockStep ? "10" : "20");
+        setDefault(RatisSettings.SEGMENT_SIZE, "1");
         translateTimeouts();
         boolean lease = flag(RaftServerConfigKeys.Read.LEADER_LEASE_ENABLED_KEY, false);
         boolean linearizable = take(RaftServerConfigKeys.Read.OPTION_KEY, RaftServerConfigKeys.Read.Option::valueOf)
