@@ -42,7 +42,7 @@ class StandaloneCheckTest {
     void passesCorrectBankAndCountsWhatItCompared() {
         assertThat(check(Bank.application(Bug.NONE)).verify().toString())
                 .startsWith("VALID  bank on ratis without a cluster, seed 1")
-                .containsPattern("in 25 cases, with [1-9]\\d restarts and [1-9]\\d installed snapshots")
+                .containsPattern("in 25 cases, with [1-9]\\d+ restarts and [1-9]\\d installed snapshots")
                 .doesNotContain("not checked", "isolation");
     }
 
