@@ -223,4 +223,8 @@ public final class Programs {
             return Duration.ZERO.toDays();
         }
     }
+
+    public static void inspectsStack(Path data) {
+        System.out.print(Thread.currentThread().getStackTrace()[1].getMethodName());
+    }
 }

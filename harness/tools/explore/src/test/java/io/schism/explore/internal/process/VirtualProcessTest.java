@@ -81,6 +81,13 @@ class VirtualProcessTest {
     }
 
     @Test
+    void aThreadSeesItsOwnStack() throws IOException {
+        start("inspectsStack");
+
+        assertThat(output()).isEqualTo("inspectsStack");
+    }
+
+    @Test
     void locksConditionsAndInterruptsNeedNoTime() throws IOException {
         start("conditions");
 
