@@ -1,4 +1,5 @@
 package io.schism.sofajraft.internal;
+import io.schism.workloads.SessionWorkload;
 import io.schism.api.environment.LaunchSpec;
 import java.nio.file.Path;
 import io.schism.api.environment.NodeConfig;
@@ -36,6 +37,16 @@ final class JraftApplicationCluster extends JraftCluster implements ApplicationP
     @Override
     public String name() {
         return application.name();
+    }
+
+    @Override
+    public List<SessionWorkload> workloads() {
+        return ApplicationProvider.super.workloads();
+    }
+
+    @Override
+    public List<SessionWorkload> nightlyWorkloads() {
+        return workloads();
     }
 
     @Override
