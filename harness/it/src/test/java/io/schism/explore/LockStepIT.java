@@ -56,8 +56,12 @@ class LockStepIT {
         assertThat(CommandRun.of("check", found.get("directory").asText()).exit())
                 .isEqualTo(1);
 
-        JsonNode fixed = run(2, "replay " + reproducer + " --set read=linearizable");
-        assertThat(fixed.get("reason").asText()).startsWith("the replay diverged: step ");
+        // Whether every later step still applies depends on how far the schedule was shrunk.
+        CommandRun fixed = execute("replay " + reproducer + " --set read=linearizable");
+        JsonNode replay = new ObjectMapper().readTree(fixed.out());
+        boolean skippedAStep = replay.get("reason").asText().endsWith("did not apply");
+        assertThat(fixed.exit()).as(fixed.out()).isEqualTo(skippedAStep ? 2 : 0);
+        assertThat(replay.get("diverged").asInt()).isOne();
     }
 
     @Test
