@@ -83,6 +83,13 @@
         </dependency>
         <dependency>
           <groupId>io.schism</groupId>
+          <artifactId>schism-ratis</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.schism</groupId>
           <artifactId>schism-linux</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>

@@ -1,0 +1,128 @@
+package io.schism.explore;
+import java.util.concurrent.CompletableFuture;
+import io.schism.checkers.UsageException;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.junit.jupiter.api.Test;
+import io.schism.ratis.Ratis;
+import io.schism.ratis.bank.AsyncBank;
+import java.nio.file.Path;
+import java.io.IOException;
+import org.junit.jupiter.api.io.TempDir;
+import org.apache.ratis.protocol.RaftClientRequest;
+import java.nio.file.Files;
+import java.time.Duration;
+import io.schism.api.application.Application;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.schism.ratis.bank.Bank;
+import io.schism.ratis.bank.Bank.Bug;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs a user's state machine on Ratis in lock-step. */
+@Timeout(600)
+class ApplicationLockStepIT {
+    private static final Application<Bank> CORRECT = Bank.application(Bug.NONE);
+    private static final String OPEN = "write n1 open(bob) \"open bob\"\n";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void shrinksASeededBugToAScheduleThatPassesOnceItIsFixed() throws IOException {
+        assertThatThrownBy(explorer(Bank.application(Bug.INSTALL_MERGES)).timeLimit(Duration.ofMinutes(5)).shrinkLimit(Duration.ofMinutes(4))::explore)
+                .hasMessageContainingAll("INVALID  explore on bank", "installed a snapshot", "balances[");
+        Path schedule = directory.resolve("latest/reproducer.schedule").toRealPath();
+
+        assertThat(Files.readAllLines(schedule)).filteredOn(line -> line.startsWith("write")).hasSizeBetween(1, 6);
+        assertThat(explorer(withBrokenGenerator()).replay(schedule)).exists();
+    }
+
+    @Test
+    void blamesTheApplicationForAReadThatOvertakesItsCommand() throws IOException {
+        Path schedule = schedule(3, "park n2 Bank.applyTransaction:synchronized\n" + OPEN + """
+                deliver append n1>n2
+                deliver append-response n2>n1
+                deliver append n1>n2
+                deliver append-response n2>n1
+                read n2 balance(bob) "bob"
+                deliver read-index n2>n1
+                deliver heartbeat n1>n2
+                deliver heartbeat-response n2>n1
+                deliver read-index-response n1>n2
+                unpark n2
+                """);
+
+        assertThatThrownBy(() -> explorer(AsyncBank.application(true)).replay(schedule)).hasMessageContainingAll("INVALID", "had not finished it");
+        assertThat(explorer(AsyncBank.application(false)).replay(schedule)).exists();
+    }
+
+    @Test
+    void aFailureOfTheLibraryPassesButHidesNoneOfTheApplication() throws IOException {
+        Path schedule = schedule(3, OPEN + """
+                deliver append n1>n2
+                deliver append-response n2>n1
+                read n3 balance(bob) "bob"
+                heal move(bob, bob, 1) "move bob bob 1"
+                """);
+
+        assertThat(explorer(CORRECT).set("read", "stale").replay(schedule).resolve("verdict.json")).content().contains("stale-read");
+        assertThatThrownBy(() -> explorer(Bank.application(Bug.SELF_TRANSFER)).set("read", "stale").replay(schedule))
+                .hasMessageContainingAll("INVALID", "Invariant broken");
+    }
+
+    @Test
+    void aStallThatTheControlLacksFails() throws IOException {
+        Path schedule = schedule(1, "heal open(bob) \"open bob\"");
+
+        assertThatThrownBy(() -> explorer(Bank.application(data -> new UnresponsiveBank())).replay(schedule))
+                .hasMessageContainingAll("INVALID", "no write succeeded");
+    }
+
+    @Test
+    void aCommandThatNeverSucceedsIsNotValid() {
+        assertThatThrownBy(explorer(CORRECT.rejectedIf((name, response) -> name.equals("open")))::explore)
+                .hasMessageContainingAll("UNKNOWN", "open", "never succeeded");
+    }
+
+    @Test
+    void aGeneratorThatThrowsIsAUsageError() {
+        assertThatThrownBy(explorer(withBrokenGenerator())::explore).isInstanceOf(UsageException.class).hasMessageContaining("generator of open");
+    }
+
+    @Test
+    void aClusterThatDoesNotStartShowsTheCauseAndKeepsItsLogs() {
+        Application<Bank> broken = Bank.application(data -> {
+            throw new IOException("no license");
+        });
+
+        assertThatThrownBy(explorer(broken)::explore).hasMessageContainingAll("UNKNOWN", "no license");
+        assertThat(directory.resolve("latest/inconclusive-1/nodes/n1/output.log")).content().contains("no license");
+    }
+
+    private static Application<Bank> withBrokenGenerator() {
+        return Ratis.application(data -> new Bank(Bug.NONE)).named("bank").command("open", (any, bank) -> {
+            throw new IllegalStateException("a mistake");
+        });
+    }
+
+    /** Returns an explorer that searches a single episode. */
+    private Explorer explorer(Application<?> application) {
+        return Explorer.of(application).seed(1).timeLimit(Duration.ZERO).runs(directory);
+    }
+
+    private Path schedule(int voters, String steps) throws IOException {
+        return Files.writeString(directory.resolve("test.schedule"), "system bank\ncluster voters=" + voters + " workload=application\n" + steps);
+    }
+
+    private static final class UnresponsiveBank extends Bank {
+        UnresponsiveBank() {
+            super(Bug.NONE);
+        }
+
+        @Override
+        public TransactionContext startTransaction(RaftClientRequest request) {
+            return new CompletableFuture<TransactionContext>().join();
+        }
+    }
+}
