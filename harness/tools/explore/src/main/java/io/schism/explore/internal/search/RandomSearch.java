@@ -34,8 +34,7 @@ import java.util.random.RandomGenerator;
 public final class RandomSearch {
     private static final int[] VOTERS = {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5};
     private static final int[] LENGTHS = {150, 300, 600};
-    private static final int[] APPLICATION_LENGTHS = {80, 150, 300};
-private static final int[] EXTENSIONS = {0, 20, 60, 60};
+    private static final int[] EXTENSIONS = {0, 20, 60, 60};
 
     private final EpisodePool pool;
     private final long seed;
@@ -137,7 +136,7 @@ private static final int[] EXTENSIONS = {0, 20, 60, 60};
                 voters.isEmpty() && random.nextInt(8) == 0 ? 1 : 0,
                 random.nextBoolean() && disks,
                 settings.draw(random));
-        int length = anyOf(pool.application().isPresent() ? APPLICATION_LENGTHS : LENGTHS, random);
+        int length = anyOf(LENGTHS, random);
         LockStep.Servers servers = pool.servers(shape.settings());
         EpisodeKind kind = focus.draw(servers, random);
         // Only on a shared clock can a disk be slow, so more of those episodes get one.
