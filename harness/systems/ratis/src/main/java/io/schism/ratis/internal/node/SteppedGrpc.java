@@ -1,4 +1,8 @@
 package io.schism.ratis.internal.node;
+import java.io.Serializable;
+import java.util.List;
+
+import org.apache.ratis.thirdparty.io.grpc.InternalMetadata;
 
 import io.schism.api.system.EmbeddedNode;
 import io.schism.checkers.raft.RaftMessage;
@@ -70,7 +74,19 @@ final class SteppedGrpc {
 
     private record CallResponse(long call, long number, Message body, boolean last) {}
 
-    private record CallError(long call, Status status, Metadata trailers) {}
+    private record CallError(long call, Status status, Metadata trailers) implements Serializable {
+        Object writeReplace() {
+            byte[][] fields = Objects.requireNonNullElse(InternalMetadata.serialize(trailers), new byte[0][]);
+            return new CopiedError(call, status.getCode(), status.getDescription(), List.<byte[]>of(fields));
+        }
+    }
+
+    /** The form in which an error reaches an isolated node. */
+    private record CopiedError(long call, Status.Code code, @Nullable String description, List<byte[]> trailers) implements Serializable {
+        Object readResolve() {
+            return new CallError(call, code.toStatus().withDescription(description), InternalMetadata.newMetadata(trailers.toArray(byte[][]::new)));
+        }
+    }
 
     /** Creates the transport. A stream that has been closed fails unless it has ended within {@code resetAfter}. */
     SteppedGrpc(EmbeddedNode.Context context, RatisDecoder decoder, Duration resetAfter) {

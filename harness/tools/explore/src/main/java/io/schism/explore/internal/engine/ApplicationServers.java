@@ -45,9 +45,10 @@ record ApplicationServers(EmbeddedServers library, Application<?> application, C
         return library.nodeSettings();
     }
 
+    /** Even if the library's static fields can be shared, those of the application may hold its state. */
     @Override
     public NodeIsolation isolation() {
-        return library.isolation();
+        return library.isolation() == NodeIsolation.NEVER ? NodeIsolation.ON_FAILURE : library.isolation();
     }
 
     @Override
