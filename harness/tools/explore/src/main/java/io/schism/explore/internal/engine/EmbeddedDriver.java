@@ -250,16 +250,6 @@ Member member = servers instanceof ApplicationServers ? new ApplicationMember(no
         }
     }
 
-    private static String rootCause(Throwable failure) {
-        return failure.getCause() != null
-                ? rootCause(failure.getCause())
-                : failure.toString().lines().findFirst().orElse("")
-                        + Arrays.stream(failure.getStackTrace())
-                                .findFirst()
-                                .map(frame -> " at " + frame)
-                                .orElse("");
-    }
-
     /** One run of a node. Its methods run on the node's threads. */
     private class Member implements EmbeddedNode.Context {
         final Node node;
@@ -285,7 +275,7 @@ final ClassLoader loader;
                 instance.start(this);
                 started = instance;
             } catch (NoSuchMethodException | IllegalAccessException | LinkageError e) {
-                mistake = Optional.of("cannot be loaded (" + rootCause(e)
+                mistake = Optional.of("cannot be loaded (" + NodeClassException.rootCause(e)
                         + "); it needs a public constructor without parameters, and compatible jars");
             } catch (Exception e) {
                 process.abortIfOutOfMemory(e);

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+import java.util.Arrays;
 
 import java.io.IOException;
 
@@ -9,5 +10,16 @@ final class NodeClassException extends IOException {
 
     NodeClassException(Class<?> nodeClass, String mistake) {
         super(nodeClass.getSimpleName() + " " + mistake);
+    }
+
+    /** Describes the innermost cause of a failure in one line. */
+    static String rootCause(Throwable failure) {
+        return failure.getCause() != null
+                ? rootCause(failure.getCause())
+                : failure.toString().lines().findFirst().orElse("")
+                        + Arrays.stream(failure.getStackTrace())
+                                .findFirst()
+                                .map(frame -> " at " + frame)
+                                .orElse("");
     }
 }

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+import io.schism.nemesis.control.DiskControl.FileOperation;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
@@ -92,5 +93,15 @@ final class NodeExits {
 
     private static IOException machineFailure(String message) {
         return new IOException(message + ", which the machine may have caused; check its memory and /dev/shm");
+    }
+
+    /** Records that a node, which is dead by now, was killed at its crash point. */
+    static void recordCrashPoint(EpisodeLog log, SteppedNode node, FileOperation operation) {
+        node.crashPoint.disarm();
+        node.stopped = true;
+        // A recording has no paths, because those of temporary files are random.
+        log.reacted("stops before " + operation.kind().id());
+        log.milestone(node.name() + " was killed before the " + operation.kind().id() + " of "
+                + CrashReport.printable(operation.path()));
     }
 }

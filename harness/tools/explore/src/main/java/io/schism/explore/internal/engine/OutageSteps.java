@@ -74,4 +74,18 @@ final class OutageSteps {
         cluster.log.milestone(node.name() + " restarted");
         return cluster.start(node);
     }
+
+    /** Holds or releases the syncs of a running node, and returns whether that changed anything. */
+    boolean holdSyncs(SteppedNode node, ScheduleStep step) throws IOException {
+        boolean hold = step.kind() == StepKind.HOLD_SYNC;
+        boolean log = hold && (node.holdsSyncs || step.argument().isEmpty());
+        boolean state = hold && (node.holdsStateSyncs() || !step.argument().isEmpty());
+        if (node.holdsSyncs == log && node.holdsStateSyncs() == state) {
+            return false;
+        }
+        node.holdsSyncs = log;
+        node.gate.holdState(state);
+        cluster.settle(node);
+        return true;
+    }
 }

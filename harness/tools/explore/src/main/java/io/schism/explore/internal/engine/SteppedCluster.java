@@ -381,22 +381,13 @@ application.ifPresent(all -> all.abandon(node.name()));
         }
         Optional<FileOperation> crashPoint = node.crashPoint.reached();
         if (crashPoint.isPresent()) {
-            crashedAt(node, crashPoint.get());
+            kill(node);
+            readJournal();
+            NodeExits.recordCrashPoint(log, node, crashPoint.get());
         } else if (process.exitStatus().isPresent()) {
             kill(node);
             NodeExits.record(this, node, process.exitStatus().getAsInt());
         }
-    }
-
-    private void crashedAt(SteppedNode node, FileOperation operation) throws IOException {
-        kill(node);
-        readJournal();
-        node.crashPoint.disarm();
-        node.stopped = true;
-        // A recording has no paths, because those of temporary files are random.
-        log.reacted("stops before " + operation.kind().id());
-        log.milestone(node.name() + " was killed before the " + operation.kind().id() + " of "
-                + CrashReport.printable(operation.path()));
     }
 
     private static void awaitIdle(SteppedNode node, ControlledProcess process, int waits) throws IOException {

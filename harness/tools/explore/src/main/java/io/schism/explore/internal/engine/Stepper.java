@@ -371,7 +371,7 @@ public final class Stepper {
             case TICK, WAIT, TIMEOUT, PAUSE -> passTime(node, step.kind());
             case RESTART -> GracefulRestart.run(this, cluster, node);
             case PARK, UNPARK -> cluster.threads.apply(node, step);
-            case HOLD_SYNC, SYNC -> shape.disks() && holdSyncs(node, step);
+            case HOLD_SYNC, SYNC -> shape.disks() && outages.holdSyncs(node, step);
             case REQUEST, RETRY, PROGRESS, CANCEL -> store().orElseThrow().apply(node, step);
             case DELIVER, JOIN, CHECK_LOGS, BACKUP, RESTORE, SETTLE, HEAL ->
                 throw new IllegalArgumentException(step + " needs no running node");
@@ -430,19 +430,6 @@ public final class Stepper {
             cluster.log.milestone(node.name() + " joined");
         }
         return joined;
-    }
-
-    private boolean holdSyncs(SteppedNode node, ScheduleStep step) throws IOException {
-        boolean hold = step.kind() == StepKind.HOLD_SYNC;
-        boolean log = hold && (node.holdsSyncs || step.argument().isEmpty());
-        boolean state = hold && (node.holdsStateSyncs() || !step.argument().isEmpty());
-        if (node.holdsSyncs == log && node.holdsStateSyncs() == state) {
-            return false;
-        }
-        node.holdsSyncs = log;
-        node.gate.holdState(state);
-        cluster.settle(node);
-        return true;
     }
 
     /** Sends a request that is supported, names the right kinds of node, and finds room at its receiver. */
