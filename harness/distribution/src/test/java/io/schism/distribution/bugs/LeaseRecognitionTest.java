@@ -1,4 +1,11 @@
 package io.schism.distribution.bugs;
+import io.schism.results.spec.KnownBug;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.bugs.KnownBugs;
+import io.schism.checkers.Evidence;
+import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.core.spi.verdict.BugLookup;
+import java.util.stream.Collectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -70,6 +77,20 @@ class LeaseRecognitionTest extends RecognitionFixture {
         renew("a", expirySecond - 1, expirySecond - 1, 2, 0);
 
         assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"disk, 22.5, etcd-leases-after-stall", "disk, 90, ''", "kill, 22.5, ''"})
+    void aBugOfTheReleaseResemblesOnlyAFailureWithItsCause(String family, double expirySecond, String expected) {
+        fault(family, "");
+        expiredLease("a", 10, 2, expirySecond);
+        CheckedRun run = checkedRun("etcd", Map.of("version", "3.7.5", "build", "custom"));
+        DatabaseProvider etcd = run.system().orElseThrow();
+        Evidence evidence = run.record().result().allEvidence().findFirst().orElseThrow();
+
+        List<KnownBug> bugs = BugLookup.onlyInRelease(KnownBugs.listedBy(etcd), etcd, run.record(), run.archive(), evidence);
+
+        assertThat(bugs.stream().map(KnownBug::id).collect(Collectors.joining(","))).isEqualTo(expected);
     }
 
     @Test

@@ -92,6 +92,15 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
         return list.stream().filter(bug -> explains(bug, violation)).findFirst();
     }
 
+    /** Returns the bugs that would explain a violation if the tested build were a release, but do not explain it now. */
+    public List<KnownBug> onlyInRelease(RunRecord run, HistoryArchive archive, Evidence evidence) {
+        Map<String, String> ofRelease = new HashMap<>(settings);
+        ofRelease.put(KnownBugs.BUILD, KnownBugs.RELEASE);
+        ApplicableBugs release = new ApplicableBugs(list, system, ofRelease);
+        Violation violation = new Surroundings(run, archive, system).of(evidence);
+        return list.stream().filter(bug -> release.explains(bug, violation) && !explains(bug, violation)).toList();
+    }
+
     /** Excuses the broken rules that a bug explains by the trace alone, unless their total exceeds its limit. */
     public ProtocolReport excuse(ProtocolReport report) {
         Map<KnownBug, Long> totals = new HashMap<>();

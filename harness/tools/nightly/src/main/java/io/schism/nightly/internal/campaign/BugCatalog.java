@@ -1,4 +1,16 @@
 package io.schism.nightly.internal.campaign;
+import io.schism.results.Failure;
+import java.io.IOException;
+import io.schism.api.system.DatabaseProvider;
+import java.util.stream.Collectors;
+import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.checkers.Evidence;
+import java.util.Set;
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.core.spi.verdict.BugLookup;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.core.spi.verdict.StoredRun;
 
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.Settings;
@@ -52,19 +64,23 @@ public final class BugCatalog {
         return all.stream().filter(bug -> !bug.matches().isEmpty()).toList();
     }
 
-    /** Returns whether a bug can explain a violation with these details in a release, but not in the build of its run. */
-    static boolean explainsOnlyInRelease(KnownBug bug, Anomaly anomaly, Map<String, ?> details, RunInfo run) {
-        Predicate<String> explainsIn = build -> {
-            Map<String, String> settings = new HashMap<>(run.versions());
-            settings.put(KnownBugs.BUILD, build);
-            settings.put("workload", run.workload());
-            return bug.matches().stream()
-                    .anyMatch(match -> match.anomaly().matches(anomaly.id())
-                            && match.evidence().matches(details)
-                            && match.settings().matches(settings));
-        };
-        return explainsIn.test(KnownBugs.RELEASE)
-                && !explainsIn.test(run.versions().getOrDefault(KnownBugs.BUILD, KnownBugs.CUSTOM));
+/** Returns the ids of those bugs of one system that explain a failure of a stored run {@linkplain BugLookup#onlyInRelease only in a release}. */
+    Set<String> onlyInRelease(List<KnownBug> bugs, Failure failure, RunDirectory run) {
+        Optional<CheckResult> result = run.readVerdict();
+        Optional<Evidence> evidence = result.flatMap(failure::evidenceIn);
+        Optional<RunInfo> info = run.readInfo();
+        if (bugs.isEmpty() || evidence.isEmpty() || info.isEmpty()) {
+            return Set.of();
+        }
+        DatabaseProvider system = plugins.system(bugs.get(0).system());
+        try {
+            CheckedRun stored = new StoredRun(run, info.get(), Optional.of(system)).with(result.orElseThrow(), List.of(), Budget.ofDefaults());
+            return BugLookup.onlyInRelease(bugs, system, stored.record(), stored.archive(), evidence.get()).stream()
+                    .map(KnownBug::id).collect(Collectors.toSet());
+        } catch (IOException e) {
+            // Without its history, no bug vouches for the failure, so only trials on the reference can make it old.
+            return Set.of();
+        }
     }
 
     /** Returns the bug with this id. */

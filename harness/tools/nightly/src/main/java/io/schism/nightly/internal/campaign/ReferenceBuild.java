@@ -68,16 +68,7 @@ final class ReferenceBuild {
     /** Prepares to look for a failure of a stored run. */
     Sought seek(Decision decision, RunDirectory run) {
         Failure failure = decision.failure();
-        Optional<Evidence> evidence = run.readVerdict().flatMap(failure::evidenceIn);
-        Optional<RunInfo> info = run.readInfo();
-        Set<String> resembles = knownBugs.entries().stream()
-                .filter(bug -> evidence.isPresent()
-                        && info.isPresent()
-                        && BugCatalog.explainsOnlyInRelease(
-                                bug, failure.anomaly(), evidence.get().details(), info.get()))
-                .map(KnownBug::id)
-                .collect(Collectors.toSet());
-        return new Sought(decision.id(), failure, resembles);
+        return new Sought(decision.id(), failure, catalog.onlyInRelease(knownBugs.entries(), failure, run));
     }
 
     /**
