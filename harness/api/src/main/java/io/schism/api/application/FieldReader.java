@@ -179,7 +179,7 @@ private int values;
             return leaf("a reference to an enclosing object");
         }
         try {
-            return composite(value);
+            return withOwnFields(value, composite(value));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot read " + value.getClass(), e);
         } finally {
@@ -239,6 +239,23 @@ private int values;
             return read(optional.orElse(null));
         }
         return object(value);
+    }
+
+    /** Adds the fields that a subclass of a concrete JDK collection declares. Those of other collections are their layout. */
+    private StateFields withOwnFields(Object value, StateFields content) throws ReflectiveOperationException {
+        if (!(value instanceof Map || value instanceof Collection) || value.getClass().getClassLoader() == null) {
+            return content;
+        }
+        Class<?> base = value.getClass();
+        while (base.getClassLoader() != null) {
+            base = Objects.requireNonNull(base.getSuperclass());
+        }
+        if (base == Object.class || Modifier.isAbstract(base.getModifiers())) {
+            return content;
+        }
+        Map<String, StateFields> parts = new HashMap<>(content.children());
+        parts.putAll(object(value).children());
+        return collection(parts);
     }
 
     private StateFields object(Object value) throws ReflectiveOperationException {

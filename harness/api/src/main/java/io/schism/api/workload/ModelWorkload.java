@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 public final class ModelWorkload<C, S> {
 
     /** Stands for the argument of an operation that has none, and is recorded as null. */
-    private static final Function<Choices, Object> NO_ARGUMENT = any -> Optional.empty();
+    @SuppressWarnings("UnnecessaryLambda")
+private static final Function<Choices, Object> NO_ARGUMENT = any -> Optional.empty();
 
     private final ClientSource<C> clients;
     private final FunctionalModel<C, S> model;

@@ -1,4 +1,5 @@
 package io.schism.api.application;
+import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.ArrayList;
@@ -36,6 +37,17 @@ class StateFieldsTest {
         Account actual = new Account(2, new Account(2, null));
         assertThat(read(expected).differences(read(actual))).extracting(FieldDifference::field).containsExactly("Account.balance", "extra.balance");
         assertThat(read(expected, "extra.balance").differences(read(actual, "extra.balance"))).extracting(FieldDifference::path).containsExactly("balance");
+    }
+
+    @Test
+    void readsFieldsThatSubclassAddsToCollection() {
+        @SuppressWarnings("serial")
+        class Table extends HashMap<String, String> {
+            long nextId;
+        }
+        Table used = new Table();
+        used.nextId++;
+        assertThat(differences(used, new Table())).containsExactly("nextId is 0 instead of 1");
     }
 
     @Test
