@@ -187,7 +187,7 @@ private static final Map<StepKind, Route> ROUTES = Map.of(StepKind.WRITE, Route.
     }
 
     /** Returns how many commands a node's state machine has been given, including those in its snapshot. */
-    int commandsAt(Node node) {
+    public int commandsAt(Node node) {
         return commandIndexes.headSet(appliedIndexes.getOrDefault(node, -1L), true).size();
     }
 

@@ -1,4 +1,8 @@
 package io.schism.explore.internal.search;
+import java.util.Objects;
+import java.util.Deque;
+import io.schism.explore.internal.engine.ApplicationClients;
+import java.util.ArrayDeque;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.CommandText;
 import io.schism.api.application.Payload;
@@ -43,19 +47,36 @@ record EpisodeOutline(List<List<ScheduleStep>> stages) implements Stepper.Script
     private static final int CATCH_UP_HEARTBEATS = 6;
     private static final int MAX_DELIVERIES = 100;
 
-    /** Returns the outlines that may have the same failure, with the failing replica as a follower and as the leader. */
+    /** Returns the outlines that may have the same failure, the simplest first. */
     static List<EpisodeOutline> of(Hit hit) {
         Course course = new Course(hit);
-        return course.installed ? List.of(course.on(FOLLOWER)) : List.of(course.on(FOLLOWER), course.on(LEADER));
+        List<EpisodeOutline> outlines = new ArrayList<>(List.of(course.on(FOLLOWER)));
+        if (!course.installed) {
+            outlines.add(course.on(LEADER));
+        }
+        outlines.add(course.withLateSnapshot());
+        hit.steps().stream()
+                .filter(step -> step.kind() == StepKind.PARK && hit.failure().nodes().contains(step.nodes().get(0).name()))
+                .reduce((earlier, later) -> later)
+                .ifPresent(park -> outlines.add(course.withParkedThread(park)));
+        return outlines;
     }
 
     @Override
     public void play(Stepper cluster) throws IOException {
         HeldMessages messages = cluster.messages();
-        for (ScheduleStep step : stages.stream().flatMap(List::stream).toList()) {
-            cluster.apply(step);
+        ApplicationClients application = cluster.application().orElseThrow();
+        Deque<ScheduleStep> steps = new ArrayDeque<>(stages.stream().flatMap(List::stream).toList());
+        while (!steps.isEmpty()) {
+            // The leader's snapshot follows its command at once, without an entry of the library in between.
+            int commands = application.commandsAt(LEADER);
+            cluster.apply(steps.remove());
+            boolean snapshotNext = ScheduleStep.of(StepKind.COMPACT, LEADER).equals(steps.peek());
             for (int i = 0; i < MAX_DELIVERIES && !messages.all().isEmpty(); i++) {
                 cluster.apply(messages.stepFor(messages.all().get(0)));
+                if (snapshotNext && application.commandsAt(LEADER) > commands) {
+                    break;
+                }
             }
         }
     }
@@ -116,6 +137,20 @@ record EpisodeOutline(List<List<ScheduleStep>> stages) implements Stepper.Script
             stages.addAll(writes(Math.max(before, restored), applied));
             stages.add(List.of(HEARTBEAT));
             lastQuery.ifPresent(query -> stages.add(List.of(ScheduleStep.of(StepKind.READ_LOCAL, replica).with(CommandText.format(query)))));
+            return new EpisodeOutline(stages);
+        }
+
+        /** A snapshot may have been taken later than its index says. */
+        EpisodeOutline withLateSnapshot() {
+            List<List<ScheduleStep>> stages = writes(0, Objects.requireNonNullElse(commands.higherKey(restored), restored));
+            stages.add(List.of(ScheduleStep.of(StepKind.COMPACT, LEADER), ScheduleStep.of(StepKind.CRASH, LEADER)));
+            return new EpisodeOutline(stages);
+        }
+
+        EpisodeOutline withParkedThread(ScheduleStep park) {
+            List<List<ScheduleStep>> stages = writes(0, applied);
+            stages.add(0, List.of(park.renaming(node -> FOLLOWER)));
+            lastQuery.ifPresent(query -> stages.add(List.of(HEARTBEAT, ScheduleStep.of(StepKind.READ, FOLLOWER).with(CommandText.format(query)))));
             return new EpisodeOutline(stages);
         }
 

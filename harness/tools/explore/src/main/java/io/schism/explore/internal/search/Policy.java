@@ -37,6 +37,7 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
     private final double crashesOnChange;
     private final double requestsOnElection;
     private final double readsOnCommit;
+    private final double requestsOnApply;
     private final double staleResponses;
     private final double impatience;
 
@@ -55,6 +56,7 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
         crashesOnChange = weights.includes(StepKind.CRASH) ? oneOf(0.01, 0.03, 0.1) : 0;
         requestsOnElection = oneOf(0.1, 0.5);
         readsOnCommit = oneOf(0, 0, 0.5);
+        requestsOnApply = cluster.application().isPresent() ? oneOf(0.05, 0.2, 0.4) : 0;
         smoothChanges = oneOf(0.3, 0.7, 0.9);
         impatience = oneOf(0.1, 0.4, 0.7);
         staleResponses = oneOf(0.1, 0.5, 0.9);
@@ -251,7 +253,11 @@ Policy policy = draw(cluster, random, extras);
                 .findFirst();
         Optional<SteppedNode.RaftState> before = receiver.map(SteppedNode::state);
         boolean led = receiver.filter(SteppedNode::leads).isPresent();
+        int commands = commandsAt(name);
         apply(cluster.messages().stepFor(held), name);
+        if (commandsAt(name) > commands && chance(requestsOnApply)) {
+            interruptApplying(name);
+        }
         boolean changed = !before.equals(receiver.map(SteppedNode::state));
         if (changed && chance(crashesOnChange)) {
             act(chance(0.7) ? StepKind.POWER : StepKind.CRASH, name);
@@ -264,6 +270,22 @@ Policy policy = draw(cluster, random, extras);
             act(StepKind.READ, anyNode(1, peer -> !peer.name().equals(name)).name());
         }
         return changed;
+    }
+
+    private int commandsAt(Node node) {
+        return cluster.application().map(application -> application.commandsAt(node)).orElse(0);
+    }
+
+    /** Reads or snapshots a state machine right after a command, before a later entry can complete or repair its effect. */
+    private void interruptApplying(Node node) throws IOException {
+        if (chance(0.4)) {
+            apply(StepKind.READ, node);
+            return;
+        }
+        apply(StepKind.COMPACT, node);
+        if (chance(0.5)) {
+            apply(StepKind.CRASH, node);
+        }
     }
 
     final void apply(StepKind kind, Node... nodes) throws IOException {

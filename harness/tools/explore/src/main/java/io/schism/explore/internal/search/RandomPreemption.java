@@ -31,6 +31,8 @@ final class RandomPreemption {
     /** A state machine has far fewer sites than a library. */
 private static final int APPLICATION_FACTOR = 5;
 
+    private static final int QUERIES = 5;
+
 private static final List<StepKind> PROMPTS =
             List.of(StepKind.TIMEOUT, StepKind.TIMEOUT, StepKind.WRITE, StepKind.READ, StepKind.TICK);
 
@@ -87,7 +89,9 @@ double scaled = cluster.application().isPresent() ? APPLICATION_FACTOR * rate : 
         Double release = releases.get(unpark);
         if (release == null && policy.chance(0.8)) {
             releases.put(unpark, policy.oneOf(0.6, 0.25, 0.08));
-            if (policy.chance(0.5)) {
+            if (cluster.application().isPresent() && policy.chance(0.6)) {
+                query(node);
+            } else if (policy.chance(0.5)) {
                 provoke(node);
                 after(node.name());
             }
@@ -96,6 +100,14 @@ double scaled = cluster.application().isPresent() ? APPLICATION_FACTOR * rate : 
             releases.remove(unpark);
             cluster.apply(unpark);
         }
+    }
+
+    /** Lets queries run to their end beside a parked thread of a state machine. Only some touch what it is changing. */
+    private void query(SteppedNode node) throws IOException {
+        for (int i = 0; i < QUERIES; i++) {
+            cluster.apply(ScheduleStep.of(StepKind.READ, node.name()));
+        }
+        policy.deliverPromptly(held -> true);
     }
 
     /** Prompts the node or a peer a few times, and hands the node what that peer sent last. */

@@ -203,10 +203,12 @@ public final class RandomSearch {
             throws IOException {
         // More episodes than threads are queued, so that a long one does not leave the other threads idle.
         Queue<Future<Optional<Episode>>> queued = new ArrayDeque<>();
+        // Shrinking waits for the queued episodes, and those of an application can be slow.
+        int capacity = pool.application().isPresent() ? pool.size() + 1 : 4 * pool.size();
         AtomicBoolean ended = new AtomicBoolean();
         try {
             while (proceed.getAsBoolean()) {
-                while (queued.size() < 4 * pool.size()) {
+                while (queued.size() < capacity) {
                     Draw draw = draws.apply(seeds.split());
                     queued.add(pool.submit(draw.shape(), draw.script(), () -> !ended.get() && proceed.getAsBoolean()));
                 }
