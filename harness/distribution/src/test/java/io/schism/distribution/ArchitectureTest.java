@@ -62,6 +62,9 @@ class ArchitectureTest {
                 .resideOutsideOfPackages(COMMAND_LINE)
                 .and()
                 .doNotImplement("io.schism.api.system.EmbeddedNode")
+                .and()
+                // The standard error of a node is its log.
+                .doNotHaveFullyQualifiedName("io.schism.ratis.internal.node.NodeLog")
                 .should()
                 .accessField(System.class, "out")
                 .orShould()

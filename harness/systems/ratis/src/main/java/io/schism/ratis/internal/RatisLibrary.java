@@ -49,7 +49,7 @@ public final class RatisLibrary<S extends StateMachine> implements RaftLibrary<S
 
     @Override
     public Application<?> control() {
-        return StoreApplication.control();
+        return StoreApplication.control(new RatisLibrary<>());
     }
 
     @Override

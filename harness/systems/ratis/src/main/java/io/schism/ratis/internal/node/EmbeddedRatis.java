@@ -152,7 +152,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
         NodeOptions options = NodeOptions.parse(arguments);
         stateMachine = context instanceof ApplicationContext recorded
                 ? StateMachineWrapper.recording(recorded.application(), options, recorded::record)
-                : StateMachineWrapper.ofStore(StoreApplication.of(directory -> new VariedStore(directory, options, context)), options);
+                : StateMachineWrapper.ofStore(new VariedStore(options, context), options);
         grpc = new SteppedGrpc(context, new RatisDecoder(stateMachine.ids()), options.heartbeat().multipliedBy(2));
         blocking = new BlockingRpc(context, new RatisDecoder(stateMachine.ids()), options.heartbeat());
         server = stateMachine.newServer(properties(options)).build();

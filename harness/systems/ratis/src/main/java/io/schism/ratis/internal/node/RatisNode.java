@@ -99,9 +99,7 @@ public final class RatisNode implements Closeable {
             Application<?> application = ApplicationCodec.decode(options.application().get(), RatisNode.class.getClassLoader());
             return StateMachineWrapper.recording(application, options, new EventJournal(options.data()));
         }
-        NodeOptions.SnapshotFiles files = options.log().snapshotFiles();
-        boolean commonBootstrap = options.commonBootstrap();
-        return StateMachineWrapper.ofStore(StoreApplication.of(directory -> new ReplicatedStore(directory, files, commonBootstrap)), options);
+        return StateMachineWrapper.ofStore(new ReplicatedStore(options.data(), options.log().snapshotFiles(), options.commonBootstrap()), options);
     }
 
     int peerPort() {

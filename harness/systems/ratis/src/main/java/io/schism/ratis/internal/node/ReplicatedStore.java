@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * The state machine of the {@link StoreApplication}. Applies log entries to the store, takes snapshots, and loads both local snapshots and those
  * installed by the leader.
  */
-class ReplicatedStore extends BaseStateMachine {
+public class ReplicatedStore extends BaseStateMachine {
 
     /** The further files of a snapshot that has several, with their content. */
     private static final List<Map.Entry<String, String>> COMPANIONS =
@@ -64,13 +64,13 @@ class ReplicatedStore extends BaseStateMachine {
     /**
      * Creates the state machine.
      *
-     * @param directory a subdirectory of the node's data directory
+     * @param directory where a backup to restore may be
      * @param commonBootstrap whether an empty node starts from an empty snapshot at index 0
      */
     ReplicatedStore(Path directory, NodeOptions.SnapshotFiles snapshotFiles, boolean commonBootstrap) {
         this.snapshotFiles = snapshotFiles;
         this.commonBootstrap = commonBootstrap;
-        restoreFile = directory.resolveSibling(NodeOptions.RESTORE_FILE);
+        restoreFile = directory.resolve(NodeOptions.RESTORE_FILE);
     }
 
 

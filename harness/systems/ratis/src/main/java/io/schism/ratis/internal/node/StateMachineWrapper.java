@@ -81,18 +81,17 @@ final class StateMachineWrapper extends ForwardingStateMachine {
     /** Completes once all commands so far have. Only the thread that applies entries uses it. */
     private CompletableFuture<?> commands = CompletableFuture.completedFuture(true);
 
-    private StateMachineWrapper(Application<?> application, StateMachine delegate, StateMachineProbe probe, NodeOptions options) {
+    private StateMachineWrapper(PeerIds ids, StateMachine delegate, StateMachineProbe probe, NodeOptions options) {
         this.delegate = delegate;
         this.probe = probe;
         this.options = options;
-        ids = PeerIds.of(application);
+        this.ids = ids;
         data = new ObservedData(delegate, probe);
     }
 
-    /** Wraps a new key-value store. */
-    static StateMachineWrapper ofStore(Application<ReplicatedStore> application, NodeOptions options) throws IOException {
-        ReplicatedStore store = create(application, options);
-        return new StateMachineWrapper(application, store, new StoreProbe(store.store()), options);
+    /** Wraps the state machine of the {@link StoreApplication}, whose workloads need no recording. */
+    static StateMachineWrapper ofStore(ReplicatedStore store, NodeOptions options) {
+        return new StateMachineWrapper(PeerIds.NAMES, store, new StoreProbe(store.store()), options);
     }
 
     /** Wraps a new state machine, and records what it does. */
@@ -100,7 +99,7 @@ final class StateMachineWrapper extends ForwardingStateMachine {
         S instance = create(application, options);
         StateMachine delegate = (StateMachine) instance;
         ApplicationRecorder<S> recorder = new ApplicationRecorder<>(application, instance, sink);
-        return new StateMachineWrapper(application, delegate, new RecordingProbe(delegate, recorder, options.data()), options);
+        return new StateMachineWrapper(PeerIds.of(application), delegate, new RecordingProbe(delegate, recorder, options.data()), options);
     }
 
     private static <S> S create(Application<S> application, NodeOptions options) throws IOException {

@@ -1,11 +1,13 @@
 package io.schism.ratis.internal.node;
 
+import io.schism.api.application.RaftLibrary;
+
 import io.schism.checkers.store.StoreRequest;
 import io.schism.api.application.Application;
 import org.apache.ratis.protocol.Message;
 import io.schism.statemachine.WireFormat;
 import java.nio.file.Path;
-import io.schism.ratis.Ratis;
+
 import io.schism.statemachine.Route;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -15,8 +17,8 @@ public final class StoreApplication {
     private StoreApplication() {}
 
     /** Returns the key-value store. In a cluster, workloads take the place of its generators. */
-    static Application<ReplicatedStore> of(Application.StateMachineFactory<ReplicatedStore> factory) {
-        return withoutRequests(factory)
+    static Application<ReplicatedStore> of(RaftLibrary<ReplicatedStore> library, Application.StateMachineFactory<ReplicatedStore> factory) {
+        return withoutRequests(library, factory)
                 .command("put", (any, state) -> encode(new StoreRequest.Put(any.name(), Integer.toString(any.upTo(99)))))
                 .command("append", (any, state) -> encode(new StoreRequest.Append(any.name(), Integer.toString(any.upTo(99)))))
                 .command("delete", (any, state) -> encode(new StoreRequest.Delete(any.name())))
@@ -24,12 +26,12 @@ public final class StoreApplication {
     }
 
     /** Returns a correct application that accepts the requests of any other. */
-    public static Application<?> control() {
-        return withoutRequests(HashingStore::new);
+    public static Application<?> control(RaftLibrary<ReplicatedStore> library) {
+        return withoutRequests(library, HashingStore::new);
     }
 
-    private static Application<ReplicatedStore> withoutRequests(Application.StateMachineFactory<ReplicatedStore> factory) {
-        return Ratis.application(factory)
+    private static Application<ReplicatedStore> withoutRequests(RaftLibrary<ReplicatedStore> library, Application.StateMachineFactory<ReplicatedStore> factory) {
+        return new Application<>(library, factory)
                 .named("key-value")
                 .state(ReplicatedStore::store)
                 // Snapshots leave out the history.

@@ -60,8 +60,8 @@ final class VariedStore extends ReplicatedStore {
     /** A snapshot that a follower has fetched. */
     private record Fetched(long term, long index, ByteString state) {}
 
-    VariedStore(Path directory, NodeOptions options, EmbeddedNode.Context context) {
-        super(directory, options.log().snapshotFiles(), options.commonBootstrap());
+    VariedStore( NodeOptions options, EmbeddedNode.Context context) {
+        super(options.data(), options.log().snapshotFiles(), options.commonBootstrap());
         this.context = context;
         apply = LibraryUsage.get(LibraryUsage.APPLY, context);
         data = LibraryUsage.get(LibraryUsage.DATA, context);

@@ -1,5 +1,7 @@
 package io.schism.ratis.internal.node;
 
+import io.schism.ratis.internal.RatisLibrary;
+
 import io.schism.api.application.Application;
 
 import io.schism.ratis.internal.node.NodeOptions.SnapshotFiles;
@@ -29,18 +31,15 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicatedStoreTest {
     @Test
     void isACorrectApplication() {
-        application(SnapshotFiles.SEVERAL).verify();
+        StoreApplication.of(new RatisLibrary<>(), directory -> new ReplicatedStore(directory, SnapshotFiles.SEVERAL, true)).verify();
     }
 
-    private static Application<ReplicatedStore> application(SnapshotFiles files) {
-        return StoreApplication.of(directory -> new ReplicatedStore(directory, files, true));
-    }
 
     @Test
     void takesNoSnapshotWhileOneIsBeingInstalled(@TempDir Path directory) throws IOException {
         try (RaftStorage storage = storageIn(directory)) {
             storage.initialize();
-            StateMachineWrapper store = StateMachineWrapper.ofStore(application(SnapshotFiles.SINGLE), unguarded(directory));
+            StateMachineWrapper store = StateMachineWrapper.ofStore(new ReplicatedStore(directory, SnapshotFiles.SINGLE, true), unguarded(directory));
             store.initialize(serverWithOnlyAnId(), RaftGroupId.randomId(), storage);
 
             store.pause();
@@ -55,7 +54,7 @@ class ReplicatedStoreTest {
     void startsFromAnEntryThatALeaderCouldHaveWritten(@TempDir Path directory) throws IOException {
         try (RaftStorage storage = storageIn(directory)) {
             storage.initialize();
-            StateMachineWrapper store = StateMachineWrapper.ofStore(application(SnapshotFiles.SINGLE), unguarded(directory));
+            StateMachineWrapper store = StateMachineWrapper.ofStore(new ReplicatedStore(directory, SnapshotFiles.SINGLE, true), unguarded(directory));
 
             store.initialize(serverWithOnlyAnId(), RaftGroupId.randomId(), storage);
 
