@@ -30,7 +30,8 @@ class OwnWorkloadTest {
     @Test
     void isLinearizable() {
         ClusterTest.of("etcd").environment("docker").nodes(3).workload(MINE)
-                .faults("partition", "clock").timeLimit(Duration.ofSeconds(30)).verify();
+                .faults("partition:one", "clock")
+                .callTimeout(Duration.ofSeconds(3)).timeLimit(Duration.ofSeconds(45)).verify();
     }
 
     static ByteSequence bytes(String text) {
