@@ -65,6 +65,9 @@ class ArchitectureTest {
                 .and()
                 // The standard error of a node is its log.
                 .doNotHaveFullyQualifiedName("io.schism.ratis.internal.node.NodeLog")
+                .and()
+                // This check has no run directory in which to say what it left out.
+                .doNotHaveFullyQualifiedName("io.schism.api.application.StandaloneCheck")
                 .should()
                 .accessField(System.class, "out")
                 .orShould()

@@ -18,6 +18,7 @@ public final class UncontrolledCalls {
     private UncontrolledCalls() {}
 
     @Replaces(AsynchronousFileChannel.class)
+    @SuppressWarnings("DoNotCallSuggester") // only rewritten classes call it
     public static AsynchronousFileChannel open(Path file, OpenOption... options) {
         throw reject("uses an AsynchronousFileChannel");
     }
