@@ -14,8 +14,8 @@ import java.util.Objects;
     @JsonSubTypes.Type(value = ReferenceEvidence.SameBuild.class, name = "same-build"),
     @JsonSubTypes.Type(value = ReferenceEvidence.KnownInReference.class, name = "known-in-reference"),
     @JsonSubTypes.Type(value = ReferenceEvidence.OfLibrary.class, name = "of-library"),
-@JsonSubTypes.Type(value = ReferenceEvidence.Unattributed.class, name = "unattributed"),
-@JsonSubTypes.Type(value = ReferenceEvidence.Reproduced.class, name = "reproduced"),
+    @JsonSubTypes.Type(value = ReferenceEvidence.Unattributed.class, name = "unattributed"),
+    @JsonSubTypes.Type(value = ReferenceEvidence.Reproduced.class, name = "reproduced"),
     @JsonSubTypes.Type(value = ReferenceEvidence.Sampled.class, name = "sampled"),
     @JsonSubTypes.Type(value = ReferenceEvidence.Regression.class, name = "regression")
 })

@@ -139,7 +139,8 @@ public record RunVerdict(
         if (!onlyAccepted()) {
             return results.completeness().reason();
         }
-        if (decisions.stream().allMatch(decision -> decision.failure().comparison() instanceof ReferenceEvidence.OfLibrary)) {
+        if (decisions.stream()
+                .allMatch(decision -> decision.failure().comparison() instanceof ReferenceEvidence.OfLibrary)) {
             return "only the Raft library failed, not the application" + caveat(results.completeness());
         }
         if (decisions.stream().anyMatch(decision -> decision.status() == Status.OLD)) {

@@ -20,7 +20,19 @@ public enum OperationKind {
     BOOKKEEPING;
 
     private static final Set<String> READS = Set.of(
-            "read", "r", "get", "get-leader", "list", "list-leases", "poll", "observe", "inspect", "check", "contains", "query", "local-query");
+            "read",
+            "r",
+            "get",
+            "get-leader",
+            "list",
+            "list-leases",
+            "poll",
+            "observe",
+            "inspect",
+            "check",
+            "contains",
+            "query",
+            "local-query");
 
     /** The writes that exist to return data. */
     private static final Set<String> REMOVALS = Set.of("dequeue", "drain");
@@ -30,7 +42,16 @@ public enum OperationKind {
     private static final Set<String> OTHER_WRITES =
             Set.of("cas", "create", "update", "delete", "remove", "add-and-get", "command");
     private static final Set<String> BOOKKEEPING_NAMES = Set.of(
-            "changes", "watch", "renew", "keep-alive", "compact", "assign", "subscribe", "listen", "unsubscribe", "fetch-events");
+            "changes",
+            "watch",
+            "renew",
+            "keep-alive",
+            "compact",
+            "assign",
+            "subscribe",
+            "listen",
+            "unsubscribe",
+            "fetch-events");
 
     /** Returns the stable id used in files: {@code read}, {@code write} or {@code bookkeeping}. */
     public String id() {
@@ -84,7 +105,9 @@ public enum OperationKind {
 
     /** Returns whether an invocation asks for a serializable read, which a node serves without a quorum. */
     public static boolean isLocalRead(Operation invocation) {
-        return invocation.f().equals("local-query") || (invocation.value() instanceof Map<?, ?> request && Boolean.TRUE.equals(request.get("serializable")));
+        return invocation.f().equals("local-query")
+                || (invocation.value() instanceof Map<?, ?> request
+                        && Boolean.TRUE.equals(request.get("serializable")));
     }
 
     private static boolean onlyReads(@Nullable Object txn) {

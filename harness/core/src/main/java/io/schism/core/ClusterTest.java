@@ -1,10 +1,4 @@
 package io.schism.core;
-import java.util.stream.Stream;
-
-import io.schism.results.Status;
-import java.util.stream.Collectors;
-import io.schism.results.RunVerdict;
-import io.schism.api.application.Application;
 
 import io.schism.api.application.Application;
 import io.schism.api.cluster.Cluster;
@@ -35,6 +29,7 @@ import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.results.RunRecord;
 import io.schism.results.RunVerdict;
+import io.schism.results.Status;
 import io.schism.results.spi.report.ConsoleSummary;
 import io.schism.workloads.SessionWorkload;
 import java.nio.file.Path;
@@ -47,6 +42,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Configures and runs one test of a built-in system, a {@link ProcessCluster}, any other {@link Database}, or a
@@ -360,7 +356,9 @@ public final class ClusterTest {
             return summary;
         }
         return verdict.verdict().name() + "  " + verdict.reason() + "\n"
-                + Stream.concat(verdict.rejected().stream(), verdict.accepted().stream()).map(decision -> decision.describe() + "\n").collect(Collectors.joining())
+                + Stream.concat(verdict.rejected().stream(), verdict.accepted().stream())
+                        .map(decision -> decision.describe() + "\n")
+                        .collect(Collectors.joining())
                 + "\nWith the library's failures, the run is:\n" + summary;
     }
 }

@@ -1,18 +1,19 @@
 package io.schism.distribution;
-import java.util.stream.Stream;
-import io.schism.api.application.StandaloneReplica;
-import io.schism.core.spi.plugin.Plugins;
-import java.io.File;
-import io.schism.api.application.Application;
-import io.schism.api.spi.application.ApplicationProvider;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.api.application.Application;
+import io.schism.api.application.StandaloneReplica;
+import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.core.spi.plugin.Plugins;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import javax.tools.ToolProvider;
 
 class ApplicationPluginTest {
     @Test
@@ -25,8 +26,12 @@ class ApplicationPluginTest {
                 }
                 """);
         String classPath = System.getProperty("java.class.path");
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-cp", classPath, source.toString())).isZero();
-        for (Path jar : Stream.of(classPath.split(File.pathSeparator)).map(Path::of).distinct().toList()) {
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-cp", classPath, source.toString()))
+                .isZero();
+        for (Path jar : Stream.of(classPath.split(File.pathSeparator))
+                .map(Path::of)
+                .distinct()
+                .toList()) {
             if (jar.getFileName().toString().startsWith("ratis-")) {
                 Files.copy(jar, plugin.resolve(jar.getFileName()), StandardCopyOption.REPLACE_EXISTING);
             }
@@ -35,7 +40,8 @@ class ApplicationPluginTest {
         Plugins plugins = Plugins.withUsers(plugin.toString());
 
         assertThat(plugins.userSystems()).containsExactly(plugins.defaultSystem());
-        assertThat(loaderOf(((ApplicationProvider) plugins.defaultSystem()).application(), data)).isSameAs(plugins.classLoader());
+        assertThat(loaderOf(((ApplicationProvider) plugins.defaultSystem()).application(), data))
+                .isSameAs(plugins.classLoader());
         assertThat(plugins.system("ratis")).hasSameClassAs(Plugins.installed().system("ratis"));
     }
 

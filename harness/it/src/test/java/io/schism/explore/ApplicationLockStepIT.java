@@ -1,23 +1,24 @@
 package io.schism.explore;
-import java.util.concurrent.CompletableFuture;
-import io.schism.checkers.UsageException;
-import org.apache.ratis.statemachine.TransactionContext;
-import org.junit.jupiter.api.Test;
-import io.schism.ratis.Ratis;
-import io.schism.ratis.bank.AsyncBank;
-import java.nio.file.Path;
-import java.io.IOException;
-import org.junit.jupiter.api.io.TempDir;
-import org.apache.ratis.protocol.RaftClientRequest;
-import java.nio.file.Files;
-import java.time.Duration;
-import io.schism.api.application.Application;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.api.application.Application;
+import io.schism.checkers.UsageException;
+import io.schism.ratis.Ratis;
+import io.schism.ratis.bank.AsyncBank;
 import io.schism.ratis.bank.Bank;
 import io.schism.ratis.bank.Bank.Bug;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a user's state machine on Ratis in lock-step. */
 @Timeout(600)
@@ -30,11 +31,15 @@ class ApplicationLockStepIT {
 
     @Test
     void shrinksASeededBugToAScheduleThatPassesOnceItIsFixed() throws IOException {
-        assertThatThrownBy(explorer(Bank.application(Bug.INSTALL_MERGES)).timeLimit(Duration.ofMinutes(5)).shrinkLimit(Duration.ofMinutes(4))::explore)
+        assertThatThrownBy(explorer(Bank.application(Bug.INSTALL_MERGES))
+                        .timeLimit(Duration.ofMinutes(5))
+                        .shrinkLimit(Duration.ofMinutes(4))::explore)
                 .hasMessageContainingAll("INVALID  explore on bank", "installed a snapshot", "balances[");
         Path schedule = directory.resolve("latest/reproducer.schedule").toRealPath();
 
-        assertThat(Files.readAllLines(schedule)).filteredOn(line -> line.startsWith("write")).hasSizeBetween(1, 6);
+        assertThat(Files.readAllLines(schedule))
+                .filteredOn(line -> line.startsWith("write"))
+                .hasSizeBetween(1, 6);
         assertThat(explorer(withBrokenGenerator()).replay(schedule)).exists();
     }
 
@@ -53,7 +58,8 @@ class ApplicationLockStepIT {
                 unpark n2
                 """);
 
-        assertThatThrownBy(() -> explorer(AsyncBank.application(true)).replay(schedule)).hasMessageContainingAll("INVALID", "had not finished it");
+        assertThatThrownBy(() -> explorer(AsyncBank.application(true)).replay(schedule))
+                .hasMessageContainingAll("INVALID", "had not finished it");
         assertThat(explorer(AsyncBank.application(false)).replay(schedule)).exists();
     }
 
@@ -66,8 +72,12 @@ class ApplicationLockStepIT {
                 heal move(bob, bob, 1) "move bob bob 1"
                 """);
 
-        assertThat(explorer(CORRECT).set("read", "stale").replay(schedule).resolve("verdict.json")).content().contains("stale-read");
-        assertThatThrownBy(() -> explorer(Bank.application(Bug.SELF_TRANSFER)).set("read", "stale").replay(schedule))
+        assertThat(explorer(CORRECT).set("read", "stale").replay(schedule).resolve("verdict.json"))
+                .content()
+                .contains("stale-read");
+        assertThatThrownBy(() -> explorer(Bank.application(Bug.SELF_TRANSFER))
+                        .set("read", "stale")
+                        .replay(schedule))
                 .hasMessageContainingAll("INVALID", "Invariant broken");
     }
 
@@ -75,7 +85,8 @@ class ApplicationLockStepIT {
     void aStallThatTheControlLacksFails() throws IOException {
         Path schedule = schedule(1, "heal open(bob) \"open bob\"");
 
-        assertThatThrownBy(() -> explorer(Bank.application(data -> new UnresponsiveBank())).replay(schedule))
+        assertThatThrownBy(() -> explorer(Bank.application(data -> new UnresponsiveBank()))
+                        .replay(schedule))
                 .hasMessageContainingAll("INVALID", "no write succeeded");
     }
 
@@ -87,7 +98,9 @@ class ApplicationLockStepIT {
 
     @Test
     void aGeneratorThatThrowsIsAUsageError() {
-        assertThatThrownBy(explorer(withBrokenGenerator())::explore).isInstanceOf(UsageException.class).hasMessageContaining("generator of open");
+        assertThatThrownBy(explorer(withBrokenGenerator())::explore)
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("generator of open");
     }
 
     @Test
@@ -97,7 +110,9 @@ class ApplicationLockStepIT {
         });
 
         assertThatThrownBy(explorer(broken)::explore).hasMessageContainingAll("UNKNOWN", "no license");
-        assertThat(directory.resolve("latest/inconclusive-1/nodes/n1/output.log")).content().contains("no license");
+        assertThat(directory.resolve("latest/inconclusive-1/nodes/n1/output.log"))
+                .content()
+                .contains("no license");
     }
 
     private static Application<Bank> withBrokenGenerator() {
@@ -112,7 +127,9 @@ class ApplicationLockStepIT {
     }
 
     private Path schedule(int voters, String steps) throws IOException {
-        return Files.writeString(directory.resolve("test.schedule"), "system bank\ncluster voters=" + voters + " workload=application\n" + steps);
+        return Files.writeString(
+                directory.resolve("test.schedule"),
+                "system bank\ncluster voters=" + voters + " workload=application\n" + steps);
     }
 
     private static final class UnresponsiveBank extends Bank {

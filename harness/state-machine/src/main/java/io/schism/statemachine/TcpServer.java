@@ -1,5 +1,4 @@
 package io.schism.statemachine;
-import java.util.function.UnaryOperator;
 
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
@@ -20,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 
 /**
  * The client port of a node: accepts {@link TcpTransport} connections and sends each request along its {@link Route}.

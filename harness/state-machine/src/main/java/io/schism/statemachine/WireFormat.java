@@ -28,7 +28,7 @@ public final class WireFormat {
     public record WireCall(String f, @Nullable Object arguments) {}
 
     /** Encodes a request whose arguments are a JSON value. */
-public static byte[] request(Route route, String f, Object arguments) {
+    public static byte[] request(Route route, String f, Object arguments) {
         return bytes(ROUTES.charAt(route.ordinal()) + " " + f + " " + OperationJson.text(arguments));
     }
 
@@ -41,7 +41,7 @@ public static byte[] request(Route route, String f, Object arguments) {
     }
 
     /** Decodes a request, or throws {@link IllegalArgumentException}. */
-public static WireCall call(byte[] request) {
+    public static WireCall call(byte[] request) {
         var unused = route(request);
         String text = new String(request, StandardCharsets.UTF_8);
         int space = text.indexOf(' ', 2);
@@ -52,12 +52,12 @@ public static WireCall call(byte[] request) {
     }
 
     /** Encodes a response whose result is a JSON value. */
-public static byte[] success(Object result) {
+    public static byte[] success(Object result) {
         return bytes(OK + " " + OperationJson.text(result));
     }
 
     /** Encodes the response to a request that was not served. */
-public static byte[] failure(Kind kind, String message) {
+    public static byte[] failure(Kind kind, String message) {
         return bytes(kind.name() + " " + message);
     }
 

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Attempt(Operation invocation, @Nullable Operation completion, long end) {
     /** Operations that poll, or wait for another client by design, so that they say nothing about an outage. */
-    private static final Set<String> BLOCKING = Set.of("acquire", "lock", "campaign", "watch", "changes", "fetch-events");
+    private static final Set<String> BLOCKING =
+            Set.of("acquire", "lock", "campaign", "watch", "changes", "fetch-events");
 
     /** Errors that say that the requested data does not exist, and so show that the node is working. */
     private static final Set<ErrorKind> ABSENT = Set.of(ErrorKind.NOT_FOUND, ErrorKind.COMPACTED);

@@ -1,26 +1,26 @@
 package io.schism.api.application;
-import java.time.Duration;
-import io.schism.api.system.DatabaseProvider;
-import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Consumer;
-import java.util.Set;
-import java.util.Collections;
-import java.util.concurrent.Callable;
-import java.nio.ByteBuffer;
-import io.schism.checkers.UsageException;
-import java.util.Arrays;
-import java.util.Optional;
-import java.nio.file.Files;
-import java.util.List;
-import java.util.LinkedHashMap;
-import java.nio.file.Path;
-import java.util.LinkedHashSet;
 
+import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.UsageException;
 import java.io.Serializable;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Your unmodified state machine, with generators of its commands and queries. Schism checks one rule, which needs no
@@ -199,7 +199,8 @@ public final class Application<S> implements Serializable {
      */
     public Application<S> nodeIds(String format) {
         if (!format.matches("[\\w.-]*%d[\\w.-]*")) {
-            throw new UsageException("node ID format (" + format + ") is invalid; use a word with one %d, such as om%d");
+            throw new UsageException(
+                    "node ID format (" + format + ") is invalid; use a word with one %d, such as om%d");
         }
         return with(copy -> copy.nodeIdFormat = format);
     }
@@ -213,7 +214,8 @@ public final class Application<S> implements Serializable {
 
     private static void requireValidName(String candidate) {
         if (!NAME.matcher(candidate).matches()) {
-            throw new UsageException("name (" + candidate + ") is invalid; start with a letter, and use letters, digits, - and _");
+            throw new UsageException(
+                    "name (" + candidate + ") is invalid; start with a letter, and use letters, digits, - and _");
         }
     }
 
@@ -322,9 +324,11 @@ public final class Application<S> implements Serializable {
     }
 
     Optional<ApplicationRequest> generate(String request, Choices any, S state) {
-        RequestGenerator<S> generator = Objects.requireNonNull(commands.getOrDefault(request, queries.get(request)), request);
+        RequestGenerator<S> generator =
+                Objects.requireNonNull(commands.getOrDefault(request, queries.get(request)), request);
         try {
-            Payload payload = call("the generator of " + request, () -> encode(request, generator.generate(any, state)));
+            Payload payload =
+                    call("the generator of " + request, () -> encode(request, generator.generate(any, state)));
             String choices = any.drawn().stream().map(StateFields::abbreviate).collect(Collectors.joining(", "));
             return Optional.of(new ApplicationRequest(request, choices, payload));
         } catch (Choices.Skipped skipped) {
@@ -342,7 +346,9 @@ public final class Application<S> implements Serializable {
             buffer.duplicate().get(bytes);
             return Payload.of(bytes);
         }
-        return Optional.ofNullable(message).flatMap(library::encode).map(Payload::of)
+        return Optional.ofNullable(message)
+                .flatMap(library::encode)
+                .map(Payload::of)
                 .orElseThrow(() -> new UsageException("the generator of " + request + " returned "
                         + (message == null ? "null" : "a " + message.getClass().getName())
                         + "; return a byte[], a ByteBuffer or a String, or skip the request with any.assume"));
@@ -368,7 +374,8 @@ public final class Application<S> implements Serializable {
                     return Optional.of(invariant.getKey());
                 }
             } catch (Exception | AssertionError e) {
-                return Optional.of(invariant.getKey() + " (threw " + e.getClass().getSimpleName() + ")");
+                return Optional.of(
+                        invariant.getKey() + " (threw " + e.getClass().getSimpleName() + ")");
             }
         }
         return Optional.empty();
@@ -376,7 +383,10 @@ public final class Application<S> implements Serializable {
 
     /** Returns whether a response is neither an error nor {@linkplain #rejectedIf rejected}. */
     public boolean succeeded(String request, ApplicationResponse response) {
-        return !response.error() && !call("rejectedIf", () -> rejected.apply(request, response.payload().bytes()));
+        return !response.error()
+                && !call(
+                        "rejectedIf",
+                        () -> rejected.apply(request, response.payload().bytes()));
     }
 
     /**
@@ -404,7 +414,9 @@ public final class Application<S> implements Serializable {
     }
 
     private StateFields decode(String request, ApplicationResponse response) {
-        Object decoded = call("decodeResponses", () -> decoder.apply(request, response.payload().bytes()));
+        Object decoded = call(
+                "decodeResponses",
+                () -> decoder.apply(request, response.payload().bytes()));
         return StateFields.of(decoded, ignored, type -> false);
     }
 

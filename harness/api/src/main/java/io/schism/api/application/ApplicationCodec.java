@@ -1,18 +1,18 @@
 package io.schism.api.application;
-import java.io.IOException;
-import java.util.zip.GZIPInputStream;
-import java.io.ObjectInputStream;
+
+import io.schism.checkers.UsageException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import io.schism.checkers.UsageException;
-import java.io.UncheckedIOException;
-import java.io.ObjectOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
-import java.io.ObjectStreamClass;
-import java.util.zip.GZIPOutputStream;
-import java.util.Base64;
-
 import java.io.NotSerializableException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.ObjectStreamClass;
+import java.io.UncheckedIOException;
+import java.util.Base64;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 
 /** Copies an {@link Application} to another class loader or process, using Java serialization. Thread-safe. */
 public final class ApplicationCodec {
@@ -28,8 +28,10 @@ public final class ApplicationCodec {
         try (ObjectOutputStream out = new ObjectOutputStream(new GZIPOutputStream(bytes))) {
             out.writeObject(application);
         } catch (NotSerializableException e) {
-            throw new UsageException("a lambda of " + application.name() + " captures an instance of " + e.getMessage()
-                    + ", which is not serializable; create it inside the lambda, or make the field or method static", e);
+            throw new UsageException(
+                    "a lambda of " + application.name() + " captures an instance of " + e.getMessage()
+                            + ", which is not serializable; create it inside the lambda, or make the field or method static",
+                    e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -52,7 +54,8 @@ public final class ApplicationCodec {
         }) {
             return (Application<?>) in.readObject();
         } catch (ClassNotFoundException e) {
-            throw new UsageException("class " + e.getMessage() + " of the application is missing; add it to the class path", e);
+            throw new UsageException(
+                    "class " + e.getMessage() + " of the application is missing; add it to the class path", e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,9 +1,9 @@
 package io.schism.api.application;
-import java.util.List;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
@@ -62,11 +62,12 @@ record CaseStep(Kind kind, String request, long seed, List<String> choices) {
         List<String> queries = application.queryNames();
         List<CaseStep> steps = new ArrayList<>();
         for (Kind kind : kinds) {
-            List<String> requests = switch (kind) {
-                case COMMAND -> commands;
-                case QUERY, LEADER_QUERY -> queries;
-                default -> List.of("");
-            };
+            List<String> requests =
+                    switch (kind) {
+                        case COMMAND -> commands;
+                        case QUERY, LEADER_QUERY -> queries;
+                        default -> List.of("");
+                    };
             if (!requests.isEmpty()) {
                 steps.add(new CaseStep(kind, pick(requests, random), random.nextLong(), List.of()));
             }

@@ -1,13 +1,13 @@
 package io.schism.api.application;
-import java.util.Set;
 
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.List;
 import java.util.LinkedHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /** Counts what a check without a cluster has compared. Thread-safe, because a blocked check is read by another thread. */
 final class CheckCounts {
@@ -19,9 +19,9 @@ final class CheckCounts {
     final AtomicLong installs = new AtomicLong();
 
     /** The fields whose files or databases were not compared. */
-final Set<String> externalState = new ConcurrentSkipListSet<>();
+    final Set<String> externalState = new ConcurrentSkipListSet<>();
 
-private final Map<String, Long> successes = new ConcurrentHashMap<>();
+    private final Map<String, Long> successes = new ConcurrentHashMap<>();
     private final Map<String, String> lastRejections = new ConcurrentHashMap<>();
 
     void succeeded(ApplicationRequest request) {

@@ -1,4 +1,5 @@
 package io.schism.api.application;
+
 import java.util.Optional;
 
 /**

@@ -1,70 +1,68 @@
 package io.schism.api.application;
-import java.util.Objects;
-import java.util.TreeSet;
-import java.nio.channels.FileChannel;
+
+import io.schism.checkers.UsageException;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
-
-import java.util.stream.Collectors;
-import java.util.ArrayDeque;
-import java.util.regex.Pattern;
-import java.io.RandomAccessFile;
-import java.net.URI;
-import java.util.stream.Stream;
-import java.util.OptionalLong;
 import java.io.OutputStream;
-import java.util.HashMap;
-import java.nio.ByteBuffer;
-import io.schism.checkers.UsageException;
-import java.util.function.Predicate;
-import java.util.Collection;
-import java.util.Arrays;
-import java.util.Optional;
-import java.util.List;
-import java.util.LinkedHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.OptionalInt;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.Map;
-import java.net.InetAddress;
-import java.util.Deque;
-import java.time.Instant;
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
-import java.util.stream.IntStream;
-import java.util.PriorityQueue;
-import java.util.Collections;
-import java.util.Random;
-import java.util.UUID;
-import java.util.concurrent.Executor;
-import java.util.IdentityHashMap;
-import java.util.concurrent.Future;
-import java.util.Locale;
-import java.util.BitSet;
-import java.nio.file.Path;
-import java.util.OptionalDouble;
-
-import java.lang.reflect.Proxy;
-import java.nio.channels.Channel;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.Condition;
-import java.time.Clock;
-
+import java.io.RandomAccessFile;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.SocketAddress;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channel;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAmount;
-import java.time.ZoneId;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Calendar;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Currency;
 import java.util.Date;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.net.SocketAddress;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads an object graph into {@link StateFields} by reflection. The recursive comparisons of assertion libraries need both
@@ -81,10 +79,28 @@ final class FieldReader {
                     + "|io\\.micrometer|org\\.rocksdb|org\\.mockito)\\.");
 
     /** The JDK's value types, whose text is their content. */
-    private static final List<Class<?>> PLAIN = List.of(Number.class, Boolean.class, Character.class, AtomicBoolean.class,
-            TemporalAccessor.class, TemporalAmount.class, ZoneId.class, UUID.class, URI.class, BitSet.class, Locale.class, Currency.class,
-            Pattern.class, Class.class, InetAddress.class, SocketAddress.class, OptionalInt.class, OptionalLong.class,
-            OptionalDouble.class, AtomicIntegerArray.class, AtomicLongArray.class);
+    private static final List<Class<?>> PLAIN = List.of(
+            Number.class,
+            Boolean.class,
+            Character.class,
+            AtomicBoolean.class,
+            TemporalAccessor.class,
+            TemporalAmount.class,
+            ZoneId.class,
+            UUID.class,
+            URI.class,
+            BitSet.class,
+            Locale.class,
+            Currency.class,
+            Pattern.class,
+            Class.class,
+            InetAddress.class,
+            SocketAddress.class,
+            OptionalInt.class,
+            OptionalLong.class,
+            OptionalDouble.class,
+            AtomicIntegerArray.class,
+            AtomicLongArray.class);
 
     private static final ClassValue<Layout> LAYOUTS = new ClassValue<>() {
         @Override
@@ -98,7 +114,7 @@ final class FieldReader {
     private final Set<Object> ancestors = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Deque<String> path = new ArrayDeque<>();
     private final Set<String> external = new TreeSet<>();
-private int values;
+    private int values;
 
     /**
      * How to read a class.
@@ -126,7 +142,8 @@ private int values;
 
         private static Field accessible(Field field) {
             if (!field.trySetAccessible()) {
-                throw new UsageException("cannot read " + field + "; open its package, or select the state with state(...)");
+                throw new UsageException(
+                        "cannot read " + field + "; open its package, or select the state with state(...)");
             }
             return field;
         }
@@ -136,7 +153,9 @@ private int values;
                 return Optional.empty();
             }
             String name = type.getName().endsWith("Message") ? "getAllFields" : "toByteArray";
-            return Arrays.stream(type.getMethods()).filter(method -> method.getName().equals(name)).findFirst();
+            return Arrays.stream(type.getMethods())
+                    .filter(method -> method.getName().equals(name))
+                    .findFirst();
         }
 
         private static boolean isInfrastructure(Class<?> type) {
@@ -145,12 +164,24 @@ private int values;
                     || loader.equals(ClassLoader.getPlatformClassLoader())
                     || type.isHidden()
                     || Proxy.isProxyClass(type)
-                    || Stream.of(Thread.class, Executor.class, Lock.class, Condition.class, ClassLoader.class, Random.class, Clock.class,
-                            OutputStream.class, RandomAccessFile.class, Channel.class, Future.class)
+                    || Stream.of(
+                                    Thread.class,
+                                    Executor.class,
+                                    Lock.class,
+                                    Condition.class,
+                                    ClassLoader.class,
+                                    Random.class,
+                                    Clock.class,
+                                    OutputStream.class,
+                                    RandomAccessFile.class,
+                                    Channel.class,
+                                    Future.class)
                             .anyMatch(machinery -> machinery.isAssignableFrom(type))
                     || INFRASTRUCTURE.matcher(type.getName()).lookingAt()
-|| Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass).flatMap(each -> Stream.of(each.getInterfaces())).anyMatch(implemented -> implemented.getName().equals("org.slf4j.Logger"));
-}
+                    || Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+                            .flatMap(each -> Stream.of(each.getInterfaces()))
+                            .anyMatch(implemented -> implemented.getName().equals("org.slf4j.Logger"));
+        }
     }
 
     FieldReader(Set<String> ignored, Predicate<Class<?>> ofLibrary) {
@@ -168,7 +199,8 @@ private int values;
             return StateFields.EMPTY;
         }
         if (++values > MAX_VALUES || ancestors.size() > MAX_DEPTH) {
-            throw new UsageException("the state is too large to compare, at " + path.stream().limit(4).collect(Collectors.joining("."))
+            throw new UsageException("the state is too large to compare, at "
+                    + path.stream().limit(4).collect(Collectors.joining("."))
                     + "; ignore one of these fields, or select the replicated state with state(...)");
         }
         Optional<String> plain = plain(value);
@@ -208,7 +240,8 @@ private int values;
         } else if (value instanceof Path file && !file.isAbsolute()) {
             return Optional.of(file.toString());
         }
-        boolean isPlain = value.getClass().getClassLoader() == null && PLAIN.stream().anyMatch(type -> type.isInstance(value));
+        boolean isPlain =
+                value.getClass().getClassLoader() == null && PLAIN.stream().anyMatch(type -> type.isInstance(value));
         return isPlain ? Optional.of(value.toString()) : Optional.empty();
     }
 
@@ -230,7 +263,8 @@ private int values;
             }
             return collection(elements);
         } else if (value instanceof AtomicReferenceArray<?> array) {
-            return composite(IntStream.range(0, array.length()).mapToObj(array::get).toArray());
+            return composite(
+                    IntStream.range(0, array.length()).mapToObj(array::get).toArray());
         } else if (value instanceof Map.Entry<?, ?> entry) {
             return composite(Arrays.asList(entry.getKey(), entry.getValue()));
         } else if (value instanceof AtomicReference<?> reference) {
@@ -243,7 +277,8 @@ private int values;
 
     /** Adds the fields that a subclass of a concrete JDK collection declares. Those of other collections are their layout. */
     private StateFields withOwnFields(Object value, StateFields content) throws ReflectiveOperationException {
-        if (!(value instanceof Map || value instanceof Collection) || value.getClass().getClassLoader() == null) {
+        if (!(value instanceof Map || value instanceof Collection)
+                || value.getClass().getClassLoader() == null) {
             return content;
         }
         Class<?> base = value.getClass();
@@ -267,11 +302,15 @@ private int values;
             if (!(content instanceof Map<?, ?> byDescriptor)) {
                 return read(content);
             }
-            byDescriptor.forEach((descriptor, part) -> putField(fields, type + "." + lastSegment(descriptor.toString()), unorderedIfMap(part)));
+            byDescriptor.forEach((descriptor, part) ->
+                    putField(fields, type + "." + lastSegment(descriptor.toString()), unorderedIfMap(part)));
         } else if (type.equals("EnumValueDescriptor")) {
             return leaf(value.toString());
         } else if (layout.infrastructure() || ofLibrary.test(value.getClass())) {
-            if (value instanceof File || value instanceof Path || value instanceof FileChannel || value instanceof RandomAccessFile
+            if (value instanceof File
+                    || value instanceof Path
+                    || value instanceof FileChannel
+                    || value instanceof RandomAccessFile
                     || value.getClass().getName().startsWith("org.rocksdb.")) {
                 external.add(String.join(".", path));
             }
@@ -287,8 +326,11 @@ private int values;
 
     /** Protobuf returns a map field as a list of entries, in the order of their insertion. */
     private static Object unorderedIfMap(Object field) {
-        return field instanceof List<?> list && list.stream().allMatch(entry -> entry.getClass().getName().endsWith(".protobuf.MapEntry"))
-                ? Set.copyOf(list) : field;
+        return field instanceof List<?> list
+                        && list.stream()
+                                .allMatch(entry -> entry.getClass().getName().endsWith(".protobuf.MapEntry"))
+                ? Set.copyOf(list)
+                : field;
     }
 
     private void putField(Map<String, StateFields> fields, String name, @Nullable Object value) {
@@ -302,7 +344,10 @@ private int values;
     }
 
     private boolean isIgnored(String field) {
-        return !ignored.isEmpty() && (ignored.contains(field) || ignored.contains(path.getLast()) || ignored.contains(String.join(".", path)));
+        return !ignored.isEmpty()
+                && (ignored.contains(field)
+                        || ignored.contains(path.getLast())
+                        || ignored.contains(String.join(".", path)));
     }
 
     /** Adds an element. Keys that differ only in what is not compared are numbered in the order of their values. */

@@ -1,22 +1,21 @@
 package io.schism.api.application;
-import java.util.stream.Stream;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.stream.LongStream;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.NoSuchFileException;
-import java.util.List;
-import java.nio.file.Files;
-import java.nio.file.Path;
-
-import io.schism.results.spi.file.DirectoryTree;
 
 import io.schism.api.application.ReferenceLog.Played;
 import io.schism.api.application.ReplicaFailure.Category;
 import io.schism.api.application.StandaloneReplica.SnapshotCopy;
+import io.schism.results.spi.file.DirectoryTree;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Takes one replica through a case's log, with the batches, snapshots and restarts of its path. Not thread-safe. */
 final class FollowerRun implements AutoCloseable {
@@ -91,11 +90,13 @@ final class FollowerRun implements AutoCloseable {
             List<CommittedEntry> batch = entries(applied, committed);
             enterTerm();
             if (checker.path() == ReplicaPath.TWIN) {
-                checker.step("the replica applies up to index " + committed + " in one batch, as a " + (leads() ? "leader" : "follower"));
+                checker.step("the replica applies up to index " + committed + " in one batch, as a "
+                        + (leads() ? "leader" : "follower"));
             }
             batch.forEach(replica::append);
             new TreeMap<>(replica.apply(batch, leads()))
-                    .forEach((index, response) -> checker.compare(index, log.at(index).command().orElseThrow(), response));
+                    .forEach((index, response) ->
+                            checker.compare(index, log.at(index).command().orElseThrow(), response));
             applied = committed;
             finishSnapshot();
             compareState();
@@ -149,7 +150,7 @@ final class FollowerRun implements AutoCloseable {
         catchUp();
         Path image = Files.createTempDirectory(home, "killed");
         if (!copiedAtRest(image)) {
-restart();
+            restart();
             return;
         }
         checker.step("the follower is killed and restarts");
@@ -254,11 +255,16 @@ restart();
         return replica.call("reporting its snapshot", target -> {
             long index = Math.max(0, target.recoveredIndex());
             if (index < atLeast) {
-                throw new ContractViolation("lost-snapshot", "the state machine resumes after index " + index
-                        + ", but the log may be purged up to its snapshot at index " + atLeast + "; load and report the latest snapshot");
+                throw new ContractViolation(
+                        "lost-snapshot",
+                        "the state machine resumes after index " + index
+                                + ", but the log may be purged up to its snapshot at index " + atLeast
+                                + "; load and report the latest snapshot");
             } else if (index > atMost) {
-                throw new ContractViolation("snapshot-ahead", "the state machine resumes after index " + index
-                        + ", but its log ends at index " + atMost + "; report the last index that the snapshot contains");
+                throw new ContractViolation(
+                        "snapshot-ahead",
+                        "the state machine resumes after index " + index + ", but its log ends at index " + atMost
+                                + "; report the last index that the snapshot contains");
             }
             return index;
         });
@@ -270,10 +276,18 @@ restart();
      */
     private void checkIndex(long reported, StateFields loaded) {
         log.indexOf(loaded, reported)
-                .filter(actual -> actual > reported && LongStream.range(0, reported).noneMatch(earlier -> log.stateAt(earlier).equals(loaded)))
-                .ifPresent(actual -> checker.fail(Category.SNAPSHOT_INDEX, "",
-                        "Wrong snapshot index: the snapshot reports index " + reported + ", but holds the state of index " + actual
-                                + ", so entries are applied twice (" + log.stateAt(reported).differences(loaded).get(0).describe() + ")."));
+                .filter(actual -> actual > reported
+                        && LongStream.range(0, reported)
+                                .noneMatch(earlier -> log.stateAt(earlier).equals(loaded)))
+                .ifPresent(actual -> checker.fail(
+                        Category.SNAPSHOT_INDEX,
+                        "",
+                        "Wrong snapshot index: the snapshot reports index " + reported
+                                + ", but holds the state of index " + actual + ", so entries are applied twice ("
+                                + log.stateAt(reported)
+                                        .differences(loaded)
+                                        .get(0)
+                                        .describe() + ")."));
     }
 
     private void compareState() {
@@ -281,7 +295,9 @@ restart();
     }
 
     private List<CommittedEntry> entries(long after, long last) {
-        return LongStream.rangeClosed(after + 1, last).mapToObj(index -> log.at(index).entry()).toList();
+        return LongStream.rangeClosed(after + 1, last)
+                .mapToObj(index -> log.at(index).entry())
+                .toList();
     }
 
     @Override

@@ -1,16 +1,16 @@
 package io.schism.api.application;
-import java.util.Set;
-import java.util.Optional;
-import java.util.Objects;
-import io.schism.checkers.UsageException;
-import java.io.IOException;
-import java.util.Map;
-import java.util.List;
-import java.util.concurrent.Callable;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 import io.schism.api.application.StandaloneReplica.NeedsServerException;
+import io.schism.checkers.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
 
 /** A {@link StandaloneReplica} with the copy of the application that it belongs to. Not thread-safe. */
 final class Instance<S> implements AutoCloseable {
@@ -96,8 +96,10 @@ final class Instance<S> implements AutoCloseable {
         try {
             return guarded("reading the state", () -> application.capture(replica.stateMachine()));
         } catch (Failed e) {
-            throw new Unsupported("cannot read the state (" + Application.describe(e.thrown())
-                    + "); return a copy of it from state(...)", e.thrown());
+            throw new Unsupported(
+                    "cannot read the state (" + Application.describe(e.thrown())
+                            + "); return a copy of it from state(...)",
+                    e.thrown());
         }
     }
 
@@ -119,8 +121,10 @@ final class Instance<S> implements AutoCloseable {
         } catch (NeedsServerException e) {
             throw new Unsupported(e.getMessage() + "; override the calling method in a subclass for the test", e);
         } catch (LinkageError e) {
-            throw new Unsupported("a class failed to load while " + activity + " (" + Application.describe(e)
-                    + "); check the class path", e);
+            throw new Unsupported(
+                    "a class failed to load while " + activity + " (" + Application.describe(e)
+                            + "); check the class path",
+                    e);
         } catch (Exception | AssertionError | StackOverflowError e) {
             watchdog.requireRunning();
             throw new Failed(activity, e);

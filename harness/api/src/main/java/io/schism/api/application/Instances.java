@@ -1,7 +1,8 @@
 package io.schism.api.application;
-import java.time.Duration;
-import java.nio.file.Path;
+
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Starts the instances of one check, each in the class loader that it needs. Not thread-safe. */
@@ -23,8 +24,8 @@ final class Instances {
     }
 
     /** Sets whether each further instance gets its own static fields. */
-void setIsolated(boolean value) {
-isolated = value;
+    void setIsolated(boolean value) {
+        isolated = value;
     }
 
     boolean isolated() {
@@ -42,7 +43,7 @@ isolated = value;
 
     Instance<?> restart(int node, Path directory) throws IOException {
         Application<?> loaded = isolated ? copy(Duration.ZERO) : application;
- return new Instance<>(loaded, node, directory, watchdog);
+        return new Instance<>(loaded, node, directory, watchdog);
     }
 
     /** Like {@link #create}, with the clock offset. */
@@ -56,23 +57,30 @@ isolated = value;
         try {
             return new Instance<>(twin, node, directory, watchdog);
         } catch (Instance.Failed e) {
-            throw cannotStart(e, "this instance has its own class loader, so move all static setup into the factory,"
-                    + " or use check().clockOffset(Duration.ZERO)");
+            throw cannotStart(
+                    e,
+                    "this instance has its own class loader, so move all static setup into the factory,"
+                            + " or use check().clockOffset(Duration.ZERO)");
         }
     }
 
     private static RuntimeException cannotStart(Instance.Failed failure, String hint) {
-        return failure.thrown() instanceof ContractViolation ? failure
-                : new Instance.Unsupported("the state machine did not start in an empty directory ("
-                        + Application.describe(failure.thrown()) + "); " + hint, failure.thrown());
+        return failure.thrown() instanceof ContractViolation
+                ? failure
+                : new Instance.Unsupported(
+                        "the state machine did not start in an empty directory ("
+                                + Application.describe(failure.thrown()) + "); " + hint,
+                        failure.thrown());
     }
 
     private Application<?> copy(Duration offset) {
         try {
             return application.isolatedCopy(offset);
         } catch (LinkageError e) {
-            throw new Instance.Unsupported("the application cannot be loaded a second time (" + Application.describe(e)
-                    + "); use check().clockOffset(Duration.ZERO)", e);
+            throw new Instance.Unsupported(
+                    "the application cannot be loaded a second time (" + Application.describe(e)
+                            + "); use check().clockOffset(Duration.ZERO)",
+                    e);
         }
     }
 }

@@ -1,11 +1,10 @@
 package io.schism.api.application;
-import java.util.List;
-import io.schism.api.cluster.NotAppliedException;
-import java.util.Optional;
-import java.util.Objects;
-import java.util.Map;
 
 import io.schism.api.application.ReferenceLog.Exchange;
+import io.schism.api.cluster.NotAppliedException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Turns the steps of a case into a log on a leader, and applies each entry to the reference too. Not thread-safe. */
 final class LeaderRun {
@@ -70,13 +69,18 @@ final class LeaderRun {
     private void propose(ApplicationRequest command) {
         CommittedEntry entry;
         try {
-            entry = leader.call("proposing " + command.name(), replica -> replica.propose(term, log.lastIndex() + 1, command.payload()));
+            entry = leader.call(
+                    "proposing " + command.name(),
+                    replica -> replica.propose(term, log.lastIndex() + 1, command.payload()));
         } catch (Instance.Failed e) {
             describe("the leader rejects " + command.describe());
             if (!(e.thrown() instanceof NotAppliedException rejection)) {
                 throw e;
             }
-            checker.counts().rejected(command, "was rejected (" + StateFields.abbreviate(String.valueOf(rejection.getMessage())) + ")");
+            checker.counts()
+                    .rejected(
+                            command,
+                            "was rejected (" + StateFields.abbreviate(String.valueOf(rejection.getMessage())) + ")");
             compareState();
             return;
         }
@@ -93,15 +97,20 @@ final class LeaderRun {
 
         // Some state machines respond only on the leader.
         ApplicationResponse returned = actual.getOrDefault(index, new ApplicationResponse(false, Payload.EMPTY));
-        Optional<Exchange> exchange = command.map(request -> new Exchange(request, expected.getOrDefault(index, returned)));
+        Optional<Exchange> exchange =
+                command.map(request -> new Exchange(request, expected.getOrDefault(index, returned)));
         log.add(new ReferenceLog.Applied(entry, exchange, reference.state()));
         exchange.ifPresent(served -> compare(served, returned));
         compareState();
         if (command.isPresent() && !log.stateAt(index).equals(log.stateAt(index - 1))) {
             checker.counts().stateChanges.incrementAndGet();
         }
-        reference.brokenInvariant().ifPresent(invariant -> checker.fail(ReplicaFailure.Category.INVARIANT, invariant,
-                "Invariant violated at index " + index + ": " + invariant + "."));
+        reference
+                .brokenInvariant()
+                .ifPresent(invariant -> checker.fail(
+                        ReplicaFailure.Category.INVARIANT,
+                        invariant,
+                        "Invariant violated at index " + index + ": " + invariant + "."));
     }
 
     private Exchange query(ApplicationRequest query) {
@@ -122,7 +131,10 @@ final class LeaderRun {
         if (application.succeeded(expected.request().name(), expected.response())) {
             checker.counts().succeeded(expected.request());
         } else {
-            checker.counts().rejected(expected.request(), "returned " + expected.response().describe());
+            checker.counts()
+                    .rejected(
+                            expected.request(),
+                            "returned " + expected.response().describe());
         }
     }
 

@@ -1,12 +1,12 @@
 package io.schism.api.application;
-import java.util.List;
-import java.util.Collection;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.Optional;
-import java.util.Map;
 
 import io.schism.api.application.ReplicaFailure.Category;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Compares the replica of one path with the reference, and keeps the first failure of each kind. Not thread-safe. */
 final class PathChecker {
@@ -48,8 +48,11 @@ final class PathChecker {
     void compare(long index, ReferenceLog.Exchange expected, ApplicationResponse actual) {
         counts.responses.incrementAndGet();
         ApplicationRequest request = expected.request();
-        application.difference(request.name(), expected.response(), actual)
-                .ifPresent(difference -> fail(Category.RESPONSE, request.name(),
+        application
+                .difference(request.name(), expected.response(), actual)
+                .ifPresent(difference -> fail(
+                        Category.RESPONSE,
+                        request.name(),
                         "Wrong response" + where(index) + request.describe() + " returned " + difference + "."));
     }
 
@@ -57,7 +60,8 @@ final class PathChecker {
         counts.states.incrementAndGet();
         for (FieldDifference difference : expected.differences(actual)) {
             String message = "State diverged" + where(index) + difference.describe() + ".";
-            add(new ReplicaFailure(Category.STATE, difference.field(), message, steps, difference.ignoreLine(), Optional.empty()));
+            add(new ReplicaFailure(
+                    Category.STATE, difference.field(), message, steps, difference.ignoreLine(), Optional.empty()));
         }
     }
 
@@ -72,10 +76,14 @@ final class PathChecker {
     void fail(Instance.Failed failed) {
         Throwable thrown = failed.thrown();
         if (thrown instanceof ContractViolation violation) {
-            fail(Category.CONTRACT, violation.rule(), "Contract violation (" + violation.rule() + "): " + violation.getMessage());
+            fail(
+                    Category.CONTRACT,
+                    violation.rule(),
+                    "Contract violation (" + violation.rule() + "): " + violation.getMessage());
             return;
         }
-        String message = "Exception while " + failed.getMessage() + circumstance + ": " + Application.describe(thrown) + ".";
+        String message =
+                "Exception while " + failed.getMessage() + circumstance + ": " + Application.describe(thrown) + ".";
         String subject = thrown.getClass().getName() + " while " + failed.getMessage();
         add(new ReplicaFailure(Category.EXCEPTION, subject, message, steps, Optional.empty(), Optional.of(thrown)));
     }

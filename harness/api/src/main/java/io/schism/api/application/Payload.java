@@ -1,12 +1,13 @@
 package io.schism.api.application;
+
+import io.schism.checkers.UsageException;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.stream.IntStream;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
-import java.io.ByteArrayOutputStream;
-import io.schism.checkers.UsageException;
-import java.util.Arrays;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The bytes of a command, a query, a response or a log entry, with a lossless text form. Immutable. */

@@ -1,9 +1,9 @@
 package io.schism.api.application;
+
 import io.schism.api.system.DatabaseProvider;
+import java.io.Serializable;
 import java.nio.file.Path;
 import java.util.Optional;
-
-import java.io.Serializable;
 
 /**
  * Connects an {@link Application} to a Raft library. An implementation is immutable, and travels to the nodes with its

@@ -1,9 +1,10 @@
 package io.schism.api.application;
-import java.util.List;
+
 import java.util.ArrayList;
-import java.util.stream.LongStream;
-import java.util.Optional;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
 
 /** The log of one case, with the responses and states of the reference, which only applies it. Not thread-safe. */
 final class ReferenceLog {

@@ -1,4 +1,5 @@
 package io.schism.api.application;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -12,7 +13,12 @@ import java.util.Optional;
  * @param thrown the exception of the state machine, if there is one
  */
 public record ReplicaFailure(
-        Category category, String subject, String message, List<String> steps, Optional<String> ignoreLine, Optional<Throwable> thrown) {
+        Category category,
+        String subject,
+        String message,
+        List<String> steps,
+        Optional<String> ignoreLine,
+        Optional<Throwable> thrown) {
 
     /** The kinds of failure, in the order of a report. Differing fields come last, because they may be harmless. */
     public enum Category {

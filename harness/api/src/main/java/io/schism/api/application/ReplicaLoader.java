@@ -1,22 +1,19 @@
 package io.schism.api.application;
-import org.objectweb.asm.MethodVisitor;
-import java.util.regex.Pattern;
-import java.io.InputStream;
-import org.objectweb.asm.ClassWriter;
-import java.nio.charset.StandardCharsets;
-import org.objectweb.asm.Opcodes;
-import java.time.Duration;
-import java.io.IOException;
-import java.util.Enumeration;
-import org.objectweb.asm.ClassVisitor;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URL;
-import java.security.ProtectionDomain;
-import java.security.CodeSource;
-import java.security.CodeSigner;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Enumeration;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
 
 /**
  * Loads an application's classes anew, as another JVM would: with their own static fields, their own identity hash codes, and
@@ -68,16 +65,22 @@ final class ReplicaLoader extends ClassLoader {
 
     private byte[] offsetClock(byte[] original) {
         String constants = new String(original, StandardCharsets.ISO_8859_1);
-        if (offsetMillis == 0 || Stream.of("currentTimeMillis", "java/time/", "java/util/Date").noneMatch(constants::contains)) {
+        if (offsetMillis == 0
+                || Stream.of("currentTimeMillis", "java/time/", "java/util/Date")
+                        .noneMatch(constants::contains)) {
             return original;
         }
         ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
-        new ClassReader(original).accept(new ClassVisitor(Opcodes.ASM9, writer) {
-            @Override
-            public MethodVisitor visitMethod(int access, String name, String type, String signature, String[] thrown) {
-                return new ClockCalls(super.visitMethod(access, name, type, signature, thrown));
-            }
-        }, 0);
+        new ClassReader(original)
+                .accept(
+                        new ClassVisitor(Opcodes.ASM9, writer) {
+                            @Override
+                            public MethodVisitor visitMethod(
+                                    int access, String name, String type, String signature, String[] thrown) {
+                                return new ClockCalls(super.visitMethod(access, name, type, signature, thrown));
+                            }
+                        },
+                        0);
         return writer.toByteArray();
     }
 

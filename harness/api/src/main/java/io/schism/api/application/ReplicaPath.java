@@ -1,8 +1,8 @@
 package io.schism.api.application;
-import java.util.Set;
-import java.util.EnumSet;
 
 import io.schism.api.application.CaseStep.Kind;
+import java.util.EnumSet;
+import java.util.Set;
 
 /** A way of reaching a log index that is compared with the reference. */
 enum ReplicaPath {

@@ -1,14 +1,15 @@
 package io.schism.api.application;
-import io.schism.results.spi.file.DirectoryTree;
+
 import io.schism.api.spi.file.ScratchFiles;
+import io.schism.checkers.UsageException;
+import io.schism.checkers.Verdict;
+import io.schism.results.spi.file.DirectoryTree;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.time.Duration;
-import java.nio.file.Path;
-import io.schism.checkers.Verdict;
-import java.io.IOException;
-import io.schism.checkers.UsageException;
-import java.io.UncheckedIOException;
 
 /**
  * Checks an {@link Application} without a cluster, using only the JDK.
@@ -24,7 +25,7 @@ public final class StandaloneCheck {
 
     private static final Duration SHRINK_LIMIT = Duration.ofSeconds(30);
 
-private final Application<?> application;
+    private final Application<?> application;
     private long seed = new SplittableRandom().nextInt(SEED_BOUND);
     private int cases = 500;
     private Duration timeLimit = Duration.ofSeconds(10);

@@ -1,10 +1,10 @@
 package io.schism.api.application;
-import java.util.Map;
-import java.util.List;
-import java.nio.file.Path;
-import java.util.Optional;
 
 import io.schism.api.cluster.NotAppliedException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * One instance of a state machine without a server. It calls the state machine as its Raft library would, and checks the

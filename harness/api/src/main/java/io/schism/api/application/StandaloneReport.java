@@ -1,11 +1,12 @@
 package io.schism.api.application;
+
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
 import java.util.ArrayList;
-import java.util.stream.Collectors;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import io.schism.checkers.spi.Formats;
-import io.schism.checkers.Verdict;
-import java.util.List;
+import java.util.stream.Collectors;
 
 /** The result of a {@link StandaloneCheck}. Its {@link #toString} is the text for the user. Immutable. */
 public final class StandaloneReport {
@@ -20,11 +21,13 @@ public final class StandaloneReport {
         failures = search.failures();
         unknownReasons = stopped.map(reason -> List.of(String.valueOf(reason.getMessage())))
                 .orElseGet(() -> failures.isEmpty() ? gaps(application, counts) : List.of());
-        cause = failures.stream().flatMap(failure -> failure.thrown().stream()).findFirst()
+        cause = failures.stream()
+                .flatMap(failure -> failure.thrown().stream())
+                .findFirst()
                 .or(() -> stopped.map(Throwable::getCause));
 
-        lines.add(verdict().name() + "  " + application.name() + " on " + application.library().name()
-                + " without a cluster, seed " + seed);
+        lines.add(verdict().name() + "  " + application.name() + " on "
+                + application.library().name() + " without a cluster, seed " + seed);
         describeFailures();
         lines.addAll(unknownReasons);
         if (counts.cases.get() > 0) {
@@ -58,7 +61,8 @@ public final class StandaloneReport {
     private static List<String> gaps(Application<?> application, CheckCounts counts) {
         List<String> gaps = new ArrayList<>(counts.neverSucceeded(application));
         if (counts.stateChanges.get() == 0 && application.queryNames().isEmpty()) {
-            gaps.add("no command changed a compared field, and there are no queries; add one, or select the state with state(...)");
+            gaps.add(
+                    "no command changed a compared field, and there are no queries; add one, or select the state with state(...)");
         }
         return gaps;
     }
@@ -71,7 +75,8 @@ public final class StandaloneReport {
             if (rank < StandaloneSearch.SHRUNK_FAILURES) {
                 failure.steps().forEach(step -> lines.add("    " + step));
             }
-            failure.ignoreLine().ifPresent(line -> lines.add("  If this field may differ between replicas, add " + line));
+            failure.ignoreLine()
+                    .ifPresent(line -> lines.add("  If this field may differ between replicas, add " + line));
         }
         if (!failures.isEmpty()) {
             lines.add("");
@@ -79,18 +84,26 @@ public final class StandaloneReport {
     }
 
     private void describeCounts(Application<?> application, CheckCounts counts) {
-        addRow("compared", Formats.count(counts.responses.get(), "response") + " and " + Formats.count(counts.states.get(), "state")
-                + " in " + Formats.count(counts.cases.get(), "case") + ", with " + Formats.count(counts.restarts.get(), "restart")
-                + " and " + Formats.count(counts.installs.get(), "installed snapshot"));
-        addRow("succeeded", counts.successes(application).entrySet().stream()
-                .map(request -> String.format(Locale.ROOT, "%s %,d", request.getKey(), request.getValue()))
-                .collect(Collectors.joining(", ")));
+        addRow(
+                "compared",
+                Formats.count(counts.responses.get(), "response") + " and "
+                        + Formats.count(counts.states.get(), "state")
+                        + " in " + Formats.count(counts.cases.get(), "case") + ", with "
+                        + Formats.count(counts.restarts.get(), "restart")
+                        + " and " + Formats.count(counts.installs.get(), "installed snapshot"));
+        addRow(
+                "succeeded",
+                counts.successes(application).entrySet().stream()
+                        .map(request -> String.format(Locale.ROOT, "%s %,d", request.getKey(), request.getValue()))
+                        .collect(Collectors.joining(", ")));
         if (failures.isEmpty() && counts.installs.get() == 0) {
             addRow("not checked", "installing snapshots: the state machine took none that its library would send");
         }
         if (failures.isEmpty() && !counts.externalState.isEmpty()) {
-            addRow("not checked", "the files or databases of " + StateFields.abbreviate(String.join(", ", counts.externalState))
-                    + "; return their content from state(...)");
+            addRow(
+                    "not checked",
+                    "the files or databases of " + StateFields.abbreviate(String.join(", ", counts.externalState))
+                            + "; return their content from state(...)");
         }
         if (failures.isEmpty() && counts.stateChanges.get() == 0) {
             addRow("not checked", "the state: no command changed a compared field; select it with state(...)");

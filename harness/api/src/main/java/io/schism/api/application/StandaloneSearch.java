@@ -1,31 +1,30 @@
 package io.schism.api.application;
-import io.schism.checkers.UsageException;
-import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
-import java.util.ArrayList;
-import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.function.BinaryOperator;
-import java.io.IOException;
-import java.util.Set;
-import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
-import java.util.Comparator;
-import java.util.Map;
+
 import io.schism.api.spi.shrink.DeltaDebugging;
-import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
-import java.nio.file.Files;
-import java.util.Deque;
-import java.util.SplittableRandom;
-import java.time.Duration;
-import java.nio.file.Path;
-import java.util.function.Consumer;
-import java.util.EnumSet;
-
+import io.schism.checkers.UsageException;
 import io.schism.results.spi.file.DirectoryTree;
-
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /** Runs random cases on every {@link ReplicaPath}, and shrinks those that fail. Only its results are thread-safe. */
 final class StandaloneSearch {
@@ -45,7 +44,7 @@ final class StandaloneSearch {
 
     private boolean triedIsolation;
 
-private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<CaseStep> steps) {}
+    private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<CaseStep> steps) {}
 
     StandaloneSearch(Instances instances, Path scratch) {
         this.instances = instances;
@@ -63,9 +62,12 @@ private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<Cas
 
     private List<Counterexample> ranked() {
         return found.values().stream()
-                .sorted(Comparator.comparing((Counterexample each) -> each.failure().category())
+                .sorted(Comparator.comparing(
+                                (Counterexample each) -> each.failure().category())
                         .thenComparing(Counterexample::path)
-                        .thenComparing(each -> !application.queryNames().contains(each.failure().subject()))
+                        .thenComparing(each -> !application
+                                .queryNames()
+                                .contains(each.failure().subject()))
                         .thenComparing(each -> each.failure().subject()))
                 .toList();
     }
@@ -92,10 +94,15 @@ private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<Cas
     private void runCase(List<CaseStep> steps) {
         Comparator<Counterexample> simpler = Comparator.comparing(Counterexample::path)
                 .thenComparing(each -> each.failure().steps().size());
-        play(steps, EnumSet.allOf(ReplicaPath.class), counts,
+        play(
+                steps,
+                EnumSet.allOf(ReplicaPath.class),
+                counts,
                 failing -> found.merge(failing.failure().id(), failing, BinaryOperator.minBy(simpler)));
         counts.cases.incrementAndGet();
-        Optional<Counterexample> onLeader = ranked().stream().filter(each -> each.path() == ReplicaPath.LEADER).findFirst();
+        Optional<Counterexample> onLeader = ranked().stream()
+                .filter(each -> each.path() == ReplicaPath.LEADER)
+                .findFirst();
         if (onLeader.isPresent() && !instances.isolated() && !triedIsolation) {
             triedIsolation = true;
             isolateIfCausedByStaticFields(onLeader.get());
@@ -118,7 +125,8 @@ private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<Cas
             instances.setIsolated(false);
         }
         if (instances.isolated()) {
-            List<List<CaseStep>> failing = ranked().stream().map(Counterexample::steps).distinct().toList();
+            List<List<CaseStep>> failing =
+                    ranked().stream().map(Counterexample::steps).distinct().toList();
             found.clear();
             failing.forEach(this::runCase);
         }
@@ -128,7 +136,8 @@ private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<Cas
         long deadline = System.nanoTime() + timeLimit.toNanos();
         for (Counterexample original : ranked().stream().limit(SHRUNK_FAILURES).toList()) {
             Predicate<List<CaseStep>> fails = fewer -> System.nanoTime() - deadline < 0 && reproduces(original, fewer);
-            List<CaseStep> steps = original.steps().stream().filter(original.path()::takes).toList();
+            List<CaseStep> steps =
+                    original.steps().stream().filter(original.path()::takes).toList();
             int before;
             do {
                 before = steps.size();
@@ -142,15 +151,19 @@ private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<Cas
         List<Counterexample> again = new ArrayList<>();
         play(steps, EnumSet.of(original.path()), new CheckCounts(), again::add);
         String id = original.failure().id();
-        again.removeIf(other -> other.path() != original.path() || !other.failure().id().equals(id));
+        again.removeIf(other ->
+                other.path() != original.path() || !other.failure().id().equals(id));
         again.forEach(smaller -> found.put(id, smaller));
         return !again.isEmpty();
     }
 
-    private void play(List<CaseStep> steps, Set<ReplicaPath> paths, CheckCounts tally, Consumer<Counterexample> failing) {
+    private void play(
+            List<CaseStep> steps, Set<ReplicaPath> paths, CheckCounts tally, Consumer<Counterexample> failing) {
         List<CaseStep> played = new ArrayList<>();
         List<PathChecker> checkers = new ArrayList<>(List.of(new PathChecker(application, ReplicaPath.LEADER, tally)));
-        paths.stream().filter(path -> path != ReplicaPath.LEADER).forEach(path -> checkers.add(new PathChecker(application, path, tally)));
+        paths.stream()
+                .filter(path -> path != ReplicaPath.LEADER)
+                .forEach(path -> checkers.add(new PathChecker(application, path, tally)));
         try {
             var unused = inScratch(home -> {
                 Optional<ReferenceLog> log = lead(steps, played, checkers.get(0), home);
@@ -164,13 +177,15 @@ private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<Cas
         } finally {
             // A later path that cannot run does not take back what an earlier one found.
             for (PathChecker checker : checkers) {
-                checker.failures().forEach(failure -> failing.accept(new Counterexample(failure, checker.path(), played)));
+                checker.failures()
+                        .forEach(failure -> failing.accept(new Counterexample(failure, checker.path(), played)));
             }
         }
     }
 
     /** Returns the log of the steps, unless the state machine failed. Adds the steps that were not skipped to {@code played}. */
-    private Optional<ReferenceLog> lead(List<CaseStep> steps, List<CaseStep> played, PathChecker checker, Path home) throws IOException {
+    private Optional<ReferenceLog> lead(List<CaseStep> steps, List<CaseStep> played, PathChecker checker, Path home)
+            throws IOException {
         Deque<CaseStep> remaining = new ArrayDeque<>(steps);
         try (Instance<?> leader = instances.create(LeaderRun.NODE, home.resolve("leader"));
                 Instance<?> reference = instances.create(LeaderRun.NODE, home.resolve("reference"))) {
@@ -180,7 +195,7 @@ private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<Cas
                 remaining.removeFirst();
             }
             checker.counts().externalState.addAll(reference.externalState());
-return Optional.of(run.log());
+            return Optional.of(run.log());
         } catch (Instance.Failed e) {
             remaining.stream().findFirst().ifPresent(played::add);
             checker.fail(e);
@@ -204,7 +219,11 @@ return Optional.of(run.log());
         try (Instance<?> leader = instances.create(LeaderRun.NODE, home.resolve("leader"));
                 Instance<?> reference = instances.create(LeaderRun.NODE, home.resolve("reference"));
                 Instance<?> idle = instances.create(FollowerRun.NODE, home.resolve("idle"))) {
-            LeaderRun run = new LeaderRun(application, leader, reference, new PathChecker(application, ReplicaPath.LEADER, new CheckCounts()));
+            LeaderRun run = new LeaderRun(
+                    application,
+                    leader,
+                    reference,
+                    new PathChecker(application, ReplicaPath.LEADER, new CheckCounts()));
             for (CaseStep step : steps) {
                 List<ReferenceLog.Exchange> before = application.queryNames().stream()
                         .flatMap(query -> idle.generate(query, new Choices(step.seed(), List.of())).stream())
@@ -221,7 +240,11 @@ return Optional.of(run.log());
             }
             return false;
         } catch (Instance.Failed e) {
-            play(steps, EnumSet.of(ReplicaPath.LEADER), counts, failing -> found.putIfAbsent(failing.failure().id(), failing));
+            play(
+                    steps,
+                    EnumSet.of(ReplicaPath.LEADER),
+                    counts,
+                    failing -> found.putIfAbsent(failing.failure().id(), failing));
             return false;
         }
     }

@@ -1,21 +1,21 @@
 package io.schism.api.application;
 
-import java.util.stream.Stream;
+import io.schism.checkers.history.OperationJson;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
-import java.util.Arrays;
 import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import java.util.LinkedHashMap;
-import io.schism.checkers.history.OperationJson;
-import java.util.TreeMap;
-import java.util.Set;
 
 /**
  * A copy of an object graph as a tree of text values, so that states can be compared across class loaders and processes
@@ -45,7 +45,9 @@ public record StateFields(String value, Map<String, StateFields> children) {
 
     /** Returns a text for a value that is the same in every JVM, unlike the default {@code toString}. */
     static String label(@Nullable Object value) {
-        return value instanceof CharSequence ? value.toString() : of(value, Set.of(), type -> false).inline();
+        return value instanceof CharSequence
+                ? value.toString()
+                : of(value, Set.of(), type -> false).inline();
     }
 
     /** Returns the first difference in each field, taking this state as the expected one. Empty if the states are equal. */
@@ -61,10 +63,11 @@ public record StateFields(String value, Map<String, StateFields> children) {
         }
         if (!value.equals(actual.value) && !(isCollection() && actual.isCollection())) {
             String field = narrowestName(fields);
-String one = inline();
+            String one = inline();
             String other = actual.inline();
             int mismatch = Arrays.mismatch(one.toCharArray(), other.toCharArray());
-            byField.putIfAbsent(field, new FieldDifference(path, field, around(one, mismatch), around(other, mismatch)));
+            byField.putIfAbsent(
+                    field, new FieldDifference(path, field, around(one, mismatch), around(other, mismatch)));
             return;
         }
         Set<String> keys = new TreeSet<>(children.keySet());
@@ -73,7 +76,14 @@ String one = inline();
             boolean element = key.startsWith("[");
             String step = (element || path.isEmpty() ? "" : ".") + abbreviate(shortName(key));
             children.getOrDefault(key, ABSENT)
-                    .compare(actual.children.getOrDefault(key, ABSENT), path + step, element ? fields : Stream.concat(fields.stream(), Stream.of(key)).toList(), byField);
+                    .compare(
+                            actual.children.getOrDefault(key, ABSENT),
+                            path + step,
+                            element
+                                    ? fields
+                                    : Stream.concat(fields.stream(), Stream.of(key))
+                                            .toList(),
+                            byField);
         }
     }
 
@@ -83,7 +93,8 @@ String one = inline();
      */
     private static String narrowestName(List<String> fields) {
         boolean recursive = Set.copyOf(fields).size() < fields.size();
-        return recursive || fields.size() == 1 ? fields.get(fields.size() - 1)
+        return recursive || fields.size() == 1
+                ? fields.get(fields.size() - 1)
                 : fields.stream().map(StateFields::shortName).collect(Collectors.joining("."));
     }
 
@@ -126,7 +137,8 @@ String one = inline();
 
     /** Returns a hash that is the same for equal states, in any JVM. */
     public String digest() {
-        return UUID.nameUUIDFromBytes(OperationJson.text(toJson()).getBytes(StandardCharsets.UTF_8)).toString();
+        return UUID.nameUUIDFromBytes(OperationJson.text(toJson()).getBytes(StandardCharsets.UTF_8))
+                .toString();
     }
 
     private static String around(String text, int offset) {

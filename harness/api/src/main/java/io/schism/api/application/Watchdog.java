@@ -1,12 +1,12 @@
 package io.schism.api.application;
-import java.util.concurrent.ExecutionException;
-import java.util.Objects;
+
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.CancellationException;
 
 /** Runs a check on a daemon thread, and abandons it if one call of the user's code does not return. Thread-safe. */
 final class Watchdog {
@@ -47,8 +47,10 @@ final class Watchdog {
             while (!task.isDone()) {
                 long left = callTimeout.toNanos() - (System.nanoTime() - since);
                 if (left <= 0) {
-                    throw abandon(thread, "the state machine did not return within " + callTimeout.toMillis()
-                            + " ms while " + activity + "; complete every future and callback, or raise callTimeout");
+                    throw abandon(
+                            thread,
+                            "the state machine did not return within " + callTimeout.toMillis() + " ms while "
+                                    + activity + "; complete every future and callback, or raise callTimeout");
                 }
                 TimeUnit.NANOSECONDS.timedJoin(thread, left);
             }

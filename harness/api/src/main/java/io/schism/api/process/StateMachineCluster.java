@@ -1,9 +1,9 @@
 package io.schism.api.process;
-import io.schism.api.spi.application.ApplicationSession;
-import io.schism.api.spi.application.ApplicationProvider;
 
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.NotAppliedException;
+import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.spi.application.ApplicationSession;
 import io.schism.api.spi.process.LibraryBuild;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.ClientContext;
@@ -68,7 +68,9 @@ public abstract class StateMachineCluster extends ProcessCluster implements Pack
     @Override
     public final Session connect(ClientContext context) {
         Transport transport = transport(context.address(), context.timeout());
-        return this instanceof ApplicationProvider ? new ApplicationSession(transport) : new StateMachineClient(context.node().name(), transport);
+        return this instanceof ApplicationProvider
+                ? new ApplicationSession(transport)
+                : new StateMachineClient(context.node().name(), transport);
     }
 
     @Override

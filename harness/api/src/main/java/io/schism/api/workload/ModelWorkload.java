@@ -44,7 +44,7 @@ public final class ModelWorkload<C, S> {
 
     /** Stands for the argument of an operation that has none, and is recorded as null. */
     @SuppressWarnings("UnnecessaryLambda")
-private static final Function<Choices, Object> NO_ARGUMENT = any -> Optional.empty();
+    private static final Function<Choices, Object> NO_ARGUMENT = any -> Optional.empty();
 
     private final ClientSource<C> clients;
     private final FunctionalModel<C, S> model;

@@ -1,10 +1,11 @@
 package io.schism.api.application;
-import java.util.stream.IntStream;
-import io.schism.checkers.UsageException;
-import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.checkers.UsageException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 class PayloadTest {
     @Test
@@ -16,6 +17,8 @@ class PayloadTest {
 
     @Test
     void rejectsIncompleteEscape() {
-        assertThatThrownBy(() -> Payload.parse("ab%4")).isInstanceOf(UsageException.class).hasMessageContaining("character 3");
+        assertThatThrownBy(() -> Payload.parse("ab%4"))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("character 3");
     }
 }

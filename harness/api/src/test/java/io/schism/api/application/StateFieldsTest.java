@@ -1,18 +1,19 @@
 package io.schism.api.application;
-import java.util.HashMap;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.ArrayList;
-import java.nio.file.Path;
-import java.util.LinkedHashSet;
-import org.junit.jupiter.api.Test;
-import io.schism.checkers.history.OperationJson;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.Set;
-import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.history.OperationJson;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import org.junit.jupiter.api.Test;
 
 class StateFieldsTest {
     private record Account(long balance, Object extra) {}
@@ -22,7 +23,9 @@ class StateFieldsTest {
     }
 
     private static List<String> differences(Object expected, Object actual) {
-        return read(expected).differences(read(actual)).stream().map(FieldDifference::describe).toList();
+        return read(expected).differences(read(actual)).stream()
+                .map(FieldDifference::describe)
+                .toList();
     }
 
     @Test
@@ -35,8 +38,12 @@ class StateFieldsTest {
     void ignoresNestedFieldOnlyAtItsPath() {
         Account expected = new Account(1, new Account(1, null));
         Account actual = new Account(2, new Account(2, null));
-        assertThat(read(expected).differences(read(actual))).extracting(FieldDifference::field).containsExactly("Account.balance", "extra.balance");
-        assertThat(read(expected, "extra.balance").differences(read(actual, "extra.balance"))).extracting(FieldDifference::path).containsExactly("balance");
+        assertThat(read(expected).differences(read(actual)))
+                .extracting(FieldDifference::field)
+                .containsExactly("Account.balance", "extra.balance");
+        assertThat(read(expected, "extra.balance").differences(read(actual, "extra.balance")))
+                .extracting(FieldDifference::path)
+                .containsExactly("balance");
     }
 
     @Test
@@ -53,18 +60,23 @@ class StateFieldsTest {
     @Test
     void comparesOrderOfListsButNotOfSets() {
         assertThat(differences(List.of(1, 2), List.of(2, 1))).containsExactly("[0] is 2 instead of 1");
-        assertThat(differences(new LinkedHashSet<>(List.of(1, 2)), new LinkedHashSet<>(List.of(2, 1)))).isEmpty();
+        assertThat(differences(new LinkedHashSet<>(List.of(1, 2)), new LinkedHashSet<>(List.of(2, 1))))
+                .isEmpty();
     }
 
     @Test
     void takesNullForEmptyCollectionButNotForMissingKey() {
         assertThat(differences(new Account(1, null), new Account(1, List.of()))).isEmpty();
-        assertThat(differences(Map.of("alice", List.of()), Map.of())).containsExactly("[alice] is absent instead of empty");
+        assertThat(differences(Map.of("alice", List.of()), Map.of()))
+                .containsExactly("[alice] is absent instead of empty");
     }
 
     @Test
     void leavesOutMachineryButReadsAtomics() {
-        assertThat(differences(new Account(1, new ReentrantLock()), new Account(1, Path.of("").toAbsolutePath()))).isEmpty();
+        assertThat(differences(
+                        new Account(1, new ReentrantLock()),
+                        new Account(1, Path.of("").toAbsolutePath())))
+                .isEmpty();
         assertThat(differences(new AtomicReference<>(new AtomicLong(1)), new AtomicReference<>(new AtomicLong(2))))
                 .containsExactly("the state is 2 instead of 1");
     }
@@ -72,7 +84,8 @@ class StateFieldsTest {
     @Test
     void countsMembersThatDifferOnlyInIgnoredField() {
         StateFields two = read(Set.of(new Account(1, "a"), new Account(1, "b")), "extra");
-        assertThat(two).isEqualTo(read(Set.of(new Account(1, "c"), new Account(1, "d")), "Account.extra"))
+        assertThat(two)
+                .isEqualTo(read(Set.of(new Account(1, "c"), new Account(1, "d")), "Account.extra"))
                 .isNotEqualTo(read(Set.of(new Account(1, "a")), "extra"));
     }
 
@@ -81,12 +94,15 @@ class StateFieldsTest {
         List<Object> owners = new ArrayList<>();
         owners.add(new Account(1, owners));
         StateFields state = read(owners);
-        assertThat(StateFields.fromJson(OperationJson.readValue(OperationJson.text(state.toJson())))).isEqualTo(state);
+        assertThat(StateFields.fromJson(OperationJson.readValue(OperationJson.text(state.toJson()))))
+                .isEqualTo(state);
     }
 
     @Test
     void showsWhereLongValuesDifferWithoutControlCharacters() {
         String common = "x".repeat(1_000);
-        assertThat(differences(common + "a", common + "\033b").get(0)).hasSizeLessThan(200).contains("x?b", "xa");
+        assertThat(differences(common + "a", common + "\033b").get(0))
+                .hasSizeLessThan(200)
+                .contains("x?b", "xa");
     }
 }

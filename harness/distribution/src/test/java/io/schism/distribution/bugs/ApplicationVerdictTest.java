@@ -1,26 +1,29 @@
 package io.schism.distribution.bugs;
-import java.util.List;
-import io.schism.core.spi.verdict.Baseline;
-import io.schism.checkers.Verdict;
-import io.schism.ratis.Ratis;
-import io.schism.results.RunRecord;
-import java.util.Map;
-import io.schism.results.RunVerdict;
-import io.schism.checkers.CheckResult;
-import io.schism.core.spi.verdict.CheckedRun;
-import io.schism.api.system.DatabaseProvider;
-import io.schism.checkers.Evidence;
-import io.schism.checkers.history.HistoryArchive;
-import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
+
+import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.ratis.Ratis;
+import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
 import io.schism.results.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.junit.jupiter.api.Test;
 
 class ApplicationVerdictTest extends RecognitionFixture {
-    private static final DatabaseProvider APPLICATION = Ratis.application(directory -> new BaseStateMachine()).command("any", (any, state) -> "").system();
+    private static final DatabaseProvider APPLICATION = Ratis.application(directory -> new BaseStateMachine())
+            .command("any", (any, state) -> "")
+            .system();
 
     private static CheckResult violation(String checker, String anomaly) {
         Evidence evidence = new Evidence(Anomaly.of(anomaly), anomaly, anomaly, List.of(), Map.of(), null);
@@ -30,19 +33,23 @@ class ApplicationVerdictTest extends RecognitionFixture {
     private RunVerdict verdictOf(CheckResult... results) {
         others = List.of(results);
         RunRecord run = record(APPLICATION.name(), RATIS).with(CheckResult.compose("run", others), List.of());
-        return new CheckedRun(run, HistoryArchive.of(run.history()), Optional.of(APPLICATION), List.of(), budget, false).verdict(Baseline.EMPTY, problem -> {});
+        return new CheckedRun(run, HistoryArchive.of(run.history()), Optional.of(APPLICATION), List.of(), budget, false)
+                .verdict(Baseline.EMPTY, problem -> {});
     }
 
     @Test
     void listsFailureOfLibraryWithoutFailingRun() {
         RunVerdict verdict = verdictOf(violation("application", "stale-read"));
         assertThat(verdict.verdict()).isEqualTo(Verdict.VALID);
-        assertThat(verdict.decisions()).extracting(decision -> decision.status()).containsExactly(Status.OLD);
+        assertThat(verdict.decisions())
+                .extracting(decision -> decision.status())
+                .containsExactly(Status.OLD);
     }
 
     @Test
     void leadsWithFailureOfApplicationBesideOneOfLibrary() {
-        RunVerdict verdict = verdictOf(violation("protocol", "election-safety"), violation("application", "application-response-diverged"));
+        RunVerdict verdict = verdictOf(
+                violation("protocol", "election-safety"), violation("application", "application-response-diverged"));
         assertThat(verdict.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(verdict.reason()).isEqualTo("application-response-diverged");
     }
@@ -54,7 +61,9 @@ class ApplicationVerdictTest extends RecognitionFixture {
 
     @Test
     void isUnknownWhenEitherCanHaveCausedFailure() {
-        assertThat(verdictOf(violation("application", "write-applied-twice")).verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(verdictOf(violation("protocol", "election-safety")).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(verdictOf(violation("application", "write-applied-twice")).verdict())
+                .isEqualTo(Verdict.UNKNOWN);
+        assertThat(verdictOf(violation("protocol", "election-safety")).verdict())
+                .isEqualTo(Verdict.UNKNOWN);
     }
 }

@@ -1,19 +1,19 @@
 package io.schism.distribution.bugs;
-import io.schism.results.spec.KnownBug;
-import io.schism.api.system.DatabaseProvider;
-import io.schism.api.bugs.KnownBugs;
-import io.schism.checkers.Evidence;
-import io.schism.core.spi.verdict.CheckedRun;
-import io.schism.core.spi.verdict.BugLookup;
-import java.util.stream.Collectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.bugs.KnownBugs;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.Evidence;
+import io.schism.core.spi.verdict.BugLookup;
+import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
+import io.schism.results.spec.KnownBug;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,9 +88,11 @@ class LeaseRecognitionTest extends RecognitionFixture {
         DatabaseProvider etcd = run.system().orElseThrow();
         Evidence evidence = run.record().result().allEvidence().findFirst().orElseThrow();
 
-        List<KnownBug> bugs = BugLookup.onlyInRelease(KnownBugs.listedBy(etcd), etcd, run.record(), run.archive(), evidence);
+        List<KnownBug> bugs =
+                BugLookup.onlyInRelease(KnownBugs.listedBy(etcd), etcd, run.record(), run.archive(), evidence);
 
-        assertThat(bugs.stream().map(KnownBug::id).collect(Collectors.joining(","))).isEqualTo(expected);
+        assertThat(bugs.stream().map(KnownBug::id).collect(Collectors.joining(",")))
+                .isEqualTo(expected);
     }
 
     @Test

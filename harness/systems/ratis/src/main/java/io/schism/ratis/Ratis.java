@@ -1,13 +1,14 @@
 package io.schism.ratis;
-import java.util.List;
-import org.apache.ratis.statemachine.StateMachine;
-import io.schism.api.application.Application;
-import io.schism.ratis.internal.RatisLibrary;
-import io.schism.checkers.UsageException;
-import org.apache.ratis.conf.RaftProperties;
-import java.util.Map;
 
+import io.schism.api.application.Application;
+import io.schism.checkers.UsageException;
+import io.schism.ratis.internal.RatisLibrary;
 import java.lang.reflect.Field;
+import java.util.List;
+import java.util.Map;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.statemachine.StateMachine;
+
 /** Creates an {@link Application} from an Apache Ratis {@link StateMachine}. Thread-safe. */
 public final class Ratis {
     private Ratis() {}
@@ -21,7 +22,8 @@ public final class Ratis {
     }
 
     /** Returns an application with a copy of your server's properties as its {@linkplain Application#set settings}. */
-    public static <S extends StateMachine> Application<S> application(Application.StateMachineFactory<S> factory, RaftProperties properties) {
+    public static <S extends StateMachine> Application<S> application(
+            Application.StateMachineFactory<S> factory, RaftProperties properties) {
         Application<S> application = application(factory);
         for (String key : keys(properties)) {
             application = application.set(key, properties.get(key));
@@ -34,9 +36,11 @@ public final class Ratis {
         try {
             Field field = RaftProperties.class.getDeclaredField("properties");
             field.setAccessible(true);
-            return ((Map<?, ?>) field.get(properties)).keySet().stream().map(Object::toString).sorted().toList();
+            return ((Map<?, ?>) field.get(properties))
+                    .keySet().stream().map(Object::toString).sorted().toList();
         } catch (ReflectiveOperationException e) {
-            throw new UsageException("cannot list the properties of this Ratis version; pass each with set(key, value)", e);
+            throw new UsageException(
+                    "cannot list the properties of this Ratis version; pass each with set(key, value)", e);
         }
     }
 }

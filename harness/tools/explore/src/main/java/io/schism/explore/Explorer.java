@@ -1,6 +1,6 @@
 package io.schism.explore;
-import io.schism.api.application.Application;
 
+import io.schism.api.application.Application;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
 import io.schism.checkers.UsageException;

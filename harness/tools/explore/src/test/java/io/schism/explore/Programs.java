@@ -1,10 +1,4 @@
 package io.schism.explore;
-import java.util.concurrent.FutureTask;
-import java.util.stream.IntStream;
-import java.util.List;
-
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinTask;
 
 import io.schism.api.system.EmbeddedNode;
 import java.io.BufferedOutputStream;
@@ -15,12 +9,16 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -29,6 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Ordinary Java code that tests run in a virtual process. It is outside the packages that the loader shares. */
@@ -123,8 +122,11 @@ public final class Programs {
     public static void forks(Path data) throws Exception {
         Stream.of(1, 2, 3).toList().parallelStream().forEach(Programs::say);
         IntStream.range(4, 7).parallel().forEach(Programs::say);
-        CompletableFuture.runAsync(() -> say("common"), ForkJoinPool.commonPool()).join();
-        new ForkJoinPool(2).submit(() -> ForkJoinTask.adapt(() -> say("forked")).fork().join()).get();
+        CompletableFuture.runAsync(() -> say("common"), ForkJoinPool.commonPool())
+                .join();
+        new ForkJoinPool(2)
+                .submit(() -> ForkJoinTask.adapt(() -> say("forked")).fork().join())
+                .get();
         Executors.newWorkStealingPool().invokeAll(List.of(Executors.callable(() -> say("all"))));
         CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> say("delayed"));
     }

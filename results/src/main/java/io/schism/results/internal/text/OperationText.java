@@ -27,7 +27,8 @@ public final class OperationText {
         Object request = invocation.value();
         Object response = completion == null ? null : completion.value();
         if (request instanceof Map<?, ?> call && call.containsKey("choices") && call.containsKey("payload")) {
-            return truncate(call.get("name") + "(" + call.get("choices") + ")") + (succeeded ? " → " + value(response) : "");
+            return truncate(call.get("name") + "(" + call.get("choices") + ")")
+                    + (succeeded ? " → " + value(response) : "");
         }
         GeneratedCall generated = GeneratedCall.of(request).orElse(null);
         if (generated != null) {

@@ -1,29 +1,29 @@
 package io.schism.api.spi.application;
-import io.schism.checkers.history.OperationPair;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import io.schism.checkers.ViolationCollector;
-import java.util.List;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.Optional;
-import java.util.Objects;
-import io.schism.checkers.GuaranteeTally;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
-import java.util.Set;
-import io.schism.checkers.history.Operation;
-import io.schism.api.application.ApplicationRequest;
-import java.util.ArrayList;
-import java.util.TreeSet;
-import io.schism.checkers.spi.Formats;
-import java.util.Map;
-import io.schism.api.application.CommittedEntry;
 
+import io.schism.api.application.ApplicationRequest;
+import io.schism.api.application.CommittedEntry;
+import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
 import io.schism.api.spi.application.ApplicationHistory.NodeReported;
 import io.schism.api.spi.application.ApplicationHistory.ServedCall;
 import io.schism.checkers.Anomaly;
-import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
+import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.ViolationCollector;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationPair;
+import io.schism.checkers.spi.Formats;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Checks that the nodes applied the same log, and that it has the acknowledged commands, in real-time order. The result is
@@ -46,9 +46,13 @@ final class AgreedLog {
         CommittedLog log = new CommittedLog();
         for (NodeReported reported : history.events) {
             log.add(reported.event());
-            if (reported.event() instanceof ReplicaEvent.EntryDelivered delivered && delivered.entry().data().isPresent()) {
+            if (reported.event() instanceof ReplicaEvent.EntryDelivered delivered
+                    && delivered.entry().data().isPresent()) {
                 commands.putIfAbsent(delivered.index(), new Delivery(delivered.entry(), reported));
-                delivered.command().ifPresent(hash -> hashes.computeIfAbsent(delivered.index(), index -> new TreeSet<>()).add(hash));
+                delivered
+                        .command()
+                        .ifPresent(hash -> hashes.computeIfAbsent(delivered.index(), index -> new TreeSet<>())
+                                .add(hash));
             }
         }
         end = log.end();
@@ -80,19 +84,24 @@ final class AgreedLog {
 
     /** Returns the request behind an entry. It is unknown if neither the client nor a node saw both. */
     Optional<ApplicationRequest> requestAt(long index) {
-        return acknowledgedAt(index).map(call -> call.call().request()).or(() -> hashes.getOrDefault(index, Set.of()).stream()
-                .flatMap(hash -> history.commandsSent.getOrDefault(hash, List.of()).stream())
-                .findFirst()
-                .map(ApplicationHistory::requestOf));
+        return acknowledgedAt(index)
+                .map(call -> call.call().request())
+                .or(() -> hashes.getOrDefault(index, Set.of()).stream()
+                        .flatMap(hash -> history.commandsSent.getOrDefault(hash, List.of()).stream())
+                        .findFirst()
+                        .map(ApplicationHistory::requestOf));
     }
 
     private void requireNoGap() {
         long needed = LongStream.concat(
                         history.served.stream().mapToLong(call -> call.reply().to()),
-                        history.events.stream().mapToLong(reported -> reported.event().index()))
-                .max().orElse(end);
+                        history.events.stream()
+                                .mapToLong(reported -> reported.event().index()))
+                .max()
+                .orElse(end);
         if (needed > end) {
-            violations.unchecked("no node reported log entry " + (end + 1) + ", so the indexes from there to " + needed + " were not checked");
+            violations.unchecked("no node reported log entry " + (end + 1) + ", so the indexes from there to " + needed
+                    + " were not checked");
         }
     }
 
@@ -111,31 +120,53 @@ final class AgreedLog {
     private void checkSkipped(NodeReported reported, long after, long through) {
         Map.Entry<Long, Delivery> skipped = commands.higherEntry(after);
         if (skipped != null && skipped.getKey() <= Math.min(through, end)) {
-            diverged(Anomaly.REPLICAS_DIVERGED, skipped.getValue(), reported, "skipped the command that " + skipped.getValue().source().node() + " applied");
+            diverged(
+                    Anomaly.REPLICAS_DIVERGED,
+                    skipped.getValue(),
+                    reported,
+                    "skipped the command that " + skipped.getValue().source().node() + " applied");
         }
     }
 
     private void checkCommand(NodeReported reported, ReplicaEvent.EntryDelivered delivered) {
         Delivery first = Objects.requireNonNull(commands.get(delivered.index()));
         boolean changed = !delivered.entry().equals(first.entry());
-String other = first.source().replica();
+        String other = first.source().replica();
         if (delivered.previous() >= delivered.index()) {
-            diverged(Anomaly.REPLICAS_DIVERGED, first, reported, "applied the entry after index " + delivered.previous());
+            diverged(
+                    Anomaly.REPLICAS_DIVERGED,
+                    first,
+                    reported,
+                    "applied the entry after index " + delivered.previous());
         } else if (delivered.entry().term() != first.entry().term()) {
-            diverged(Anomaly.REPLICAS_DIVERGED, first, reported, "applied an entry of term " + delivered.entry().term() + ", and " + other + " one of term " + first.entry().term());
+            diverged(
+                    Anomaly.REPLICAS_DIVERGED,
+                    first,
+                    reported,
+                    "applied an entry of term " + delivered.entry().term() + ", and " + other + " one of term "
+                            + first.entry().term());
         } else if (changed && hashes.getOrDefault(delivered.index(), Set.of()).size() > 1) {
             diverged(Anomaly.REPLICAS_DIVERGED, first, reported, "applied another command than " + other);
         } else if (changed) {
-            diverged(ApplicationAnomaly.ENTRY_CHANGED.of(""), first, reported, "and " + other
-                    + " applied the same entry with different data; the state machine must store and return an entry's data unchanged");
+            diverged(
+                    ApplicationAnomaly.ENTRY_CHANGED.of(""),
+                    first,
+                    reported,
+                    "and " + other
+                            + " applied the same entry with different data; the state machine must store and return an entry's data unchanged");
         }
     }
 
     private void diverged(Anomaly anomaly, Delivery first, NodeReported second, String predicate) {
         long index = first.entry().index();
-        violations.addOnNodes(anomaly, "Logs diverged at index " + index + ": " + second.replica() + " " + predicate + ".",
-                List.of(second.node(), first.source().node()), new AtIndex(index), Math.max(second.time(), first.source().time()));
-        violations.unchecked("the nodes applied different logs, so the application was not checked from index " + index);
+        violations.addOnNodes(
+                anomaly,
+                "Logs diverged at index " + index + ": " + second.replica() + " " + predicate + ".",
+                List.of(second.node(), first.source().node()),
+                new AtIndex(index),
+                Math.max(second.time(), first.source().time()));
+        violations.unchecked(
+                "the nodes applied different logs, so the application was not checked from index " + index);
         end = index - 1;
     }
 
@@ -144,34 +175,59 @@ String other = first.source().replica();
         String hash = ApplicationWire.hash(call.call().request().payload());
         String claim = call.describe() + " was acknowledged with index " + index;
         ServedCall rival = acknowledged.get(index);
-        if (!commands.containsKey(index) || !hashes.getOrDefault(index, Set.of(hash)).contains(hash)) {
-            violations.add(Anomaly.LOST_WRITE, "Lost write: " + claim + ", but the log has another entry there.", call.pair().operations(), new AtIndex(index));
+        if (!commands.containsKey(index)
+                || !hashes.getOrDefault(index, Set.of(hash)).contains(hash)) {
+            violations.add(
+                    Anomaly.LOST_WRITE,
+                    "Lost write: " + claim + ", but the log has another entry there.",
+                    call.pair().operations(),
+                    new AtIndex(index));
         } else if (rival != null) {
-            violations.add(Anomaly.LOST_WRITE, "Lost write: " + claim + ", and so was " + rival.describe() + ".",
-                    Stream.of(rival, call).flatMap(each -> each.pair().operations().stream()).toList(), new AtIndex(index));
+            violations.add(
+                    Anomaly.LOST_WRITE,
+                    "Lost write: " + claim + ", and so was " + rival.describe() + ".",
+                    Stream.of(rival, call)
+                            .flatMap(each -> each.pair().operations().stream())
+                            .toList(),
+                    new AtIndex(index));
         } else {
             acknowledged.put(index, call);
         }
-        call.preceding().filter(earlier -> earlier.index() > index).ifPresent(earlier -> violations.add(
-                Anomaly.WRITE_OUT_OF_ORDER,
-                "Write out of order: " + claim + ", but was sent after " + ApplicationHistory.describe(earlier.pair()) + " had returned index " + earlier.index() + ".",
-                call.withPreceding(), new AtIndex(index)));
+        call.preceding()
+                .filter(earlier -> earlier.index() > index)
+                .ifPresent(earlier -> violations.add(
+                        Anomaly.WRITE_OUT_OF_ORDER,
+                        "Write out of order: " + claim + ", but was sent after "
+                                + ApplicationHistory.describe(earlier.pair()) + " had returned index " + earlier.index()
+                                + ".",
+                        call.withPreceding(),
+                        new AtIndex(index)));
     }
 
     /** Commands need not be unique, so a duplicate shows only as more entries than calls. */
     private void checkDuplicates() {
         Map<String, List<Long>> indexes = new LinkedHashMap<>();
-        hashes.headMap(end, true).forEach((index, known) -> known.forEach(hash -> indexes.computeIfAbsent(hash, first -> new ArrayList<>()).add(index)));
+        hashes.headMap(end, true)
+                .forEach((index, known) ->
+                        known.forEach(hash -> indexes.computeIfAbsent(hash, first -> new ArrayList<>())
+                                .add(index)));
         indexes.forEach((hash, logged) -> {
             List<OperationPair> calls = history.commandsSent.getOrDefault(hash, List.of());
-            long possible = calls.stream().filter(call -> call.outcome() != Operation.Type.FAIL).count();
+            long possible = calls.stream()
+                    .filter(call -> call.outcome() != Operation.Type.FAIL)
+                    .count();
             // An application may also propose commands of its own.
             if (!calls.isEmpty() && logged.size() > possible) {
                 Anomaly anomaly = possible == calls.size() ? Anomaly.WRITE_APPLIED_TWICE : Anomaly.FAILED_WRITE_APPLIED;
                 OperationPair last = calls.get(calls.size() - 1);
-                violations.add(anomaly, anomaly.label() + ": the log has " + ApplicationHistory.requestOf(last).describe() + " "
-                        + Formats.count(logged.size(), "time") + ", but " + Formats.count(possible, "such call") + " can have taken effect.",
-                        last.operations(), new AtIndex(logged.get(logged.size() - 1)));
+                violations.add(
+                        anomaly,
+                        anomaly.label() + ": the log has "
+                                + ApplicationHistory.requestOf(last).describe() + " "
+                                + Formats.count(logged.size(), "time") + ", but " + Formats.count(possible, "such call")
+                                + " can have taken effect.",
+                        last.operations(),
+                        new AtIndex(logged.get(logged.size() - 1)));
             }
         });
     }

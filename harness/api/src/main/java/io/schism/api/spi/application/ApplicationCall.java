@@ -1,17 +1,14 @@
 package io.schism.api.spi.application;
 
-import java.util.Optional;
-import java.util.List;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.Objects;
 import io.schism.api.application.ApplicationRequest;
 import io.schism.api.application.Payload;
 import io.schism.checkers.history.Operation;
 import io.schism.statemachine.Route;
-import java.util.Objects;
-import java.util.Map;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A command or query as an operation of the history. Immutable.
@@ -28,7 +25,8 @@ public record ApplicationCall(Route route, ApplicationRequest request) {
         if (route < 0 || !(invocation.value() instanceof Map<?, ?> json)) {
             return Optional.empty();
         }
-        var request = new ApplicationRequest(text(json, "name"), text(json, "choices"), Payload.parse(text(json, "payload")));
+        var request =
+                new ApplicationRequest(text(json, "name"), text(json, "choices"), Payload.parse(text(json, "payload")));
         return Optional.of(new ApplicationCall(Route.values()[route], request));
     }
 

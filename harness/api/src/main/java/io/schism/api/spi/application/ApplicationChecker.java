@@ -1,32 +1,29 @@
 package io.schism.api.spi.application;
-import java.util.Set;
-import io.schism.api.application.StateFields;
-import java.util.ArrayList;
 
-import java.util.WeakHashMap;
-import io.schism.checkers.GuaranteeTally;
-import io.schism.checkers.history.OperationPair;
-
-import java.util.Map;
 import io.schism.api.application.Application;
-import io.schism.checkers.Budget;
-import io.schism.checkers.Checker;
-import io.schism.checkers.CheckResult;
-import java.time.Duration;
-import io.schism.checkers.Evidence;
-import io.schism.checkers.ViolationCollector;
-import java.util.Comparator;
-import java.util.List;
-import java.util.LinkedHashMap;
-import io.schism.checkers.BudgetMeter;
-import java.util.Collections;
-import io.schism.checkers.spi.Formats;
-
+import io.schism.api.application.StateFields;
+import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
 import io.schism.api.spi.application.ApplicationHistory.NodeReported;
 import io.schism.api.spi.application.ApplicationHistory.ServedCall;
 import io.schism.checkers.Anomaly;
-import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
+import io.schism.checkers.Budget;
+import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
+import io.schism.checkers.spi.Formats;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
 
 /**
  * Checks that every way of reaching a log index gave the state and responses of a fresh instance that only applied the
@@ -41,7 +38,8 @@ public final class ApplicationChecker implements Checker {
     public static final String NAME = "application";
 
     /** The applications for which loading the classes anew made no difference. Shrinking cannot afford it for each episode. */
-    private static final Set<Application<?>> CONFIRMED = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private static final Set<Application<?>> CONFIRMED =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private final Application<?> application;
     private final boolean wholeRun;
@@ -83,7 +81,8 @@ public final class ApplicationChecker implements Checker {
             }
             // Earlier instances in this JVM may have left their state in static fields.
             CheckPass isolated = checkWith(application.isolatedCopy(), history, budget);
-            if (!isolated.completed() || isolated.result().reason().equals(shared.result().reason())) {
+            if (!isolated.completed()
+                    || isolated.result().reason().equals(shared.result().reason())) {
                 CONFIRMED.add(application);
                 return shared.result();
             }
@@ -116,7 +115,9 @@ public final class ApplicationChecker implements Checker {
             requireSuccesses(successes, parsed, violations);
             requireCatchUp(parsed, violations);
         }
-        return new CheckPass(applicationFirst(violations.result(new Successes(successes), null, describeValid(parsed, log))), completed);
+        return new CheckPass(
+                applicationFirst(violations.result(new Successes(successes), null, describeValid(parsed, log))),
+                completed);
     }
 
     private static String describeValid(ApplicationHistory history, AgreedLog log) {
@@ -126,7 +127,8 @@ public final class ApplicationChecker implements Checker {
                 states.add(captured.state());
             }
         }
-        long commands = log.entries().stream().filter(entry -> entry.data().isPresent()).count();
+        long commands =
+                log.entries().stream().filter(entry -> entry.data().isPresent()).count();
         String responses = Formats.count(history.served.size(), "response");
         String match = " match a fresh instance that applied " + Formats.count(commands, "command");
         return states.stream().allMatch(state -> state.equals(states.get(0)))
@@ -134,15 +136,18 @@ public final class ApplicationChecker implements Checker {
                 : responses + " and " + Formats.count(states.size(), "state") + match;
     }
 
-
-
-    private static void addReportedProblem(NodeReported reported,  ViolationCollector violations) {
+    private static void addReportedProblem(NodeReported reported, ViolationCollector violations) {
         GuaranteeTally contract = violations.guarantee(ReplicaExemptions.CONTRACT);
-        if (reported.event() instanceof ReplicaEvent.EntryDelivered || reported.event() instanceof ReplicaEvent.Restored) {
+        if (reported.event() instanceof ReplicaEvent.EntryDelivered
+                || reported.event() instanceof ReplicaEvent.Restored) {
             contract.checked();
-        } else if (reported.event() instanceof ReplicaEvent.ContractBroken broken ) {
-            violations.addOnNodes(ApplicationAnomaly.CONTRACT_BROKEN.of(broken.rule()), "Contract broken on " + reported.node() + ": " + broken.message(),
-                    List.of(reported.node()), new AtIndex(broken.index()), reported.time());
+        } else if (reported.event() instanceof ReplicaEvent.ContractBroken broken) {
+            violations.addOnNodes(
+                    ApplicationAnomaly.CONTRACT_BROKEN.of(broken.rule()),
+                    "Contract broken on " + reported.node() + ": " + broken.message(),
+                    List.of(reported.node()),
+                    new AtIndex(broken.index()),
+                    reported.time());
         } else if (reported.event() instanceof ReplicaEvent.Unrecorded unrecorded) {
             violations.unchecked("on " + reported.node() + ", " + unrecorded.reason());
         }
@@ -160,28 +165,45 @@ public final class ApplicationChecker implements Checker {
         return successes;
     }
 
-    private static void requireSuccesses(Map<String, Long> successes, ApplicationHistory history, ViolationCollector violations) {
+    private static void requireSuccesses(
+            Map<String, Long> successes, ApplicationHistory history, ViolationCollector violations) {
         successes.forEach((name, count) -> {
             String result = history.lastResults.get(name);
             if (count == 0) {
-                violations.unchecked(name + " never succeeded: " + (result == null ? "it was never generated" + ApplicationHistory.CHECK_GENERATOR : "it " + result));
+                violations.unchecked(name + " never succeeded: "
+                        + (result == null
+                                ? "it was never generated" + ApplicationHistory.CHECK_GENERATOR
+                                : "it " + result));
             }
         });
     }
 
     private static void requireCatchUp(ApplicationHistory history, ViolationCollector violations) {
-        long acknowledged = history.served.stream().filter(ServedCall::isCommand).mapToLong(call -> call.reply().to()).max().orElse(CommittedLog.START);
+        long acknowledged = history.served.stream()
+                .filter(ServedCall::isCommand)
+                .mapToLong(call -> call.reply().to())
+                .max()
+                .orElse(CommittedLog.START);
         history.lastIndexes.forEach((node, index) -> {
             if (index < acknowledged) {
-                violations.unchecked(node + " reached only index " + Math.max(0, index) + " of " + acknowledged + " by the end of the run; see its log");
-} else if (history.events.stream().noneMatch(reported -> reported.node().equals(node) && reported.event() instanceof ReplicaEvent.StateCaptured && reported.event().index() >= acknowledged)) {
-violations.unchecked("the final state of " + node + " was not compared, because it was still applying a command or did not respond");
-}
+                violations.unchecked(node + " reached only index " + Math.max(0, index) + " of " + acknowledged
+                        + " by the end of the run; see its log");
+            } else if (history.events.stream()
+                    .noneMatch(reported -> reported.node().equals(node)
+                            && reported.event() instanceof ReplicaEvent.StateCaptured
+                            && reported.event().index() >= acknowledged)) {
+                violations.unchecked("the final state of " + node
+                        + " was not compared, because it was still applying a command or did not respond");
+            }
         });
     }
 
     private static CheckResult applicationFirst(CheckResult result) {
-        List<Evidence> sorted = result.evidence().stream().sorted(Comparator.comparing(evidence -> !blamesApplication(evidence.anomaly()))).toList();
-        return sorted.isEmpty() ? result : result.withEvidence(sorted).withReason(sorted.get(0).message());
+        List<Evidence> sorted = result.evidence().stream()
+                .sorted(Comparator.comparing(evidence -> !blamesApplication(evidence.anomaly())))
+                .toList();
+        return sorted.isEmpty()
+                ? result
+                : result.withEvidence(sorted).withReason(sorted.get(0).message());
     }
 }

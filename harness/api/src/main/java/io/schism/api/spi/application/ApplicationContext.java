@@ -1,4 +1,5 @@
 package io.schism.api.spi.application;
+
 import io.schism.api.application.Application;
 import io.schism.api.system.EmbeddedNode;
 

@@ -1,28 +1,27 @@
 package io.schism.api.spi.application;
-import java.util.Objects;
+
+import io.schism.api.application.ApplicationRequest;
+import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationPair;
+import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.liveness.Attempt;
 import io.schism.statemachine.Route;
-import java.util.HashSet;
-import io.schism.checkers.BudgetMeter;
-import java.util.TreeMap;
-import java.util.Comparator;
-import java.util.Set;
-import io.schism.checkers.history.Operation;
-import io.schism.api.application.ApplicationRequest;
-import java.util.List;
-import java.util.HashMap;
 import java.util.ArrayList;
-import io.schism.checkers.spi.Formats;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-
-import io.schism.checkers.history.History;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** The calls and the nodes' events in a history, parsed and arranged by log index. Not thread-safe. */
 final class ApplicationHistory {
-static final String CHECK_GENERATOR = "; check its generator";
-
+    static final String CHECK_GENERATOR = "; check its generator";
 
     /** The calls that have a reply, in the order of their completion. */
     final List<ServedCall> served = new ArrayList<>();
@@ -44,14 +43,15 @@ static final String CHECK_GENERATOR = "; check its generator";
     private final Map<String, Long> replayEnds = new HashMap<>();
     private final List<Restart> restarts = new ArrayList<>();
     private final Map<String, Operation> lastPolls = new HashMap<>();
-private final Set<String> started = new HashSet<>();
+    private final Set<String> started = new HashSet<>();
 
     /**
      * A call with its reply.
      *
      * @param preceding of the commands that were acknowledged before this call was sent, the last one in the log
      */
-    record ServedCall(ApplicationCall call, ApplicationReply reply, OperationPair pair, Optional<Acknowledged> preceding) {
+    record ServedCall(
+            ApplicationCall call, ApplicationReply reply, OperationPair pair, Optional<Acknowledged> preceding) {
         boolean isCommand() {
             return call.route() == Route.WRITE;
         }
@@ -85,7 +85,13 @@ private final Set<String> started = new HashSet<>();
      * @param origin the node's last restart or installed snapshot
      * @param replayEnd the highest index of the node before its last restart
      */
-    record NodeReported(ReplicaEvent event, String node, long since, long time, Optional<ReplicaEvent.Restored> origin, long replayEnd) {
+    record NodeReported(
+            ReplicaEvent event,
+            String node,
+            long since,
+            long time,
+            Optional<ReplicaEvent.Restored> origin,
+            long replayEnd) {
         /** Returns whether this is a state or response that the node produced while it applied entries again. */
         boolean isOfReplay() {
             return (event instanceof ReplicaEvent.StateCaptured && event.index() < replayEnd)
@@ -94,14 +100,16 @@ private final Set<String> started = new HashSet<>();
 
         /** Names the node and how it got its state. */
         String replica() {
-            return node + origin.map(restored -> " (" + describe(restored) + ")").orElse("");
+            return node
+                    + origin.map(restored -> " (" + describe(restored) + ")").orElse("");
         }
 
         private static String describe(ReplicaEvent.Restored restored) {
             if (restored.index() == CommittedLog.START) {
                 return "restarted without a snapshot";
             }
-            return (restored.installed() ? "installed a snapshot of index " : "restarted from index ") + restored.index();
+            return (restored.installed() ? "installed a snapshot of index " : "restarted from index ")
+                    + restored.index();
         }
     }
 
@@ -122,28 +130,40 @@ private final Set<String> started = new HashSet<>();
                 sent(new OperationPair(operation, other == History.NONE ? null : history.get(other)));
             } else if (operation.type() == Operation.Type.OK) {
                 OperationPair pair = new OperationPair(history.get(other), operation);
-                Optional<ServedCall> call = ApplicationCall.of(pair.invocation()).map(request -> new ServedCall(
-                        request, ApplicationReply.fromJson(operation.value()), pair, latestAtInvocation.getOrDefault(operation.process(), Optional.empty())));
+                Optional<ServedCall> call = ApplicationCall.of(pair.invocation())
+                        .map(request -> new ServedCall(
+                                request,
+                                ApplicationReply.fromJson(operation.value()),
+                                pair,
+                                latestAtInvocation.getOrDefault(operation.process(), Optional.empty())));
                 call.ifPresent(served::add);
-                long index = call.filter(ServedCall::isCommand).map(command -> command.reply().to()).orElse(CommittedLog.START);
+                long index = call.filter(ServedCall::isCommand)
+                        .map(command -> command.reply().to())
+                        .orElse(CommittedLog.START);
                 if (index > latest.map(Acknowledged::index).orElse(CommittedLog.START)) {
                     latest = Optional.of(new Acknowledged(index, pair));
                 }
             }
         }
-        served.forEach(call -> lastResults.put(call.name(), "returned " + call.reply().response().describe() + CHECK_GENERATOR));
+        served.forEach(call -> lastResults.put(
+                call.name(), "returned " + call.reply().response().describe() + CHECK_GENERATOR));
         events.sort(Comparator.comparingLong(reported -> reported.event().index()));
     }
 
     private void sent(OperationPair pair) {
         ApplicationCall.of(pair.invocation()).ifPresent(call -> {
             if (call.route() == Route.WRITE) {
-                commandsSent.computeIfAbsent(ApplicationWire.hash(call.request().payload()), hash -> new ArrayList<>()).add(pair);
+                commandsSent
+                        .computeIfAbsent(ApplicationWire.hash(call.request().payload()), hash -> new ArrayList<>())
+                        .add(pair);
             }
             Operation completion = pair.completion();
             if (pair.outcome() != Operation.Type.OK) {
                 boolean rejected = completion != null && completion.failedPrecondition();
-                lastResults.merge(call.request().name(), new Attempt(pair.invocation(), completion, 0).error() + (rejected ? CHECK_GENERATOR : ""), (before, now) -> rejected ? now : before);
+                lastResults.merge(
+                        call.request().name(),
+                        new Attempt(pair.invocation(), completion, 0).error() + (rejected ? CHECK_GENERATOR : ""),
+                        (before, now) -> rejected ? now : before);
             }
         });
     }
@@ -155,27 +175,38 @@ private final Set<String> started = new HashSet<>();
             return;
         }
         Operation previous = Objects.requireNonNullElse(lastPolls.put(node, invocation), invocation);
-for (ReplicaEvent event : ReplicaEvent.fromJson(operation.value())) {
+        for (ReplicaEvent event : ReplicaEvent.fromJson(operation.value())) {
             if (event instanceof ReplicaEvent.Restored restored) {
                 lastIndexes.put(node, event.index());
-long replayEnd = restored.installed() ? CommittedLog.START : highestIndexes.getOrDefault(node, CommittedLog.START);
-replayEnds.put(node, replayEnd);
-restarts.add(new Restart(node, previous.index(), replayEnd));
+                long replayEnd = restored.installed()
+                        ? CommittedLog.START
+                        : highestIndexes.getOrDefault(node, CommittedLog.START);
+                replayEnds.put(node, replayEnd);
+                restarts.add(new Restart(node, previous.index(), replayEnd));
                 if (!started.add(node) || restored.index() != CommittedLog.START) {
                     origins.put(node, restored);
                 }
             }
             lastIndexes.merge(node, event.index(), Math::max);
-highestIndexes.merge(node, event.index(), Math::max);
-            events.add(new NodeReported(event, node, previous.time(), operation.time(), Optional.ofNullable(origins.get(node)), replayEnds.getOrDefault(node, CommittedLog.START)));
+            highestIndexes.merge(node, event.index(), Math::max);
+            events.add(new NodeReported(
+                    event,
+                    node,
+                    previous.time(),
+                    operation.time(),
+                    Optional.ofNullable(origins.get(node)),
+                    replayEnds.getOrDefault(node, CommittedLog.START)));
         }
     }
 
     /** Returns whether a call is a local query on a node that was applying entries again. */
     boolean isOfReplay(ServedCall call) {
         Operation completion = call.pair().response();
-        return call.call().route() == Route.LOCAL && restarts.stream().anyMatch(restart ->
-                restart.node().equals(completion.source()) && restart.after() < completion.index() && call.reply().from() < restart.replayEnd());
+        return call.call().route() == Route.LOCAL
+                && restarts.stream()
+                        .anyMatch(restart -> restart.node().equals(completion.source())
+                                && restart.after() < completion.index()
+                                && call.reply().from() < restart.replayEnd());
     }
 
     /** Returns a phrase such as {@code deposit(alice, 3) on n1 at 4.124 s}. */

@@ -1,13 +1,13 @@
 package io.schism.api.spi.application;
 
-import java.util.Map;
-import java.util.Optional;
+import io.schism.api.application.Application;
 import io.schism.api.bugs.KnownBugs;
-import java.util.List;
-import io.schism.workloads.SessionWorkload;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
-import io.schism.api.application.Application;
+import io.schism.workloads.SessionWorkload;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** A system whose nodes run a user's application. Its sessions are {@link ApplicationSession}s. */
 public interface ApplicationProvider extends DatabaseProvider, SystemWorkloads, KnownBugs {

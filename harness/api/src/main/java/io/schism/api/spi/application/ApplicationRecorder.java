@@ -1,23 +1,24 @@
 package io.schism.api.spi.application;
-import io.schism.statemachine.Route;
-import java.util.TreeMap;
-import io.schism.checkers.UsageException;
-import io.schism.api.application.StateFields;
+
+import io.schism.api.application.Application;
+import io.schism.api.application.ApplicationResponse;
+import io.schism.api.application.CommittedEntry;
 import io.schism.api.application.ContractViolation;
 import io.schism.api.application.Payload;
-import io.schism.api.application.ApplicationResponse;
-import java.util.NavigableMap;
+import io.schism.api.application.StateFields;
+import io.schism.checkers.UsageException;
+import io.schism.checkers.history.OperationJson;
+import io.schism.statemachine.Route;
+import io.schism.statemachine.WireFormat;
 import io.schism.workloads.client.StoreException;
 import java.util.HashSet;
-import java.util.Set;
-import java.util.Optional;
-import io.schism.api.application.CommittedEntry;
-import java.util.function.Function;
-import io.schism.checkers.history.OperationJson;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
-import io.schism.statemachine.WireFormat;
-import io.schism.api.application.Application;
+import java.util.function.Function;
 
 /**
  * Records what one instance of a state machine does on a node. A library's wrapper of the state machine calls it.
@@ -32,9 +33,9 @@ public final class ApplicationRecorder<S> {
     private static final int STATE_CHARS_PER_ENTRY = 100;
 
     /** The same in lock-step, where logs are short and shrinking needs every state. */
-private static final int STATE_CHARS_PER_STEP = 20_000;
+    private static final int STATE_CHARS_PER_STEP = 20_000;
 
-private static final int MAX_STATE_CHARS = 2_000_000;
+    private static final int MAX_STATE_CHARS = 2_000_000;
 
     private final Application<S> application;
     private final S stateMachine;
@@ -114,10 +115,10 @@ private static final int MAX_STATE_CHARS = 2_000_000;
 
     /** Records the state if that is due and no command is in progress. Call it on the applying thread, around each batch. */
     public void betweenEntries() {
-capture(false);
-}
+        capture(false);
+    }
 
-private void capture(boolean requested) {
+    private void capture(boolean requested) {
         long index;
         synchronized (this) {
             if (restoring || !inProgress.isEmpty() || (delivered < nextCapture && !requested)) {
@@ -132,13 +133,17 @@ private void capture(boolean requested) {
             size = OperationJson.text(state.toJson()).length();
             event = size <= MAX_STATE_CHARS
                     ? new ReplicaEvent.StateCaptured(index, state)
-                    : new ReplicaEvent.Unrecorded(index, "the state exceeds 2 MB; select a part or a hash of it with state(...)");
+                    : new ReplicaEvent.Unrecorded(
+                            index, "the state exceeds 2 MB; select a part or a hash of it with state(...)");
         } catch (RuntimeException e) {
-            event = new ReplicaEvent.Unrecorded(index, "the state cannot be read: " + (e instanceof UsageException ? e.getMessage() : e));
+            event = new ReplicaEvent.Unrecorded(
+                    index, "the state cannot be read: " + (e instanceof UsageException ? e.getMessage() : e));
         }
         synchronized (this) {
             if (!restoring && delivered == index) {
-                nextCapture = index + 1 + size / (sink instanceof EventJournal ? STATE_CHARS_PER_ENTRY : STATE_CHARS_PER_STEP);
+                nextCapture = index
+                        + 1
+                        + size / (sink instanceof EventJournal ? STATE_CHARS_PER_ENTRY : STATE_CHARS_PER_STEP);
                 sink.accept(event);
             }
         }
@@ -162,7 +167,8 @@ private void capture(boolean requested) {
     /** Reports a broken rule of the library. Only the first violation of each rule is recorded. */
     public synchronized void violated(ContractViolation violation) {
         if (brokenRules.add(violation.rule())) {
-            sink.accept(new ReplicaEvent.ContractBroken(delivered, violation.rule(), String.valueOf(violation.getMessage())));
+            sink.accept(new ReplicaEvent.ContractBroken(
+                    delivered, violation.rule(), String.valueOf(violation.getMessage())));
         }
     }
 
@@ -172,10 +178,10 @@ private void capture(boolean requested) {
      * @return a function to call with the query's result, which returns the response for the client
      */
     public Function<ApplicationResponse, byte[]> beginQuery() {
-return beginQuery(Route.READ);
-}
+        return beginQuery(Route.READ);
+    }
 
-private synchronized Function<ApplicationResponse, byte[]> beginQuery(Route route) {
+    private synchronized Function<ApplicationResponse, byte[]> beginQuery(Route route) {
         long from = inProgress.isEmpty() ? delivered : inProgress.firstEntry().getValue();
         int restoresBefore = restores;
         return response -> endQuery(route, response, from, restoresBefore);

@@ -1,10 +1,11 @@
 package io.schism.api.spi.application;
+
+import io.schism.api.application.ApplicationResponse;
+import io.schism.api.application.Payload;
 import java.util.LinkedHashMap;
-import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.Objects;
-import io.schism.api.application.Payload;
-import io.schism.api.application.ApplicationResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of an {@link ApplicationCall}. For a command, both indexes are that of its log entry. Immutable.
@@ -20,7 +21,11 @@ public record ApplicationReply(ApplicationResponse response, long from, long to,
         boolean error = json.containsKey("error");
         Payload payload = Payload.parse((String) Objects.requireNonNull(json.get(error ? "error" : "response")));
         long from = (Long) Objects.requireNonNull(json.get("index"));
-        return new ApplicationReply(new ApplicationResponse(error, payload), from, json.get("to") instanceof Long to ? to : from, json.containsKey("installing"));
+        return new ApplicationReply(
+                new ApplicationResponse(error, payload),
+                from,
+                json.get("to") instanceof Long to ? to : from,
+                json.containsKey("installing"));
     }
 
     Map<String, Object> toJson() {
@@ -31,8 +36,8 @@ public record ApplicationReply(ApplicationResponse response, long from, long to,
             json.put("to", to);
         }
         if (installing) {
-json.put("installing", true);
-}
-return json;
+            json.put("installing", true);
+        }
+        return json;
     }
 }

@@ -1,16 +1,16 @@
 package io.schism.api.spi.application;
-import java.io.IOException;
-import io.schism.workloads.client.StoreException;
-import java.util.Set;
-import java.util.Optional;
-import io.schism.statemachine.Route;
-import java.util.Objects;
-import java.util.List;
-import io.schism.statemachine.WireFormat;
-import io.schism.statemachine.Transport;
 
+import io.schism.statemachine.Route;
+import io.schism.statemachine.Transport;
+import io.schism.statemachine.WireFormat;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.Session;
+import io.schism.workloads.client.StoreException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 
 /** A session with one node that runs an application; also its only capability. Not thread-safe, except for {@link #close}. */
 public final class ApplicationSession implements Session {
@@ -27,7 +27,8 @@ public final class ApplicationSession implements Session {
     /** Sends a call once, and returns its completion for the history. Classifies a {@link StoreException} too. */
     public Outcome execute(ApplicationCall call) {
         try {
-            return Outcome.ok(send(call.route(), ApplicationWire.CALL, call.request().payload().toString()));
+            return Outcome.ok(send(
+                    call.route(), ApplicationWire.CALL, call.request().payload().toString()));
         } catch (StoreException e) {
             return e.kind() == StoreException.Kind.CONFLICT && e.definite()
                     ? Outcome.fail("rejected: " + e.getMessage())

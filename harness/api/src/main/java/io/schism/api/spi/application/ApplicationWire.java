@@ -1,10 +1,11 @@
 package io.schism.api.spi.application;
-import java.util.Objects;
+
 import io.schism.api.application.ApplicationResponse;
 import io.schism.api.application.Payload;
 import io.schism.statemachine.WireFormat;
-import java.util.UUID;
 import io.schism.workloads.client.StoreException;
+import java.util.Objects;
+import java.util.UUID;
 
 /** The requests and responses between an {@link ApplicationSession} and a node. {@link Route#of} accepts the requests. */
 public final class ApplicationWire {
@@ -14,7 +15,8 @@ public final class ApplicationWire {
 
     /** Returns the user's bytes in a request: what goes into the log, or to the state machine's query method. */
     public static Payload payload(byte[] request) {
-        return Payload.parse((String) Objects.requireNonNull(WireFormat.call(request).arguments()));
+        return Payload.parse(
+                (String) Objects.requireNonNull(WireFormat.call(request).arguments()));
     }
 
     /** Returns the response for a command that was committed at an index. */

@@ -1,20 +1,20 @@
 package io.schism.api.spi.application;
-import io.schism.checkers.UsageException;
-import java.util.Map;
-import io.schism.api.application.Application;
-import java.util.EnumMap;
-import io.schism.statemachine.Route;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.SplittableRandom;
-import java.util.concurrent.locks.LockSupport;
-import java.time.Duration;
 
+import io.schism.api.application.Application;
+import io.schism.checkers.UsageException;
+import io.schism.statemachine.Route;
 import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Task;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /** Generates a few calls ahead on a thread of its own, because a {@link Generator} must not wait for user code. Thread-safe. */
 final class CallSupply implements AutoCloseable {
@@ -71,7 +71,9 @@ final class CallSupply implements AutoCloseable {
             public Next next(Context context) {
                 ApplicationCall call = queue(route).peek();
                 int free = context.randomFreeThread();
-                return call == null || free < 0 ? new Pending(this) : new Emit(context.invocation(free, Task.of(call.f(), call.json())), this);
+                return call == null || free < 0
+                        ? new Pending(this)
+                        : new Emit(context.invocation(free, Task.of(call.f(), call.json())), this);
             }
         };
     }

@@ -1,30 +1,30 @@
 package io.schism.api.spi.application;
-import org.jspecify.annotations.Nullable;
-import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.workloads.SessionWorkload;
-import java.util.concurrent.ConcurrentHashMap;
-import io.schism.checkers.history.OperationKind;
-import java.time.Duration;
-import io.schism.checkers.UsageException;
-import java.util.List;
-import io.schism.workloads.generate.Generators;
-import java.util.Map;
-import io.schism.api.application.Application;
-import java.util.concurrent.atomic.AtomicLong;
-import io.schism.statemachine.Route;
-import java.util.Objects;
-import io.schism.checkers.history.Operation;
-import io.schism.workloads.FinalPhase;
-import io.schism.workloads.WorkloadOptions;
-import io.schism.workloads.StatefulWorkload;
-import io.schism.checkers.Checker;
 
-import io.schism.workloads.generate.Context;
-import io.schism.workloads.generate.Generator;
-import io.schism.workloads.generate.Task;
+import io.schism.api.application.Application;
+import io.schism.checkers.Checker;
+import io.schism.checkers.UsageException;
+import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
+import io.schism.statemachine.Route;
+import io.schism.workloads.FinalPhase;
+import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.StatefulWorkload;
+import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.Session;
+import io.schism.workloads.generate.Context;
+import io.schism.workloads.generate.Generator;
+import io.schism.workloads.generate.Generators;
+import io.schism.workloads.generate.Task;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Sends an application's commands and queries, while one client per node fetches that node's events. Thread-safe. */
 final class CommandWorkload implements SessionWorkload, StatefulWorkload {
@@ -35,7 +35,7 @@ final class CommandWorkload implements SessionWorkload, StatefulWorkload {
 
     private static final int STATE_ATTEMPTS = 30;
 
-/** The argument of a poll that also asks the node to record its state. */
+    /** The argument of a poll that also asks the node to record its state. */
     private static final String WITH_STATE = "with-state";
 
     private final Application<?> application;
@@ -52,7 +52,7 @@ final class CommandWorkload implements SessionWorkload, StatefulWorkload {
         final Map<Integer, String> received = new ConcurrentHashMap<>();
 
         volatile long index = CommittedLog.START;
-volatile long captured = CommittedLog.START;
+        volatile long captured = CommittedLog.START;
     }
 
     CommandWorkload(Application<?> application) {
@@ -137,7 +137,8 @@ volatile long captured = CommittedLog.START;
 
     private Generator withPolls(WorkloadOptions options, Generator calls) {
         if (options.concurrency() < 2 * options.nodes()) {
-            throw new UsageException("concurrency (" + options.concurrency() + ") is too low for an application; use at least two processes per node");
+            throw new UsageException("concurrency (" + options.concurrency()
+                    + ") is too low for an application; use at least two processes per node");
         }
         supply.seed(options.seed());
         return Generators.reserve(options.nodes(), Generators.eachThread(polls(null)), calls);
@@ -151,11 +152,12 @@ volatile long captured = CommittedLog.START;
     @Override
     public FinalPhase finalPhase(WorkloadOptions options) {
         Generator askForState = Generators.until(this::hasFinalState, polls(WITH_STATE));
-        Generator catchUp = Generators.eachThread(Generators.sequence(Generators.until(this::caughtUp, polls(null)), Generators.limit(STATE_ATTEMPTS, askForState)));
+        Generator catchUp = Generators.eachThread(Generators.sequence(
+                Generators.until(this::caughtUp, polls(null)), Generators.limit(STATE_ATTEMPTS, askForState)));
         return FinalPhase.of(new Tracked(Generators.phases(
-                
                 Generators.timeLimit(FINAL_CALLS, withPolls(options, Generators.delay(FINAL_CALL_INTERVAL, calls()))),
-                Generators.timeLimit(CATCH_UP_TIMEOUT, Generators.reserve(options.nodes(), catchUp, Generators.nothing())))));
+                Generators.timeLimit(
+                        CATCH_UP_TIMEOUT, Generators.reserve(options.nodes(), catchUp, Generators.nothing())))));
     }
 
     private boolean hasFinalState(Operation poll) {
@@ -163,7 +165,7 @@ volatile long captured = CommittedLog.START;
     }
 
     private boolean caughtUp(Operation poll) {
-        return poll.type() == Operation.Type.OK  && polled(poll).index >= acknowledged.get();
+        return poll.type() == Operation.Type.OK && polled(poll).index >= acknowledged.get();
     }
 
     @Override
@@ -189,14 +191,15 @@ volatile long captured = CommittedLog.START;
             node.recorded = Objects.requireNonNull(node.received.remove(operation.process()));
             for (ReplicaEvent event : ReplicaEvent.fromJson(operation.value())) {
                 supply.observed(event);
-if (event instanceof ReplicaEvent.StateCaptured) {
-node.captured = event.index();
-}
+                if (event instanceof ReplicaEvent.StateCaptured) {
+                    node.captured = event.index();
+                }
                 long before = event instanceof ReplicaEvent.Restored ? CommittedLog.START : node.index;
-node.index = Math.max(before, event.index());
+                node.index = Math.max(before, event.index());
             }
         } else if (operation.type() == Operation.Type.OK && OperationKind.of(operation) == OperationKind.WRITE) {
-            acknowledged.accumulateAndGet(ApplicationReply.fromJson(operation.value()).to(), Math::max);
+            acknowledged.accumulateAndGet(
+                    ApplicationReply.fromJson(operation.value()).to(), Math::max);
         }
     }
 

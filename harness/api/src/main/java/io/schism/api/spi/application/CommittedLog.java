@@ -1,9 +1,10 @@
 package io.schism.api.spi.application;
+
 import io.schism.api.application.CommittedEntry;
-import java.util.TreeMap;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /** Joins the entries that the nodes report, in any order, into one log without gaps. Not thread-safe. */
 final class CommittedLog {
@@ -19,7 +20,8 @@ final class CommittedLog {
 
     /** Adds what an event says about the log. The first report of an index counts. */
     void add(ReplicaEvent event) {
-        if (event instanceof ReplicaEvent.EntryDelivered delivered && delivered.entry().index() > end) {
+        if (event instanceof ReplicaEvent.EntryDelivered delivered
+                && delivered.entry().index() > end) {
             waiting.putIfAbsent(delivered.entry().index(), delivered.entry());
             ranges.merge(delivered.previous(), delivered.entry().index(), Math::max);
         } else if (event instanceof ReplicaEvent.IndexReached reached) {

@@ -1,20 +1,20 @@
 package io.schism.api.spi.application;
-import java.util.ArrayList;
+
+import io.schism.checkers.history.OperationJson;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.SplittableRandom;
-import java.util.Deque;
-import io.schism.checkers.history.OperationJson;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 import java.nio.file.Files;
-import java.util.List;
-import java.util.function.Consumer;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
-
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.zip.CRC32;
-import java.io.FileOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a node's events until the harness has fetched them. They are also written to a file, because a snapshot may
@@ -73,7 +73,8 @@ public final class EventJournal implements Consumer<ReplicaEvent> {
         if (!full) {
             add(event);
         } else if (!overflowed) {
-            add(new ReplicaEvent.Unrecorded(CommittedLog.START, "16 MB of events were not fetched in time; lower the rate"));
+            add(new ReplicaEvent.Unrecorded(
+                    CommittedLog.START, "16 MB of events were not fetched in time; lower the rate"));
         }
         overflowed = full;
     }
@@ -128,7 +129,9 @@ public final class EventJournal implements Consumer<ReplicaEvent> {
         if (fetchedChars > REWRITE_AFTER_CHARS + pendingChars) {
             fetchedChars = 0;
             try {
-                Path shorter = Files.write(file.resolveSibling(FILE + ".new"), pending.stream().map(Line::text).toList());
+                Path shorter = Files.write(
+                        file.resolveSibling(FILE + ".new"),
+                        pending.stream().map(Line::text).toList());
                 Files.move(shorter, file, StandardCopyOption.ATOMIC_MOVE);
                 sync();
             } catch (IOException ignored) {

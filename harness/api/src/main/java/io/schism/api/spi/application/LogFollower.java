@@ -1,11 +1,12 @@
 package io.schism.api.spi.application;
-import java.util.SplittableRandom;
-import io.schism.api.application.ApplicationRequest;
-import java.util.Optional;
-import io.schism.statemachine.Route;
-import io.schism.api.application.CommittedEntry;
-import java.util.List;
+
 import io.schism.api.application.Application;
+import io.schism.api.application.ApplicationRequest;
+import io.schism.api.application.CommittedEntry;
+import io.schism.statemachine.Route;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
 
 /**
  * Runs an application's generators against an instance that follows the committed log. If that instance fails, no more
@@ -53,7 +54,8 @@ public final class LogFollower<S> implements AutoCloseable {
             for (CommittedEntry entry : entries) {
                 var unused = replica.apply(entry);
             }
-            return replica.call(opened -> draw(names, seed, opened.stateMachine())).map(request -> new ApplicationCall(route, request));
+            return replica.call(opened -> draw(names, seed, opened.stateMachine()))
+                    .map(request -> new ApplicationCall(route, request));
         } catch (ReferenceReplica.Stopped e) {
             stopped = true;
             return Optional.empty();

@@ -1,23 +1,22 @@
 package io.schism.api.spi.application;
-import io.schism.checkers.GuaranteeTally;
-import java.util.NavigableMap;
-import io.schism.statemachine.Route;
-import java.util.TreeMap;
-import java.util.Iterator;
-import io.schism.checkers.ViolationCollector;
-import java.util.Comparator;
-import java.util.Queue;
-import java.util.List;
-import java.util.PriorityQueue;
-import io.schism.api.application.Application;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.Optional;
 
-import io.schism.api.spi.application.ApplicationHistory.NodeReported;
+import io.schism.api.application.Application;
+import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
 import io.schism.api.spi.application.ApplicationHistory.ServedCall;
 import io.schism.checkers.Anomaly;
-import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
+import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.ViolationCollector;
+import io.schism.statemachine.Route;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.TreeMap;
 
 /**
  * Checks the responses to queries while a reference replica moves through the log. Not thread-safe.
@@ -27,15 +26,15 @@ import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
  * library's failure if the state machine had not yet received the missing command.
  */
 final class QueryWindows<S> {
-static final String MATCHING = "queries-match-state";
-
+    static final String MATCHING = "queries-match-state";
 
     private final Application<S> application;
     private final ReferenceReplica<S> reference;
     private final ViolationCollector violations;
     private final GuaranteeTally matching;
     private final GuaranteeTally fresh;
-    private final Queue<OpenQuery> upcoming = new PriorityQueue<>(Comparator.comparingLong(query -> query.served.reply().from()));
+    private final Queue<OpenQuery> upcoming = new PriorityQueue<>(
+            Comparator.comparingLong(query -> query.served.reply().from()));
     private final List<OpenQuery> open = new ArrayList<>();
 
     private static final class OpenQuery {
@@ -53,13 +52,22 @@ static final String MATCHING = "queries-match-state";
 
         OpenQuery(ServedCall served, long lastBeforeReturn) {
             this.served = served;
-            required = served.preceding().filter(earlier -> served.call().route() == Route.READ).map(ApplicationHistory.Acknowledged::index).orElse(CommittedLog.START);
-            boolean upToDate = served.reply().from() >= required && !served.reply().installing();
-last = Math.max(served.reply().to(), upToDate ? required : Math.max(required, lastBeforeReturn));
+            required = served.preceding()
+                    .filter(earlier -> served.call().route() == Route.READ)
+                    .map(ApplicationHistory.Acknowledged::index)
+                    .orElse(CommittedLog.START);
+            boolean upToDate =
+                    served.reply().from() >= required && !served.reply().installing();
+            last = Math.max(served.reply().to(), upToDate ? required : Math.max(required, lastBeforeReturn));
         }
     }
 
-    QueryWindows(Application<S> application, ReferenceReplica<S> reference, List<ServedCall> calls, long end, ViolationCollector violations) {
+    QueryWindows(
+            Application<S> application,
+            ReferenceReplica<S> reference,
+            List<ServedCall> calls,
+            long end,
+            ViolationCollector violations) {
         this.application = application;
         this.reference = reference;
         this.violations = violations;
@@ -67,7 +75,10 @@ last = Math.max(served.reply().to(), upToDate ? required : Math.max(required, la
         fresh = violations.guarantee("linearizable-queries");
         // By position in the history, the lowest log index among the commands that were sent from then on.
         NavigableMap<Long, Long> lowestIndex = new TreeMap<>();
-        calls.stream().filter(ServedCall::isCommand).forEach(command -> lowestIndex.put(command.pair().invocation().index(), command.reply().to()));
+        calls.stream()
+                .filter(ServedCall::isCommand)
+                .forEach(command -> lowestIndex.put(
+                        command.pair().invocation().index(), command.reply().to()));
         lowestIndex.put(Long.MAX_VALUE, end + 1);
         long lowest = Long.MAX_VALUE;
         for (Map.Entry<Long, Long> command : lowestIndex.descendingMap().entrySet()) {
@@ -76,7 +87,9 @@ last = Math.max(served.reply().to(), upToDate ? required : Math.max(required, la
         }
         for (ServedCall call : calls) {
             if (!call.isCommand()) {
-                upcoming.add(new OpenQuery(call, lowestIndex.higherEntry(call.pair().response().index()).getValue() - 1));
+                upcoming.add(new OpenQuery(
+                        call,
+                        lowestIndex.higherEntry(call.pair().response().index()).getValue() - 1));
             }
         }
     }
@@ -88,7 +101,10 @@ last = Math.max(served.reply().to(), upToDate ? required : Math.max(required, la
         }
         for (Iterator<OpenQuery> queries = open.iterator(); queries.hasNext(); ) {
             OpenQuery query = queries.next();
-            compare(query, first <= query.served.reply().to() || query.served.reply().installing(), last >= query.required);
+            compare(
+                    query,
+                    first <= query.served.reply().to() || query.served.reply().installing(),
+                    last >= query.required);
             if ((query.matchesNode && query.matchesWindow) || last >= query.last) {
                 queries.remove();
                 conclude(query);
@@ -101,8 +117,10 @@ last = Math.max(served.reply().to(), upToDate ? required : Math.max(required, la
             return;
         }
         ServedCall served = query.served;
-        Optional<String> difference = reference.call(replica ->
-                application.difference(served.name(), replica.query(served.call().request().payload()), served.reply().response()));
+        Optional<String> difference = reference.call(replica -> application.difference(
+                served.name(),
+                replica.query(served.call().request().payload()),
+                served.reply().response()));
         query.matchesNode |= heldByNode && difference.isEmpty();
         query.matchesWindow |= inWindow && difference.isEmpty();
         if (heldByNode) {
@@ -116,16 +134,30 @@ last = Math.max(served.reply().to(), upToDate ? required : Math.max(required, la
         matching.checked();
         fresh.checked(served.call().route() == Route.READ ? 1 : 0);
         if (!query.matchesNode) {
-            violations.add(ApplicationAnomaly.RESPONSE_DIVERGED.of(""),
-                    "Response diverged at index " + Math.max(0, reply.to()) + ": " + served.describe() + (reply.installing() ? ", during a snapshot install," : "") + " returned " + query.differenceOnNode
-                            + (reply.from() == reply.to() ? "." : ", and matches no other index since " + Math.max(0, reply.from()) + "."),
-                    served.pair().operations(), new AtIndex(reply.to()));
+            violations.add(
+                    ApplicationAnomaly.RESPONSE_DIVERGED.of(""),
+                    "Response diverged at index " + Math.max(0, reply.to()) + ": " + served.describe()
+                            + (reply.installing() ? ", during a snapshot install," : "") + " returned "
+                            + query.differenceOnNode
+                            + (reply.from() == reply.to()
+                                    ? "."
+                                    : ", and matches no other index since " + Math.max(0, reply.from()) + "."),
+                    served.pair().operations(),
+                    new AtIndex(reply.to()));
         } else if (!query.matchesWindow) {
             boolean overtook = reply.to() >= query.required && !reply.installing();
-violations.add(overtook ? ApplicationAnomaly.STALE_READ.of("") : Anomaly.STALE_READ,
-                    "Stale read: " + served.describe() + " returned " + reply.response().describe() + " from index " + Math.max(0, reply.from()) + ", but "
-                            + ApplicationHistory.describe(served.preceding().orElseThrow().pair()) + " had already returned index " + query.required + "." + (overtook ? " The state machine had received that command, but had not finished it." : ""),
-                    served.withPreceding(), new AtIndex(reply.from()));
+            violations.add(
+                    overtook ? ApplicationAnomaly.STALE_READ.of("") : Anomaly.STALE_READ,
+                    "Stale read: " + served.describe() + " returned "
+                            + reply.response().describe() + " from index " + Math.max(0, reply.from()) + ", but "
+                            + ApplicationHistory.describe(
+                                    served.preceding().orElseThrow().pair()) + " had already returned index "
+                            + query.required + "."
+                            + (overtook
+                                    ? " The state machine had received that command, but had not finished it."
+                                    : ""),
+                    served.withPreceding(),
+                    new AtIndex(reply.from()));
         }
     }
 }

@@ -1,34 +1,34 @@
 package io.schism.api.spi.application;
-import io.schism.api.application.StateFields;
-import java.util.ArrayDeque;
-import io.schism.checkers.UsageException;
-import java.util.HashSet;
-import io.schism.checkers.ViolationCollector;
-import java.util.List;
-import io.schism.api.application.ApplicationResponse;
-import java.util.Optional;
-import io.schism.api.application.FieldDifference;
-import io.schism.checkers.GuaranteeTally;
-import io.schism.checkers.BudgetMeter;
-import io.schism.api.application.StandaloneReplica;
-import io.schism.api.application.ContractViolation;
-import java.util.Queue;
-import java.util.Set;
-import io.schism.api.application.ApplicationRequest;
-import io.schism.api.application.Application;
-import io.schism.api.application.CommittedEntry;
 
+import io.schism.api.application.Application;
+import io.schism.api.application.ApplicationRequest;
+import io.schism.api.application.ApplicationResponse;
+import io.schism.api.application.CommittedEntry;
+import io.schism.api.application.ContractViolation;
+import io.schism.api.application.FieldDifference;
+import io.schism.api.application.StandaloneReplica;
+import io.schism.api.application.StateFields;
+import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
 import io.schism.api.spi.application.ApplicationHistory.NodeReported;
 import io.schism.api.spi.application.ApplicationHistory.ServedCall;
 import io.schism.checkers.Anomaly;
-import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
+import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.UsageException;
+import io.schism.checkers.ViolationCollector;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 
 /** Applies the agreed log to a fresh instance, and compares all that nodes and clients saw with it. Not thread-safe. */
 final class ReferenceCheck<S> {
     static final String RESPONSES = "same-responses";
-static final String AFTER_RESTART = "same-state-after-restart";
+    static final String AFTER_RESTART = "same-state-after-restart";
 
-/** One wrong field soon makes others wrong. */
+    /** One wrong field soon makes others wrong. */
     private static final int MAX_FIELDS = 3;
 
     private final Application<S> application;
@@ -45,7 +45,12 @@ static final String AFTER_RESTART = "same-state-after-restart";
     private boolean invariantBroken;
     private long index = CommittedLog.START;
 
-    ReferenceCheck(Application<S> application, ReferenceReplica<S> reference, ApplicationHistory history, AgreedLog log, ViolationCollector violations) {
+    ReferenceCheck(
+            Application<S> application,
+            ReferenceReplica<S> reference,
+            ApplicationHistory history,
+            AgreedLog log,
+            ViolationCollector violations) {
         this.application = application;
         this.reference = reference;
         this.log = log;
@@ -59,7 +64,7 @@ static final String AFTER_RESTART = "same-state-after-restart";
     }
 
     /** Returns whether the reference got through the whole log. */
-boolean run(BudgetMeter meter) {
+    boolean run(BudgetMeter meter) {
         try {
             var unused = reference.call(StandaloneReplica::stateMachine);
             Optional<ApplicationResponse> response = Optional.empty();
@@ -73,25 +78,31 @@ boolean run(BudgetMeter meter) {
                 }
             }
             compareThrough(log.end(), response);
-return true;
+            return true;
         } catch (ReferenceReplica.Stopped e) {
             if (e.getCause() instanceof ContractViolation broken) {
-                addForCommand(ApplicationAnomaly.CONTRACT_BROKEN.of(broken.rule()), "Contract broken: " + broken.getMessage());
+                addForCommand(
+                        ApplicationAnomaly.CONTRACT_BROKEN.of(broken.rule()),
+                        "Contract broken: " + broken.getMessage());
             }
             violations.unchecked("the state machine " + e.getMessage() + " when Schism ran it without a server, so "
-                    + (index == CommittedLog.START ? "nothing was compared" : "the log was not checked from index " + index));
+                    + (index == CommittedLog.START
+                            ? "nothing was compared"
+                            : "the log was not checked from index " + index));
         } catch (BudgetMeter.BudgetExceededException e) {
             violations.unchecked(String.valueOf(e.getMessage()));
-}
-return false;
+        }
+        return false;
     }
 
     private void checkInvariants() throws ReferenceReplica.Stopped {
         if (!invariantBroken) {
             Optional<String> broken = reference.call(replica -> application.brokenInvariant(replica.stateMachine()));
             invariantBroken = broken.isPresent();
-            broken.ifPresent(invariant -> addForCommand(ApplicationAnomaly.INVARIANT_BROKEN.of(invariant),
-                    "Invariant broken at index " + index + ": \"" + invariant + "\" does not hold after " + command() + "."));
+            broken.ifPresent(invariant -> addForCommand(
+                    ApplicationAnomaly.INVARIANT_BROKEN.of(invariant),
+                    "Invariant broken at index " + index + ": \"" + invariant + "\" does not hold after " + command()
+                            + "."));
         }
     }
 
@@ -101,12 +112,21 @@ return false;
         if (call.isEmpty() && !events.isEmpty()) {
             add(anomaly, message, events.element());
         } else {
-            violations.add(anomaly, message, call.map(served -> served.pair().operations()).orElse(List.of()), new AtIndex(index));
+            violations.add(
+                    anomaly,
+                    message,
+                    call.map(served -> served.pair().operations()).orElse(List.of()),
+                    new AtIndex(index));
         }
     }
 
     private void add(Anomaly anomaly, String message, NodeReported reported) {
-        violations.addOnNodes(anomaly, message, List.of(reported.node()), new AtIndex(reported.event().index()), reported.time());
+        violations.addOnNodes(
+                anomaly,
+                message,
+                List.of(reported.node()),
+                new AtIndex(reported.event().index()),
+                reported.time());
     }
 
     private String command() {
@@ -123,15 +143,24 @@ return false;
                     state = reference.call(replica -> application.capture(replica.stateMachine()));
                 }
                 compareState(state, captured, reported);
-            } else if (reported.event() instanceof ReplicaEvent.Responded responded && responded.index() == index && expected.isPresent()) {
-                difference(expected.get(), responded.response()).ifPresent(difference -> add(ApplicationAnomaly.RESPONSE_DIVERGED.of(""),
-                        "Response diverged at index " + index + ": " + command() + " on " + reported.replica() + " returned " + difference + ".", reported));
+            } else if (reported.event() instanceof ReplicaEvent.Responded responded
+                    && responded.index() == index
+                    && expected.isPresent()) {
+                difference(expected.get(), responded.response())
+                        .ifPresent(difference -> add(
+                                ApplicationAnomaly.RESPONSE_DIVERGED.of(""),
+                                "Response diverged at index " + index + ": " + command() + " on " + reported.replica()
+                                        + " returned " + difference + ".",
+                                reported));
             }
         }
         Optional<ServedCall> call = log.acknowledgedAt(index);
         if (call.isPresent() && expected.isPresent()) {
-            difference(expected.get(), call.get().reply().response()).ifPresent(difference -> addForCommand(ApplicationAnomaly.RESPONSE_DIVERGED.of(""),
-                    "Response diverged at index " + index + ": " + call.get().describe() + " returned " + difference + "."));
+            difference(expected.get(), call.get().reply().response())
+                    .ifPresent(difference -> addForCommand(
+                            ApplicationAnomaly.RESPONSE_DIVERGED.of(""),
+                            "Response diverged at index " + index + ": "
+                                    + call.get().describe() + " returned " + difference + "."));
         }
         queries.check(index, last);
     }
@@ -155,12 +184,20 @@ return false;
     }
 
     private void compareState(StateFields expected, ReplicaEvent.StateCaptured captured, NodeReported reported) {
-        reported.origin().map(origin -> origin.installed() ? statesAfterInstall : statesAfterRestart).orElse(states).checked();
+        reported.origin()
+                .map(origin -> origin.installed() ? statesAfterInstall : statesAfterRestart)
+                .orElse(states)
+                .checked();
         for (FieldDifference difference : expected.differences(captured.state())) {
             if (divergedFields.size() < MAX_FIELDS && divergedFields.add(difference.field())) {
-                add(ApplicationAnomaly.STATE_DIVERGED.of(difference.field()),
-                        "State diverged at index " + Math.max(0, captured.index()) + ": on " + reported.replica() + ", " + difference.describe() + "."
-                                + difference.ignoreLine().map(line -> " If that is harmless, add " + line + ".").orElse(""),
+                add(
+                        ApplicationAnomaly.STATE_DIVERGED.of(difference.field()),
+                        "State diverged at index " + Math.max(0, captured.index()) + ": on " + reported.replica() + ", "
+                                + difference.describe() + "."
+                                + difference
+                                        .ignoreLine()
+                                        .map(line -> " If that is harmless, add " + line + ".")
+                                        .orElse(""),
                         reported);
             }
         }

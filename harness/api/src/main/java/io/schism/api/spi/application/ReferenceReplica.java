@@ -1,25 +1,24 @@
 package io.schism.api.spi.application;
-import io.schism.api.spi.file.ScratchFiles;
-import java.util.concurrent.TimeoutException;
-import java.time.Duration;
-import io.schism.checkers.UsageException;
-import io.schism.api.application.ContractViolation;
+
+import io.schism.api.application.Application;
 import io.schism.api.application.ApplicationResponse;
-import io.schism.api.application.StandaloneReplica;
-import java.util.concurrent.ExecutionException;
-import java.util.Optional;
 import io.schism.api.application.CommittedEntry;
+import io.schism.api.application.ContractViolation;
+import io.schism.api.application.StandaloneReplica;
+import io.schism.api.spi.file.ScratchFiles;
+import io.schism.checkers.UsageException;
+import io.schism.results.spi.file.DirectoryTree;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.nio.file.Path;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import java.io.IOException;
-import java.util.Objects;
-import java.nio.file.Files;
-import java.util.List;
-import java.util.concurrent.ExecutorService;
-import io.schism.results.spi.file.DirectoryTree;
-import io.schism.api.application.Application;
 
 /**
  * A fresh instance of the state machine that only applies the log. It runs on a thread of its own, so that the harness
@@ -54,7 +53,7 @@ final class ReferenceReplica<S> implements AutoCloseable {
         thread = Executors.newSingleThreadExecutor(task -> {
             Thread daemon = new Thread(task, "reference-replica");
             daemon.setDaemon(true);
-daemon.setContextClassLoader(application.classLoader());
+            daemon.setContextClassLoader(application.classLoader());
             return daemon;
         });
     }
@@ -82,7 +81,9 @@ daemon.setContextClassLoader(application.classLoader());
             if (thrown instanceof UsageException mistake) {
                 throw mistake;
             }
-            throw new Stopped("threw " + thrown.toString().lines().findFirst().orElse(""), thrown instanceof ContractViolation ? thrown : null);
+            throw new Stopped(
+                    "threw " + thrown.toString().lines().findFirst().orElse(""),
+                    thrown instanceof ContractViolation ? thrown : null);
         }
     }
 
@@ -113,5 +114,4 @@ daemon.setContextClassLoader(application.classLoader());
             Optional.ofNullable(directory).ifPresent(DirectoryTree::removeQuietly);
         }
     }
-
 }

@@ -1,13 +1,14 @@
 package io.schism.api.spi.application;
-import java.util.ArrayList;
-import io.schism.api.application.StateFields;
-import io.schism.api.application.Payload;
+
 import io.schism.api.application.ApplicationResponse;
-import java.util.Optional;
 import io.schism.api.application.CommittedEntry;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
+import io.schism.api.application.Payload;
+import io.schism.api.application.StateFields;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** What an {@link ApplicationRecorder} has seen on its node. Immutable. */
 public sealed interface ReplicaEvent {
@@ -27,19 +28,24 @@ public sealed interface ReplicaEvent {
 
     /** Parses the result of {@link #toJson(List)}. Throws a runtime exception for any other value. */
     static List<ReplicaEvent> fromJson(@Nullable Object json) {
-        return ((List<?>) Objects.requireNonNull(json)).stream().map(event -> parse((List<?>) event)).toList();
+        return ((List<?>) Objects.requireNonNull(json))
+                .stream().map(event -> parse((List<?>) event)).toList();
     }
 
     private static ReplicaEvent parse(List<?> json) {
         long index = (Long) json.get(1);
         return switch ((String) json.get(0)) {
             case "restored" -> new Restored(index, (Boolean) json.get(2));
-            case "entry" -> new EntryDelivered(
-                    (Long) json.get(2),
-                    new CommittedEntry((Long) json.get(3), index, optional(json, 4).map(Payload::parse)),
-                    optional(json, 5));
+            case "entry" ->
+                new EntryDelivered(
+                        (Long) json.get(2),
+                        new CommittedEntry(
+                                (Long) json.get(3), index, optional(json, 4).map(Payload::parse)),
+                        optional(json, 5));
             case "reached" -> new IndexReached((Long) json.get(2), index);
-            case "response" -> new Responded(index, new ApplicationResponse((Boolean) json.get(2), Payload.parse((String) json.get(3))));
+            case "response" ->
+                new Responded(
+                        index, new ApplicationResponse((Boolean) json.get(2), Payload.parse((String) json.get(3))));
             case "state" -> new StateCaptured(index, StateFields.fromJson(json.get(2)));
             case "violation" -> new ContractBroken(index, (String) json.get(2), (String) json.get(3));
             case "unrecorded" -> new Unrecorded(index, (String) json.get(2));
@@ -98,7 +104,8 @@ public sealed interface ReplicaEvent {
     record Responded(long index, ApplicationResponse response) implements ReplicaEvent {
         @Override
         public List<Object> toJson() {
-            return List.of("response", index, response.error(), response.payload().toString());
+            return List.of(
+                    "response", index, response.error(), response.payload().toString());
         }
     }
 

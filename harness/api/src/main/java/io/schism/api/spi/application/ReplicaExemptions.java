@@ -1,19 +1,19 @@
 package io.schism.api.spi.application;
-import io.schism.checkers.history.Operation;
-import java.util.Map;
-import java.util.List;
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.Exemption;
-import java.util.Optional;
-import java.time.Duration;
-import java.util.HashMap;
-import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.FaultTimeline;
-import io.schism.checkers.history.ExemptionRule;
 
-import io.schism.checkers.history.History;
 import io.schism.api.spi.application.ApplicationHistory.NodeReported;
 import io.schism.api.spi.application.ApplicationHistory.ServedCall;
+import io.schism.checkers.ViolationCollector;
+import io.schism.checkers.history.Exemption;
+import io.schism.checkers.history.ExemptionRule;
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.FaultTimeline;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Removes what a correct state machine may get wrong, and counts it. It may fail while a fault makes its own node's disk or
@@ -22,8 +22,10 @@ import io.schism.api.spi.application.ApplicationHistory.ServedCall;
 final class ReplicaExemptions {
     static final String CONTRACT = "library-contract";
 
-    private static final ExemptionRule INJECTED_ERROR = new ExemptionRule("injected-error", "the node's disk, files or memory were made to fail");
-    private static final ExemptionRule REPLAY = new ExemptionRule("log-replay", "a restarted node had not regained its earlier index");
+    private static final ExemptionRule INJECTED_ERROR =
+            new ExemptionRule("injected-error", "the node's disk, files or memory were made to fail");
+    private static final ExemptionRule REPLAY =
+            new ExemptionRule("log-replay", "a restarted node had not regained its earlier index");
 
     /** How long an error may take to surface. */
     private static final Duration DELAY = Duration.ofSeconds(2);
@@ -47,12 +49,16 @@ final class ReplicaExemptions {
     private boolean excuse(NodeReported reported) {
         ReplicaEvent event = reported.event();
         if (reported.isOfReplay()) {
-            return count(event instanceof ReplicaEvent.Responded ? ReferenceCheck.RESPONSES : ReferenceCheck.AFTER_RESTART,
+            return count(
+                    event instanceof ReplicaEvent.Responded ? ReferenceCheck.RESPONSES : ReferenceCheck.AFTER_RESTART,
                     Optional.of(REPLAY.on(List.of(reported.node()), reported.since(), reported.time())));
         }
-        boolean error = event instanceof ReplicaEvent.Responded responded && responded.response().error();
+        boolean error = event instanceof ReplicaEvent.Responded responded
+                && responded.response().error();
         boolean excused = (error || event instanceof ReplicaEvent.ContractBroken)
-                && count(error ? ReferenceCheck.RESPONSES : CONTRACT, injectedError(reported.node(), reported.since(), reported.time()));
+                && count(
+                        error ? ReferenceCheck.RESPONSES : CONTRACT,
+                        injectedError(reported.node(), reported.since(), reported.time()));
         if (excused && error) {
             failedCommands.put(event.index(), reported.node());
         }
@@ -66,8 +72,10 @@ final class ReplicaExemptions {
         if (ofReplay) {
             return count(guarantee, Optional.of(REPLAY.since(sent, completion)));
         }
-        String server = call.isCommand() ? failedCommands.getOrDefault(call.reply().to(), completion.source()) : completion.source();
-return call.reply().response().error() && count(guarantee, injectedError(server, sent, completion.time()));
+        String server = call.isCommand()
+                ? failedCommands.getOrDefault(call.reply().to(), completion.source())
+                : completion.source();
+        return call.reply().response().error() && count(guarantee, injectedError(server, sent, completion.time()));
     }
 
     private boolean count(String guarantee, Optional<Exemption> exemption) {
@@ -76,10 +84,12 @@ return call.reply().response().error() && count(guarantee, injectedError(server,
     }
 
     private Optional<Exemption> injectedError(String node, long from, long to) {
-        return faults.exemption(INJECTED_ERROR, fault -> causesErrors(fault) && fault.targets().contains(node), from, to, DELAY);
+        return faults.exemption(
+                INJECTED_ERROR, fault -> causesErrors(fault) && fault.targets().contains(node), from, to, DELAY);
     }
 
     private static boolean causesErrors(FaultPeriod fault) {
-        return fault.is(FaultPeriod.Family.DISK, FaultPeriod.Family.CORRUPT_FILE, FaultPeriod.Family.MEMORY) && !fault.variant().startsWith("slow");
+        return fault.is(FaultPeriod.Family.DISK, FaultPeriod.Family.CORRUPT_FILE, FaultPeriod.Family.MEMORY)
+                && !fault.variant().startsWith("slow");
     }
 }

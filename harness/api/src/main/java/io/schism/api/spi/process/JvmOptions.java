@@ -1,7 +1,6 @@
 package io.schism.api.spi.process;
 
 import java.lang.management.ManagementFactory;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,18 +1,17 @@
 package io.schism.api.spi.application;
-import java.util.HashMap;
-import java.util.List;
+
 import io.schism.api.application.Application;
-import java.util.Optional;
+import io.schism.api.application.ApplicationResponse;
+import io.schism.api.application.CommittedEntry;
+import io.schism.api.application.Payload;
 import io.schism.api.application.RaftLibrary;
-import java.util.Map;
 import io.schism.api.application.StandaloneReplica;
 import io.schism.api.system.DatabaseProvider;
 import java.nio.file.Path;
-import io.schism.api.application.CommittedEntry;
-import io.schism.api.application.Payload;
-import io.schism.api.application.ApplicationResponse;
-
-import java.util.concurrent.CountDownLatch;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** A library without replication, for a state machine that adds numbers. */
 final class AdderLibrary implements RaftLibrary<AdderLibrary.Adder> {
@@ -53,17 +52,22 @@ final class AdderLibrary implements RaftLibrary<AdderLibrary.Adder> {
         return new AdderReplica(application.create(directory));
     }
 
-@Override
-public DatabaseProvider system(Application<Adder> application) { throw new UnsupportedOperationException(); }
+    @Override
+    public DatabaseProvider system(Application<Adder> application) {
+        throw new UnsupportedOperationException();
+    }
 
-@Override
-public Application<?> control() { throw new UnsupportedOperationException(); }
+    @Override
+    public Application<?> control() {
+        throw new UnsupportedOperationException();
+    }
 
     private record AdderReplica(Adder stateMachine) implements StandaloneReplica<Adder> {
         @Override
         public Map<Long, ApplicationResponse> apply(List<CommittedEntry> batch, boolean withClients) {
             Map<Long, ApplicationResponse> responses = new HashMap<>();
-            batch.forEach(entry -> entry.data().ifPresent(data -> responses.put(entry.index(), stateMachine.add(data))));
+            batch.forEach(
+                    entry -> entry.data().ifPresent(data -> responses.put(entry.index(), stateMachine.add(data))));
             return responses;
         }
 
@@ -78,21 +82,34 @@ public Application<?> control() { throw new UnsupportedOperationException(); }
         @Override
         public void close() {}
 
-@Override
-public long recoveredIndex() { throw new UnsupportedOperationException(); }
+        @Override
+        public long recoveredIndex() {
+            throw new UnsupportedOperationException();
+        }
 
-@Override
-public void enterTerm(long term, String leader) { throw new UnsupportedOperationException(); }
+        @Override
+        public void enterTerm(long term, String leader) {
+            throw new UnsupportedOperationException();
+        }
 
-@Override
-public CommittedEntry propose(long term, long index, Payload command) { throw new UnsupportedOperationException(); }
+        @Override
+        public CommittedEntry propose(long term, long index, Payload command) {
+            throw new UnsupportedOperationException();
+        }
 
-@Override
-public void beginSnapshot() { throw new UnsupportedOperationException(); }
+        @Override
+        public void beginSnapshot() {
+            throw new UnsupportedOperationException();
+        }
 
-@Override
-public Optional<SnapshotCopy> finishSnapshot(Path copy) { throw new UnsupportedOperationException(); }
+        @Override
+        public Optional<SnapshotCopy> finishSnapshot(Path copy) {
+            throw new UnsupportedOperationException();
+        }
 
-@Override
-public void install(SnapshotCopy snapshot) { throw new UnsupportedOperationException(); }
-}}
+        @Override
+        public void install(SnapshotCopy snapshot) {
+            throw new UnsupportedOperationException();
+        }
+    }
+}

@@ -1,40 +1,41 @@
 package io.schism.api.spi.application;
-import java.nio.file.Path;
-import java.util.Map;
-import io.schism.checkers.history.Operation;
-import io.schism.checkers.CheckResult;
-import java.util.Optional;
-import io.schism.statemachine.Route;
-import java.time.Duration;
-import io.schism.api.application.CommittedEntry;
-import io.schism.statemachine.Transport;
-import java.util.List;
-import io.schism.api.application.Application;
-import java.util.ArrayList;
-import io.schism.checkers.Budget;
-import io.schism.api.application.StandaloneReplica;
-import io.schism.api.application.ApplicationRequest;
-import io.schism.api.application.ContractViolation;
-import io.schism.checkers.Verdict;
-import io.schism.api.application.Payload;
-import io.schism.api.application.ApplicationResponse;
-import java.util.function.Supplier;
 
-import java.util.concurrent.SynchronousQueue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.Test;
+
+import io.schism.api.application.Application;
+import io.schism.api.application.ApplicationRequest;
+import io.schism.api.application.ApplicationResponse;
+import io.schism.api.application.CommittedEntry;
+import io.schism.api.application.ContractViolation;
+import io.schism.api.application.Payload;
+import io.schism.api.application.StandaloneReplica;
 import io.schism.api.spi.application.AdderLibrary.Adder;
-import io.schism.workloads.client.Outcome;
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.statemachine.Route;
+import io.schism.statemachine.Transport;
+import io.schism.workloads.client.Outcome;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.SynchronousQueue;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Each test continues a valid history, in which two nodes have applied "add 5" at index 1. */
 class ApplicationCheckerTest {
     private static final Application<Adder> ADDER = AdderLibrary.application(directory -> new Adder());
 
     private long now = -1;
-private final List<Operation> history = new ArrayList<>();
+    private final List<Operation> history = new ArrayList<>();
     private final ScriptedNode n1 = new ScriptedNode("n1", 0, 0);
     private final ScriptedNode n2 = new ScriptedNode("n2", 0, 0);
 
@@ -76,7 +77,9 @@ private final List<Operation> history = new ArrayList<>();
         }
 
         void query(Route route, Supplier<ApplicationResponse> result) {
-            call(new ApplicationCall(route, new ApplicationRequest("get", "", Payload.EMPTY)), request -> recorder.readLocal(request, query -> result.get()));
+            call(
+                    new ApplicationCall(route, new ApplicationRequest("get", "", Payload.EMPTY)),
+                    request -> recorder.readLocal(request, query -> result.get()));
         }
 
         private void call(ApplicationCall call, Transport server) {
@@ -116,7 +119,9 @@ private final List<Operation> history = new ArrayList<>();
 
     private void assertOnly(String anomaly, String message) {
         CheckResult result = check(ADDER);
-        assertThat(result.evidence()).extracting(evidence -> evidence.anomaly().id()).containsOnly(anomaly);
+        assertThat(result.evidence())
+                .extracting(evidence -> evidence.anomaly().id())
+                .containsOnly(anomaly);
         assertThat(result.reason()).contains(message);
     }
 
@@ -138,7 +143,9 @@ private final List<Operation> history = new ArrayList<>();
         new ScriptedNode("n2", 1, 5);
         assertValid();
         new ScriptedNode("n2", 1, 0);
-        assertOnly("application-state-diverged (Adder.sum)", "on n2 (restarted from index 1), sum is 0 instead of 5. If that is harmless, add .ignore(\"Adder.sum\").");
+        assertOnly(
+                "application-state-diverged (Adder.sum)",
+                "on n2 (restarted from index 1), sum is 0 instead of 5. If that is harmless, add .ignore(\"Adder.sum\").");
     }
 
     @Test
@@ -178,8 +185,10 @@ private final List<Operation> history = new ArrayList<>();
 
     @Test
     void reportsBrokenInvariant() {
-        assertThat(check(ADDER.invariant("small", adder -> adder.sum <= 5)).verdict()).isEqualTo(Verdict.VALID);
-        assertThat(check(ADDER.invariant("small", adder -> adder.sum < 5)).reason()).isEqualTo("Invariant broken at index 1: \"small\" does not hold after add(5).");
+        assertThat(check(ADDER.invariant("small", adder -> adder.sum <= 5)).verdict())
+                .isEqualTo(Verdict.VALID);
+        assertThat(check(ADDER.invariant("small", adder -> adder.sum < 5)).reason())
+                .isEqualTo("Invariant broken at index 1: \"small\" does not hold after add(5).");
     }
 
     @Test
@@ -258,7 +267,7 @@ private final List<Operation> history = new ArrayList<>();
         n2.receive(2, 2, 3);
         assertOnly("replicas-diverged", "an entry of term 2");
         new ScriptedNode("n3", 1, 0);
-assertThat(check(ADDER).reason()).startsWith("State diverged at index 1");
+        assertThat(check(ADDER).reason()).startsWith("State diverged at index 1");
     }
 
     @Test
@@ -279,12 +288,12 @@ assertThat(check(ADDER).reason()).startsWith("State diverged at index 1");
         diskFault("begun");
         n2.recorder.violated(new ContractViolation("stopped", "no space left"));
         ApplicationResponse error = ApplicationResponse.ofError("no space left");
-n2.query(Route.LOCAL, () -> error);
-n1.command(1, request -> {
-n2.receive(1, 2, 1);
-n2.recorder.applied(2, Optional.of(error));
-return ApplicationWire.committed(2, error);
-});
+        n2.query(Route.LOCAL, () -> error);
+        n1.command(1, request -> {
+            n2.receive(1, 2, 1);
+            n2.recorder.applied(2, Optional.of(error));
+            return ApplicationWire.committed(2, error);
+        });
         assertValid();
         n1.recorder.violated(new ContractViolation("rule", "it is broken"));
         assertOnly("application-contract-broken (rule)", "on n1");
@@ -310,7 +319,8 @@ return ApplicationWire.committed(2, error);
     private void diskFault(String phase) {
         now = 1;
         Map<String, Object> fault = Map.of("id", 1L, "phase", phase, "variant", "full", "targets", List.of("n2"));
-        history.add(new Operation(history.size(), now, Operation.NEMESIS, Operation.Type.INFO, "disk", null, fault, null));
+        history.add(
+                new Operation(history.size(), now, Operation.NEMESIS, Operation.Type.INFO, "disk", null, fault, null));
     }
 
     @Test
@@ -378,22 +388,29 @@ return ApplicationWire.committed(2, error);
 
     @Test
     void isUnknownWhenRequestNeverSucceeds() {
-        assertUnknown(check(ADDER.command("reset", (any, adder) -> "")), "reset never succeeded: it was never generated");
-        assertUnknown(check(ADDER.rejectedIf((name, response) -> name.equals("get"))), "get never succeeded: it returned \"5\"");
+        assertUnknown(
+                check(ADDER.command("reset", (any, adder) -> "")), "reset never succeeded: it was never generated");
+        assertUnknown(
+                check(ADDER.rejectedIf((name, response) -> name.equals("get"))),
+                "get never succeeded: it returned \"5\"");
     }
 
     @Test
     void isUnknownWhenReferenceCannotRun() {
-        assertUnknown(check(AdderLibrary.application(directory -> {
-            throw new StandaloneReplica.NeedsServerException("Server.address");
-        })), "Server.address");
+        assertUnknown(
+                check(AdderLibrary.application(directory -> {
+                    throw new StandaloneReplica.NeedsServerException("Server.address");
+                })),
+                "Server.address");
     }
 
     @Test
     void givesUpOnReferenceThatHangs() {
         Application<Adder> hanging = AdderLibrary.application(directory -> new SynchronousQueue<Adder>().take());
         try (ReferenceReplica<Adder> reference = new ReferenceReplica<>(hanging, Duration.ofMillis(1))) {
-            assertThatThrownBy(() -> reference.call(StandaloneReplica::stateMachine)).isInstanceOf(ReferenceReplica.Stopped.class).hasNoCause();
+            assertThatThrownBy(() -> reference.call(StandaloneReplica::stateMachine))
+                    .isInstanceOf(ReferenceReplica.Stopped.class)
+                    .hasNoCause();
         }
     }
 }

@@ -1,13 +1,13 @@
 package io.schism.api.spi.application;
-import java.nio.file.Path;
-import java.util.List;
-import java.io.IOException;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.Files;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import io.schism.api.spi.application.AdderLibrary.Adder;
 import org.junit.jupiter.api.io.TempDir;
 
 class EventJournalTest {

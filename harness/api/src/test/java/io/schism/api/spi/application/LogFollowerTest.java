@@ -1,38 +1,46 @@
 package io.schism.api.spi.application;
-import io.schism.api.application.CommittedEntry;
-import io.schism.api.application.Application;
-import io.schism.api.application.Payload;
-import io.schism.checkers.UsageException;
-import java.util.Optional;
-import io.schism.statemachine.Route;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.Test;
+
+import io.schism.api.application.Application;
+import io.schism.api.application.CommittedEntry;
+import io.schism.api.application.Payload;
 import io.schism.api.spi.application.AdderLibrary.Adder;
+import io.schism.checkers.UsageException;
+import io.schism.statemachine.Route;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 class LogFollowerTest {
     private static final Application<Adder> ADDER = AdderLibrary.application(directory -> new Adder());
 
     private static ReplicaEvent entry(long previous, long index, String number) {
-        return new ReplicaEvent.EntryDelivered(previous, new CommittedEntry(1, index, Optional.of(Payload.utf8(number))), Optional.empty());
+        return new ReplicaEvent.EntryDelivered(
+                previous, new CommittedEntry(1, index, Optional.of(Payload.utf8(number))), Optional.empty());
     }
 
     @Test
     void generatesFromLongestPrefixWithoutGap() {
         try (LogFollower<Adder> follower = new LogFollower<>(ADDER)) {
             follower.accept(entry(2, 4, "20"));
-            assertThat(follower.generate(Route.WRITE, 1).orElseThrow().request().payload()).hasToString("1");
+            assertThat(follower.generate(Route.WRITE, 1).orElseThrow().request().payload())
+                    .hasToString("1");
             follower.accept(entry(CommittedLog.START, 2, "300"));
             follower.accept(entry(2, 4, "20"));
-            assertThat(follower.generate(Route.WRITE, 1).orElseThrow().request().payload()).hasToString("321");
+            assertThat(follower.generate(Route.WRITE, 1).orElseThrow().request().payload())
+                    .hasToString("321");
         }
     }
 
     @Test
     void reportsGeneratorThatThrowsAsUsersMistake() {
-        Application<Adder> broken = new Application<>(new AdderLibrary(), directory -> new Adder()).command("divide", (any, adder) -> "" + 1 / adder.sum);
+        Application<Adder> broken = new Application<>(new AdderLibrary(), directory -> new Adder())
+                .command("divide", (any, adder) -> "" + 1 / adder.sum);
         try (LogFollower<Adder> follower = new LogFollower<>(broken)) {
-            assertThatThrownBy(() -> follower.generate(Route.WRITE, 1)).isInstanceOf(UsageException.class).hasMessageContaining("the generator of divide threw");
+            assertThatThrownBy(() -> follower.generate(Route.WRITE, 1))
+                    .isInstanceOf(UsageException.class)
+                    .hasMessageContaining("the generator of divide threw");
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.schism.cli.internal.check;
-import io.schism.api.spi.application.ApplicationProvider;
 
+import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.Budget;
@@ -132,8 +132,10 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
         StoredRun stored = stored().orElseThrow(() -> new UsageException(
                 run.infoFile() + " is missing, so the run's workload is unknown; specify --model or --workload"));
         RunInfo info = stored.info();
-        if (info.workload().equals(ApplicationProvider.WORKLOAD) && stored.system().isEmpty()) {
-            throw new UsageException("this run tested the application " + info.system() + ", which is needed to check it; load it with --plugin PATH");
+        if (info.workload().equals(ApplicationProvider.WORKLOAD)
+                && stored.system().isEmpty()) {
+            throw new UsageException("this run tested the application " + info.system()
+                    + ", which is needed to check it; load it with --plugin PATH");
         }
         List<Checker> checkers;
         // A run without a workload, such as one in lock-step, names its models.

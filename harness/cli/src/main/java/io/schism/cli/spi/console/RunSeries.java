@@ -1,7 +1,5 @@
 package io.schism.cli.spi.console;
 
-import io.schism.results.Status;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
@@ -17,6 +15,7 @@ import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunVerdict;
+import io.schism.results.Status;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.report.CommandLine;
@@ -177,7 +176,8 @@ public record RunSeries(
                                 outcome.directory().toString(),
                                 Terminal.OUT.supportsColor()));
         out.print(suggestion(test, outcome.record().info()));
-        if (outcome.verdict().decisions().stream().anyMatch(decision -> baseline.isPresent() || decision.status() != Status.NEW)) {
+        if (outcome.verdict().decisions().stream()
+                .anyMatch(decision -> baseline.isPresent() || decision.status() != Status.NEW)) {
             printDecisions(outcome.verdict());
         }
     }

@@ -1,11 +1,10 @@
 package io.schism.core.internal.recognition;
-import io.schism.api.spi.application.ApplicationChecker;
-
-import io.schism.checkers.Anomaly;
 
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.bugs.Violation;
+import io.schism.api.spi.application.ApplicationChecker;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -98,7 +97,9 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
         ofRelease.put(KnownBugs.BUILD, KnownBugs.RELEASE);
         ApplicableBugs release = new ApplicableBugs(list, system, ofRelease);
         Violation violation = new Surroundings(run, archive, system).of(evidence);
-        return list.stream().filter(bug -> release.explains(bug, violation) && !explains(bug, violation)).toList();
+        return list.stream()
+                .filter(bug -> release.explains(bug, violation) && !explains(bug, violation))
+                .toList();
     }
 
     /** Excuses the broken rules that a bug explains by the trace alone, unless their total exceeds its limit. */

@@ -1,12 +1,11 @@
 package io.schism.core.spi.plugin;
-import java.io.InputStream;
-import java.util.Properties;
 
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.input.InputValue;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -23,6 +22,7 @@ import java.util.Enumeration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -71,7 +71,8 @@ final class PluginClassLoader extends URLClassLoader {
         }
         for (String libraryClass : adapters.stringPropertyNames()) {
             if (findResource(libraryClass.replace('.', '/') + CLASS) != null) {
-                relinkedPackages.addAll(List.of(adapters.getProperty(libraryClass).split(" ")));
+                relinkedPackages.addAll(
+                        List.of(adapters.getProperty(libraryClass).split(" ")));
             }
         }
     }
@@ -276,7 +277,8 @@ final class PluginClassLoader extends URLClassLoader {
                 return findClass(name);
             }
             byte[] code = in.readAllBytes();
-            return defineClass(name, code, 0, code.length, getParent().loadClass(name).getProtectionDomain());
+            return defineClass(
+                    name, code, 0, code.length, getParent().loadClass(name).getProtectionDomain());
         } catch (IOException e) {
             throw new ClassNotFoundException(name, e);
         }

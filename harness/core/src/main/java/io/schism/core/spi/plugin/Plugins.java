@@ -1,9 +1,9 @@
 package io.schism.core.spi.plugin;
-import io.schism.api.spi.application.ApplicationProvider;
 
 import io.schism.api.cluster.Cluster;
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.client.ClientProgramProvider;
 import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.system.Database;
@@ -76,8 +76,10 @@ public final class Plugins {
         Set<String> names = new HashSet<>();
         for (DatabaseProvider system : systems) {
             if (!names.add(system.name())) {
-                throw new UsageException(
-                        "two systems have the name " + system.name() + (system instanceof ApplicationProvider ? "; give each application its own with named(...)" : "; rename your class or override name()"));
+                throw new UsageException("two systems have the name " + system.name()
+                        + (system instanceof ApplicationProvider
+                                ? "; give each application its own with named(...)"
+                                : "; rename your class or override name()"));
             }
         }
         return new Providers(systems, userSystems, services(FaultProvider.class));
@@ -130,7 +132,9 @@ public final class Plugins {
 
     /** Returns a new instance of every implementation of a service, in class path order. */
     public <T> List<T> services(Class<T> service) {
-        return ServiceLoader.load(service, loader).stream().map(provider -> installed(service, provider).get()).toList();
+        return ServiceLoader.load(service, loader).stream()
+                .map(provider -> installed(service, provider).get())
+                .toList();
     }
 
     /** A built-in system keeps its own library, even if its adapter is also linked against that of a plug-in. */
@@ -139,7 +143,10 @@ public final class Plugins {
         if (!(loader instanceof PluginClassLoader plugin) || !plugin.relinks(name)) {
             return provider;
         }
-        return ServiceLoader.load(service, loader.getParent()).stream().filter(own -> own.type().getName().equals(name)).findFirst().orElse(provider);
+        return ServiceLoader.load(service, loader.getParent()).stream()
+                .filter(own -> own.type().getName().equals(name))
+                .findFirst()
+                .orElse(provider);
     }
 
     /**
@@ -244,11 +251,16 @@ public final class Plugins {
      * @throws UsageException if there is no system, or several applications
      */
     public DatabaseProvider defaultSystem() {
-        List<DatabaseProvider> applications = userSystems().stream().filter(ApplicationProvider.class::isInstance).toList();
+        List<DatabaseProvider> applications = userSystems().stream()
+                .filter(ApplicationProvider.class::isInstance)
+                .toList();
         if (applications.size() > 1) {
-            throw new UsageException("--plugin has several applications; add --system " + applications.stream().map(DatabaseProvider::name).collect(Collectors.joining(" or ")));
+            throw new UsageException("--plugin has several applications; add --system "
+                    + applications.stream().map(DatabaseProvider::name).collect(Collectors.joining(" or ")));
         }
-        return Stream.concat(applications.stream(), systems().stream()).findFirst().orElseThrow(Plugins::noSystem);
+        return Stream.concat(applications.stream(), systems().stream())
+                .findFirst()
+                .orElseThrow(Plugins::noSystem);
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.schism.core.spi.plugin;
-import java.util.stream.Stream;
-import io.schism.api.application.Application;
 
+import io.schism.api.application.Application;
 import io.schism.api.cluster.Cluster;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
+import java.util.stream.Stream;
 
 /** Loads the user's own classes for the {@code --plugin} option. */
 final class UserPlugins {
@@ -27,7 +27,10 @@ final class UserPlugins {
     static Plugins load(String path) {
         PluginClassLoader classes = PluginClassLoader.of(path);
         try {
-            List<DatabaseProvider> systems = Stream.concat(classes.instantiable(UserPlugins::isSystem).stream().map(UserPlugins::provider), applications(classes).stream()).toList();
+            List<DatabaseProvider> systems = Stream.concat(
+                            classes.instantiable(UserPlugins::isSystem).stream().map(UserPlugins::provider),
+                            applications(classes).stream())
+                    .toList();
             List<ModelWorkload<?, ?>> workloads = new ArrayList<>();
             values(classes, ModelWorkload.class).forEach(workloads::add);
             Optional<String> loadError = classes.loadError();

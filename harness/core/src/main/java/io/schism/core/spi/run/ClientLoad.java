@@ -1,7 +1,4 @@
 package io.schism.core.spi.run;
-import java.util.Optional;
-import io.schism.checkers.UsageException;
-import io.schism.workloads.StatefulWorkload;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.event.RunEvent.OperationRecorded;
@@ -9,6 +6,7 @@ import io.schism.api.system.CapabilityProbe;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.Budget;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.load.FinalPhaseFeed;
 import io.schism.core.internal.load.Preload;
@@ -31,6 +29,7 @@ import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 

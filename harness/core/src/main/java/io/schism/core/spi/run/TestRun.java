@@ -1,12 +1,12 @@
 package io.schism.core.spi.run;
-import io.schism.checkers.Verdict;
-import io.schism.api.spi.application.ApplicationProvider;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.event.EventStream;
+import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.core.internal.faults.CoverageFeedback;
 import io.schism.core.internal.replica.ReplicaWatch;
@@ -124,7 +124,7 @@ public final class TestRun {
             run.abort(failure);
         }
         Optional<UsageException> mistake = load.finish();
-CheckResult result = failFast.confirm(conclusion.check());
+        CheckResult result = failFast.confirm(conclusion.check());
         RunOutcome outcome = conclusion.write(configuration().limits().addTo(result), baseline, failedFast());
         // A violation comes first, because the state that it left may have made the generator throw.
         if (mistake.isPresent() && outcome.verdict().verdict() != Verdict.INVALID) {

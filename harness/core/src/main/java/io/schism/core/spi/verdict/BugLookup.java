@@ -1,8 +1,8 @@
 package io.schism.core.spi.verdict;
-import io.schism.checkers.history.HistoryArchive;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.HistoryArchive;
 import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.results.RunRecord;
 import io.schism.results.spec.KnownBug;
@@ -28,7 +28,8 @@ public final class BugLookup {
      *
      * @param archive the whole history, of which the record may hold an excerpt
      */
-    public static List<KnownBug> onlyInRelease(List<KnownBug> bugs, DatabaseProvider system, RunRecord run, HistoryArchive archive, Evidence evidence) {
+    public static List<KnownBug> onlyInRelease(
+            List<KnownBug> bugs, DatabaseProvider system, RunRecord run, HistoryArchive archive, Evidence evidence) {
         ApplicableBugs ofBuild = ApplicableBugs.of(system, run.info(), List.of());
         return new ApplicableBugs(bugs, ofBuild.system(), ofBuild.settings()).onlyInRelease(run, archive, evidence);
     }

@@ -1,17 +1,16 @@
 package io.schism.core.spi.verdict;
 
-import io.schism.checkers.Anomaly;
-import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.api.bugs.KnownBugs;
-import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.application.ApplicationChecker;
-
+import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.jvm.Heap;
@@ -88,7 +87,8 @@ public record CheckedRun(
         }
 
         List<Failure> failures = recognized.failures().stream()
-                .map(failure -> failure.withComparison(attributionToLibrary(failure).orElseGet(() -> comparisons.apply(failure))))
+                .map(failure -> failure.withComparison(
+                        attributionToLibrary(failure).orElseGet(() -> comparisons.apply(failure))))
                 .toList();
         List<Decision> decisions = baseline.decide(
                 Fingerprint.target(record.info(), system),
@@ -101,11 +101,13 @@ public record CheckedRun(
 
     /** Returns what speaks for blaming an application's library. Lock-step has a control run instead. */
     private Optional<ReferenceEvidence> attributionToLibrary(Failure failure) {
-        if (system.filter(ApplicationProvider.class::isInstance).isEmpty() || record.info().inLockStep()
+        if (system.filter(ApplicationProvider.class::isInstance).isEmpty()
+                || record.info().inLockStep()
                 || ApplicationChecker.blamesApplication(failure.anomaly())) {
             return Optional.empty();
         }
-        boolean known = KnownBugs.listedBy(system.orElseThrow()).stream().anyMatch(bug -> bug.id().equals(failure.bug()));
+        boolean known = KnownBugs.listedBy(system.orElseThrow()).stream()
+                .anyMatch(bug -> bug.id().equals(failure.bug()));
         // A known crash or stall is recognized by its circumstances, which the application's own can share.
         if ((known && failure.systemFailure().isEmpty()) || failure.anomaly().equals(Anomaly.STALE_READ)) {
             return Optional.of(new ReferenceEvidence.OfLibrary());

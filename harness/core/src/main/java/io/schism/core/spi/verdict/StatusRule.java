@@ -46,9 +46,9 @@ public final class StatusRule {
             return Status.ACCEPTED;
         }
         if (comparison instanceof ReferenceEvidence.Unattributed) {
-return Status.UNDECIDED;
-}
-if (comparison instanceof ReferenceEvidence.Sampled trials) {
+            return Status.UNDECIDED;
+        }
+        if (comparison instanceof ReferenceEvidence.Sampled trials) {
             return compareRates(trials);
         }
         return comparison instanceof ReferenceEvidence.NoReference ? Status.NEW : Status.OLD;

@@ -1,25 +1,24 @@
 package io.schism.ratis.internal;
 
-import java.util.stream.Stream;
-import java.util.ArrayList;
-
-import org.apache.ratis.util.SizeInBytes;
-import java.util.HashMap;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.concurrent.TimeUnit;
-import java.util.Objects;
-import java.util.List;
-import org.apache.ratis.util.TimeDuration;
-import io.schism.nemesis.plan.Parameter;
-import java.util.function.Function;
-import java.util.Optional;
-import org.apache.ratis.server.RaftServerConfigKeys;
-import io.schism.checkers.UsageException;
-import io.schism.ratis.internal.node.LibraryUsage;
 import io.schism.api.system.Settings;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
+import io.schism.nemesis.plan.Parameter;
+import io.schism.ratis.internal.node.LibraryUsage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
 
 /**
  * Applies the properties of a user's application to a cluster. Those that Schism must know become the defaults of its own
@@ -27,9 +26,10 @@ import java.util.Map;
  */
 final class ApplicationSettings {
     /** The transport and the files belong to the environment, and a test needs snapshots and purges within seconds. */
-    private static final Pattern MANAGED = Pattern.compile("raft\\.(rpc\\.type|datastream\\.type|(grpc|netty)\\..*\\.(host|port)"
-            + "|server\\.(storage\\.dir|close\\.threshold|snapshot\\.(auto\\.trigger\\.threshold|creation\\.gap)"
-            + "|log\\.(purge\\..*|segment\\.size\\.max|preallocated\\.size|write\\.buffer\\.size)))");
+    private static final Pattern MANAGED =
+            Pattern.compile("raft\\.(rpc\\.type|datastream\\.type|(grpc|netty)\\..*\\.(host|port)"
+                    + "|server\\.(storage\\.dir|close\\.threshold|snapshot\\.(auto\\.trigger\\.threshold|creation\\.gap)"
+                    + "|log\\.(purge\\..*|segment\\.size\\.max|preallocated\\.size|write\\.buffer\\.size)))");
 
     /** Every start allocates a buffer of this size, and lock-step starts many servers per second. */
     private static final long LOCK_STEP_ENTRY_BYTES = 1 << 20;
@@ -37,9 +37,19 @@ final class ApplicationSettings {
     private static final int ENTRY_FRAME_BYTES = 64;
 
     private static final List<Parameter<?>> APPLICABLE = List.of(
-            RatisSettings.READ, RatisSettings.HEARTBEAT, RatisSettings.ELECTION_TIMEOUT, RatisSettings.SNAPSHOT_THRESHOLD,
-            RatisSettings.SEGMENT_SIZE, RatisSettings.SNAPSHOT_INSTALL, RatisSettings.PRE_VOTE, RatisSettings.STEP_DOWN_WAIT,
-            RatisSettings.FLUSH, RatisSettings.BOOTSTRAP, RatisSettings.APPEND, LibraryUsage.RECONFIGURE, LibraryUsage.APPENDER,
+            RatisSettings.READ,
+            RatisSettings.HEARTBEAT,
+            RatisSettings.ELECTION_TIMEOUT,
+            RatisSettings.SNAPSHOT_THRESHOLD,
+            RatisSettings.SEGMENT_SIZE,
+            RatisSettings.SNAPSHOT_INSTALL,
+            RatisSettings.PRE_VOTE,
+            RatisSettings.STEP_DOWN_WAIT,
+            RatisSettings.FLUSH,
+            RatisSettings.BOOTSTRAP,
+            RatisSettings.APPEND,
+            LibraryUsage.RECONFIGURE,
+            LibraryUsage.APPENDER,
             RatisSettings.NATIVE);
 
     private final Map<String, String> defaults = new HashMap<>();
@@ -55,7 +65,8 @@ final class ApplicationSettings {
     ApplicationSettings(Map<String, String> properties, boolean lockStep) {
         this.lockStep = lockStep;
         unchanged = new TreeMap<>(properties);
-        replaced = unchanged.keySet().stream().filter(MANAGED.asMatchPredicate()).toList();
+        replaced =
+                unchanged.keySet().stream().filter(MANAGED.asMatchPredicate()).toList();
         replaced.forEach(unchanged::remove);
 
         setDefault(RatisSettings.SNAPSHOT_THRESHOLD, lockStep ? "10" : "20");
@@ -66,8 +77,12 @@ final class ApplicationSettings {
                 .equals(Optional.of(RaftServerConfigKeys.Read.Option.LINEARIZABLE));
         setDefault(RatisSettings.READ, !linearizable ? "default" : lease ? "lease" : "linearizable");
         setDefault(RatisSettings.PRE_VOTE, flag(RaftServerConfigKeys.LeaderElection.PRE_VOTE_KEY, true) ? "on" : "off");
-        setDefault(RatisSettings.FLUSH, flag(RaftServerConfigKeys.Log.UNSAFE_FLUSH_ENABLED_KEY, false) ? "unsafe" : "safe");
-        setDefault(RatisSettings.APPEND, flag(RaftServerConfigKeys.Log.APPEND_ENTRIES_COMPOSE_ENABLED_KEY, false) ? "composed" : "direct");
+        setDefault(
+                RatisSettings.FLUSH,
+                flag(RaftServerConfigKeys.Log.UNSAFE_FLUSH_ENABLED_KEY, false) ? "unsafe" : "safe");
+        setDefault(
+                RatisSettings.APPEND,
+                flag(RaftServerConfigKeys.Log.APPEND_ENTRIES_COMPOSE_ENABLED_KEY, false) ? "composed" : "direct");
     }
 
     private void translateTimeouts() {
@@ -75,13 +90,18 @@ final class ApplicationSettings {
         Optional<Long> max = millis(RaftServerConfigKeys.Rpc.TIMEOUT_MAX_KEY);
         if (min.isPresent() || max.isPresent()) {
             Timeouts usual = RatisDeployment.PROPERTIES.defaults();
-            setDefault(RatisSettings.HEARTBEAT, min.map(value -> value / 2).orElse(usual.heartbeat().toMillis()) + "ms");
-            setDefault(RatisSettings.ELECTION_TIMEOUT, max.orElse(usual.election().toMillis()) + "ms");
+            setDefault(
+                    RatisSettings.HEARTBEAT,
+                    min.map(value -> value / 2).orElse(usual.heartbeat().toMillis()) + "ms");
+            setDefault(
+                    RatisSettings.ELECTION_TIMEOUT, max.orElse(usual.election().toMillis()) + "ms");
         } else if (lockStep) {
             setDefault(RatisSettings.ELECTION_TIMEOUT, "300ms");
         }
-        setDefault(RatisSettings.STEP_DOWN_WAIT,
-                millis(RaftServerConfigKeys.LeaderElection.LEADER_STEP_DOWN_WAIT_TIME_KEY).orElse(lockStep ? 0L : 1000L) + "ms");
+        setDefault(
+                RatisSettings.STEP_DOWN_WAIT,
+                millis(RaftServerConfigKeys.LeaderElection.LEADER_STEP_DOWN_WAIT_TIME_KEY)
+                                .orElse(lockStep ? 0L : 1000L) + "ms");
     }
 
     private void setDefault(Parameter<?> setting, String value) {
@@ -93,7 +113,8 @@ final class ApplicationSettings {
     }
 
     private Optional<Long> millis(String key) {
-        return take(key, text -> TimeDuration.valueOf(text, TimeUnit.MILLISECONDS).toLong(TimeUnit.MILLISECONDS));
+        return take(
+                key, text -> TimeDuration.valueOf(text, TimeUnit.MILLISECONDS).toLong(TimeUnit.MILLISECONDS));
     }
 
     private <T> Optional<T> take(String key, Function<String, T> parser) {
@@ -104,7 +125,8 @@ final class ApplicationSettings {
         try {
             return parser.apply(text.strip());
         } catch (IllegalArgumentException e) {
-            throw new UsageException("the application's " + key + " (" + text + ") is invalid; use a value that Ratis accepts", e);
+            throw new UsageException(
+                    "the application's " + key + " (" + text + ") is invalid; use a value that Ratis accepts", e);
         }
     }
 
@@ -112,7 +134,8 @@ final class ApplicationSettings {
     List<String> deviations(Settings settings) {
         List<String> notes = new ArrayList<>();
         notes.add("Schism chose the ports, directories, log segments, purges and a snapshot threshold of "
-                + settings.get(RatisSettings.SNAPSHOT_THRESHOLD) + ", and the timeouts and cache sizes that the application does not set"
+                + settings.get(RatisSettings.SNAPSHOT_THRESHOLD)
+                + ", and the timeouts and cache sizes that the application does not set"
                 + (lockStep ? "; entries are limited to 1 MiB" : "")
                 + (replaced.isEmpty() ? "" : "; it ignored " + String.join(", ", replaced)));
         List<String> workarounds = Stream.of(
@@ -123,10 +146,12 @@ final class ApplicationSettings {
                 .map(Object::toString)
                 .toList();
         if (!workarounds.isEmpty()) {
-            notes.add("The nodes avoid known bugs of Ratis that your servers may have; for Ratis' own behavior, set " + String.join(", ", workarounds));
+            notes.add("The nodes avoid known bugs of Ratis that your servers may have; for Ratis' own behavior, set "
+                    + String.join(", ", workarounds));
         }
         if (fetchesSnapshots(properties(settings))) {
-            notes.add("The log is never purged, because the application would fetch snapshots from a server of its own");
+            notes.add(
+                    "The log is never purged, because the application would fetch snapshots from a server of its own");
         }
         return notes;
     }
@@ -138,7 +163,8 @@ final class ApplicationSettings {
     /** Returns what {@code --set} accepts. */
     List<Parameter<?>> parameters() {
         return APPLICABLE.stream()
-                .<Parameter<?>>map(setting -> setting.withDefault(defaults.getOrDefault(setting.name(), setting.defaultValue())))
+                .<Parameter<?>>map(
+                        setting -> setting.withDefault(defaults.getOrDefault(setting.name(), setting.defaultValue())))
                 .toList();
     }
 
@@ -151,13 +177,16 @@ final class ApplicationSettings {
     Map<String, String> properties(Settings settings) {
         Map<String, String> properties = new TreeMap<>(unchanged);
         String limitKey = RaftServerConfigKeys.Log.Appender.BUFFER_BYTE_LIMIT_KEY;
-        long limit = parse(limitKey, properties.getOrDefault(limitKey, "4MB"), SizeInBytes::valueOf).getSize();
+        long limit = parse(limitKey, properties.getOrDefault(limitKey, "4MB"), SizeInBytes::valueOf)
+                .getSize();
         properties.put(limitKey, Long.toString(lockStep ? Math.min(limit, LOCK_STEP_ENTRY_BYTES) : limit));
         properties.putIfAbsent(RaftServerConfigKeys.Log.Appender.SNAPSHOT_CHUNK_SIZE_MAX_KEY, "64KB");
         properties.putAll(settings.matching(RatisSettings.NATIVE));
 
-        limit = parse(limitKey, Objects.requireNonNull(properties.get(limitKey)), SizeInBytes::valueOf).getSize();
-        properties.putIfAbsent(RaftServerConfigKeys.Log.WRITE_BUFFER_SIZE_KEY, Long.toString(limit + ENTRY_FRAME_BYTES));
+        limit = parse(limitKey, Objects.requireNonNull(properties.get(limitKey)), SizeInBytes::valueOf)
+                .getSize();
+        properties.putIfAbsent(
+                RaftServerConfigKeys.Log.WRITE_BUFFER_SIZE_KEY, Long.toString(limit + ENTRY_FRAME_BYTES));
         if (fetchesSnapshots(properties)) {
             properties.putIfAbsent(RaftServerConfigKeys.Log.PURGE_GAP_KEY, Integer.toString(Integer.MAX_VALUE));
         }

@@ -1,15 +1,15 @@
 package io.schism.ratis.internal;
 
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.LaunchSpec;
+import io.schism.ratis.internal.node.NodeOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.nio.file.Files;
 import java.util.Map;
-import io.schism.api.environment.LaunchSpec;
-import io.schism.api.environment.EnvironmentException;
 import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import java.io.IOException;
-import io.schism.ratis.internal.node.NodeOptions;
 
 /** Keeps the arguments that may be long or secret off the command lines of a cluster's nodes. Thread-safe. */
 final class ArgumentFile {
@@ -24,7 +24,8 @@ final class ArgumentFile {
         }
         try {
             if (file == null) {
-                file = Files.write(Files.createTempFile("schism-ratis", ".arguments").toAbsolutePath(), hidden);
+                file = Files.write(
+                        Files.createTempFile("schism-ratis", ".arguments").toAbsolutePath(), hidden);
                 file.toFile().deleteOnExit();
             }
         } catch (IOException e) {

@@ -1,14 +1,11 @@
 package io.schism.ratis.internal;
 
 import io.grpc.MethodDescriptor;
-import io.schism.checkers.store.StoreRequest;
-import io.schism.checkers.store.StoreResponse;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.ratis.internal.store.NodeReport;
 import io.schism.ratis.internal.store.Reply;
 import io.schism.ratis.internal.store.Request;
 import io.schism.ratis.internal.store.Wire;
-import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.ByteArrayInputStream;

@@ -1,32 +1,31 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.application.Application;
-import io.schism.results.logs.LogLine;
-import io.schism.api.system.SystemOptions;
+import io.schism.api.application.ApplicationCodec;
 import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.system.Binaries;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import io.schism.api.system.Database;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.Packaging;
-import io.schism.nemesis.plan.Parameter;
-import java.util.function.Consumer;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Optional;
-import io.schism.results.logs.LogFormat;
-import io.schism.ratis.internal.node.LibraryUsage;
-import io.schism.api.application.ApplicationCodec;
-import io.schism.results.NodeEvent;
 import io.schism.api.system.Settings;
-import io.schism.api.system.Database;
+import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
+import io.schism.nemesis.plan.Parameter;
+import io.schism.ratis.internal.node.LibraryUsage;
+import io.schism.results.NodeEvent;
+import io.schism.results.logs.LogFormat;
+import io.schism.results.logs.LogLine;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** The system whose Ratis nodes run a user's application. Thread-safe. */
 final class RatisApplicationProvider implements ApplicationProvider, TestDefaults, Binaries, LogFormat, LockStep {
     private final RatisProvider library = new RatisProvider();
     private final Map<Optional<String>, RatisBuild> builds = new ConcurrentHashMap<>();
-    
+
     private final Application<?> application;
 
     RatisApplicationProvider(Application<?> application) {
@@ -58,13 +57,18 @@ final class RatisApplicationProvider implements ApplicationProvider, TestDefault
 
     private RatisSystem system(SystemOptions options, boolean lockStep) {
         ApplicationSettings own = new ApplicationSettings(application.settings(), lockStep);
-        
+
         Settings settings = own.settings(options.settings());
-        return new RatisSystem(settings, build(options.program(), options.progress()), Optional.of(application), own.properties(settings));
+        return new RatisSystem(
+                settings,
+                build(options.program(), options.progress()),
+                Optional.of(application),
+                own.properties(settings));
     }
 
     private RatisBuild build(Optional<String> program, Consumer<String> progress) {
-        return builds.computeIfAbsent(program, first -> RatisBuild.select(application.classLoader(), program, progress));
+        return builds.computeIfAbsent(
+                program, first -> RatisBuild.select(application.classLoader(), program, progress));
     }
 
     @Override

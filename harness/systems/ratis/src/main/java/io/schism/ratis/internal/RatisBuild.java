@@ -1,10 +1,5 @@
 package io.schism.ratis.internal;
 
-import java.net.URI;
-import java.net.URLClassLoader;
-import java.util.LinkedHashSet;
-import java.util.Set;
-
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.JvmOptions;
 import io.schism.api.spi.process.Sha256;
@@ -14,19 +9,23 @@ import io.schism.ratis.internal.node.Rehearsal;
 import java.io.File;
 import java.io.IOException;
 import java.net.JarURLConnection;
+import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.jar.JarEntry;
@@ -93,7 +92,9 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
         if (!ratis.isRelease() || !preferred.isEmpty()) {
             var unused = LINKED.computeIfAbsent(ratis, first -> first.link("Ratis " + first.version()));
         }
-        String classPath = Stream.concat(preferred.stream(), entries.stream()).map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        String classPath = Stream.concat(preferred.stream(), entries.stream())
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator));
         return new RatisBuild(ratis.version(), ratis.sha256(), ratis.isRelease(), preferred, classPath);
     }
 
@@ -102,10 +103,14 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
         Set<Path> entries = new LinkedHashSet<>();
         for (ClassLoader loader = application; loader != null; loader = loader.getParent()) {
             if (loader instanceof URLClassLoader urls) {
-                Stream.of(urls.getURLs()).map(url -> Path.of(URI.create(url.toString()))).forEach(entries::add);
+                Stream.of(urls.getURLs())
+                        .map(url -> Path.of(URI.create(url.toString())))
+                        .forEach(entries::add);
             }
         }
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)).map(entry -> Path.of(entry).toAbsolutePath()).forEach(entries::add);
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(entry -> Path.of(entry).toAbsolutePath())
+                .forEach(entries::add);
         return List.copyOf(entries);
     }
 

@@ -126,7 +126,9 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
     /** Returns whether a file is the jar of a module that a server does not need, such as {@code ratis-netty}. */
     static boolean isUnused(Path file) {
         Matcher jar = JAR.matcher(String.valueOf(file.getFileName()));
-        return jar.matches() && !REQUIRED.contains(jar.group(1)) && !List.of(METRICS, THIRD_PARTY).contains(jar.group(1));
+        return jar.matches()
+                && !REQUIRED.contains(jar.group(1))
+                && !List.of(METRICS, THIRD_PARTY).contains(jar.group(1));
     }
 
     /**

@@ -1,26 +1,27 @@
 package io.schism.ratis.internal;
 
-import io.schism.ratis.internal.node.StoreApplication;
-import java.util.List;
+import io.schism.api.application.Application;
 import io.schism.api.application.RaftLibrary;
 import io.schism.api.application.StandaloneReplica;
-import java.util.Optional;
-import java.nio.file.Path;
-import io.schism.api.application.Application;
-import org.apache.ratis.statemachine.StateMachine;
-import java.util.stream.Stream;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.ratis.internal.node.StoreApplication;
 import io.schism.ratis.internal.standalone.StandaloneRatis;
-
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 
 /** Runs applications on Apache Ratis. Immutable. */
 public final class RatisLibrary<S extends StateMachine> implements RaftLibrary<S> {
     private static final long serialVersionUID = 1L;
-    private static final List<String> PACKAGES = Stream.of("client", "conf", "grpc", "metrics", "netty", "server", "statemachine", "util")
-            .map(name -> "org.apache.ratis." + name + ".").toList();
+    private static final List<String> PACKAGES = Stream.of(
+                    "client", "conf", "grpc", "metrics", "netty", "server", "statemachine", "util")
+            .map(name -> "org.apache.ratis." + name + ".")
+            .toList();
 
     @Override
     public String name() {
@@ -29,7 +30,8 @@ public final class RatisLibrary<S extends StateMachine> implements RaftLibrary<S
 
     @Override
     public boolean owns(Class<?> type) {
-        return type.getName().startsWith("org.apache.ratis.") && PACKAGES.stream().anyMatch(type.getName()::startsWith);
+        return type.getName().startsWith("org.apache.ratis.")
+                && PACKAGES.stream().anyMatch(type.getName()::startsWith);
     }
 
     @Override

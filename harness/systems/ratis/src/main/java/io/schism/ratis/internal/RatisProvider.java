@@ -1,7 +1,5 @@
 package io.schism.ratis.internal;
 
-import java.util.function.Function;
-
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
@@ -26,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -132,8 +131,7 @@ public final class RatisProvider
     @Override
     public Servers lockStep(SystemOptions options) {
         Settings settings = RatisSettings.of(options.settings());
-        return new SteppedRatis(
-                new RatisSystem(settings, RatisBuild.select(options.program(), options.progress())));
+        return new SteppedRatis(new RatisSystem(settings, RatisBuild.select(options.program(), options.progress())));
     }
 
     @Override
@@ -150,8 +148,7 @@ public final class RatisProvider
         return (programs.isEmpty()
                         ? Stream.of(Optional.<String>empty())
                         : programs.stream().map(Optional::of))
-                .map(program ->
-                        Packaging.ofJava(builds.apply(program).classPath()))
+                .map(program -> Packaging.ofJava(builds.apply(program).classPath()))
                 .toList();
     }
 

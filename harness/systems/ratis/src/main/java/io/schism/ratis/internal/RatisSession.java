@@ -1,8 +1,6 @@
 package io.schism.ratis.internal;
 
-import io.schism.workloads.client.Replica.Digest;
 import io.schism.api.spi.application.ApplicationSession;
-
 import io.schism.api.system.ClientContext;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.ratis.internal.store.NodeReport;
@@ -11,6 +9,7 @@ import io.schism.statemachine.StateMachineClient;
 import io.schism.statemachine.Transport;
 import io.schism.workloads.client.Pipeline;
 import io.schism.workloads.client.Replica;
+import io.schism.workloads.client.Replica.Digest;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;

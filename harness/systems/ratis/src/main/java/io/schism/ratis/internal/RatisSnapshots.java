@@ -38,7 +38,8 @@ final class RatisSnapshots implements SnapshotControl {
     @Override
     public Optional<String> unsupportedReason() {
         if (!keyValueStore) {
-            return Optional.of("Schism cannot back up your own state machine; use maintenance:snapshot and kill instead");
+            return Optional.of(
+                    "Schism cannot back up your own state machine; use maintenance:snapshot and kill instead");
         }
         return operator.environment().provisioning().isPresent()
                 ? Optional.empty()

@@ -1,10 +1,7 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.application.Application;
-import io.schism.ratis.internal.raft.PeerIds;
-import io.schism.api.spi.application.ApplicationSession;
 import io.schism.api.application.ApplicationCodec;
-
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.LaunchSpec;
@@ -12,6 +9,7 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.CatchUpMembership;
 import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.admin.OperatorClient;
+import io.schism.api.spi.application.ApplicationSession;
 import io.schism.api.spi.process.JvmOptions;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
@@ -42,6 +40,7 @@ import io.schism.ratis.internal.RatisSettings.ClientMode;
 import io.schism.ratis.internal.RatisSettings.Flush;
 import io.schism.ratis.internal.node.NodeOptions;
 import io.schism.ratis.internal.node.RatisNode;
+import io.schism.ratis.internal.raft.PeerIds;
 import io.schism.ratis.internal.raft.RatisDecoder;
 import io.schism.ratis.internal.store.NodeReport;
 import io.schism.results.RoleChange.Role;
@@ -117,7 +116,8 @@ final class RatisSystem
     }
 
     /** Creates a cluster whose properties of Ratis override its settings. */
-    RatisSystem(Settings settings, RatisBuild build, Optional<Application<?>> application, Map<String, String> properties) {
+    RatisSystem(
+            Settings settings, RatisBuild build, Optional<Application<?>> application, Map<String, String> properties) {
         this.application = application;
         this.properties = properties;
         NativeProperties.validate(settings.matching(RatisSettings.NATIVE), build);
@@ -219,7 +219,9 @@ final class RatisSystem
                 settings.get(RatisSettings.BOOTSTRAP) == Bootstrap.COMMON,
                 settings.get(RatisSettings.APPEND) == Append.COMPOSED,
                 RatisSettings.clients(settings),
-                RatisSettings.log(settings), properties, encodedApplication);
+                RatisSettings.log(settings),
+                properties,
+                encodedApplication);
     }
 
     private List<String> javaCommand() {
@@ -257,8 +259,11 @@ final class RatisSystem
 
     @Override
     public DataFiles dataFiles() {
-        // The snapshot pattern excludes the checksum file, whose name has an extra suffix. An application names its own files.
-        return new DataFiles(List.of("glob:*/current/log_*"), application.isPresent() ? List.of() : List.of("regex:[^/]+/sm/snapshot\\.\\d+_\\d+"));
+        // The snapshot pattern excludes the checksum file, whose name has an extra suffix. An application names its own
+        // files.
+        return new DataFiles(
+                List.of("glob:*/current/log_*"),
+                application.isPresent() ? List.of() : List.of("regex:[^/]+/sm/snapshot\\.\\d+_\\d+"));
     }
 
     @Override
@@ -360,7 +365,8 @@ final class RatisSystem
         if (application.isPresent()) {
             return RatisSession.ofApplication(channel);
         }
-        return usesLibrary() ? RatisSession.withLibrary(context, channel)
+        return usesLibrary()
+                ? RatisSession.withLibrary(context, channel)
                 : RatisSession.create(channel, settings.get(RatisSettings.CLIENT) == ClientMode.RETRYING);
     }
 

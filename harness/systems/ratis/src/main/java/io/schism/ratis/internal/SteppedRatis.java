@@ -39,14 +39,15 @@ final class SteppedRatis implements EmbeddedServers {
         }
 
         this.system = system;
-        
+
         // Each node replaces the name and the directory, and opens no port.
         NodeConfig any = new NodeConfig(
                 new Node("n1"), "127.0.0.1", 1, 2, "127.0.0.1", "data", "logs", OptionalInt.empty(), List.of());
         nodeSettings = new HashMap<>(system.description());
         nodeSettings.put(
                 EmbeddedRatis.ARGUMENTS,
-                String.join("\n", system.options(any, List.of(), Optional.empty()).arguments()));
+                String.join(
+                        "\n", system.options(any, List.of(), Optional.empty()).arguments()));
     }
 
     @Override

@@ -1,14 +1,14 @@
 package io.schism.ratis.bank;
-import java.util.function.Supplier;
-import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.statemachine.TransactionContext;
-import java.util.concurrent.Executors;
-import io.schism.api.application.Application;
-import java.util.concurrent.ExecutorService;
-import org.apache.ratis.server.protocol.TermIndex;
-import java.io.IOException;
 
+import io.schism.api.application.Application;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.TransactionContext;
 
 /** A bank that applies commands on a thread of its own. Its seeded bug lets queries overtake them. Thread-safe. */
 public final class AsyncBank extends Bank {

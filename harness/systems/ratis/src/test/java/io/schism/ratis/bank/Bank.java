@@ -1,36 +1,36 @@
 package io.schism.ratis.bank;
-import java.util.ArrayList;
-import io.schism.ratis.Ratis;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.statemachine.StateMachineStorage;
-import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.MD5FileUtil;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.DivisionInfo;
-import java.util.Objects;
-import org.apache.ratis.statemachine.TransactionContext;
-import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
-import io.schism.api.application.Application;
-import java.util.TreeMap;
-import java.io.IOException;
-import java.util.Set;
-import java.util.Map;
-import java.util.List;
-import java.nio.file.StandardCopyOption;
-import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
-import java.nio.file.Files;
-import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.apache.ratis.server.storage.RaftStorage;
-import java.nio.file.Path;
-import org.apache.ratis.protocol.RaftGroupId;
-import java.nio.channels.FileChannel;
-import org.apache.ratis.server.storage.FileInfo;
 
-import org.apache.ratis.protocol.Message;
+import io.schism.api.application.Application;
+import io.schism.ratis.Ratis;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.MD5FileUtil;
 
 /** A state machine as a user would write it, with at most one seeded bug. Thread-safe. */
 public class Bank extends BaseStateMachine {
@@ -71,7 +71,10 @@ public class Bank extends BaseStateMachine {
                 .set("raft.server.read.option", "LINEARIZABLE")
                 .command("open", (any, bank) -> "open " + any.name())
                 .command("close", (any, bank) -> "close " + any.of(bank.accounts()))
-                .command("move", (any, bank) -> "move " + any.of(bank.accounts()) + " " + any.of(bank.accounts()) + " " + any.upTo(9))
+                .command(
+                        "move",
+                        (any, bank) ->
+                                "move " + any.of(bank.accounts()) + " " + any.of(bank.accounts()) + " " + any.upTo(9))
                 .query("balance", (any, bank) -> any.name())
                 .ignore("readView")
                 .invariant("the balances add up to zero", bank -> bank.total() == 0);
@@ -88,15 +91,17 @@ public class Bank extends BaseStateMachine {
     @Override
     public synchronized CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
-        String[] words = entry.getStateMachineLogEntry().getLogData().toStringUtf8().split(" ");
+        String[] words =
+                entry.getStateMachineLogEntry().getLogData().toStringUtf8().split(" ");
         boolean leads = transaction.getServerRole() == RaftPeerRole.LEADER;
         Map<String, Long> before = Map.copyOf(balances);
-        Object response = switch (words[0]) {
-            case "open" -> balances.putIfAbsent(words[1], 0L) == null;
-            case "close" -> balances.remove(words[1], 0L);
-            case "move" -> move(words[1], words[2], Long.parseLong(words[3]), leads);
-            default -> "unknown command";
-        };
+        Object response =
+                switch (words[0]) {
+                    case "open" -> balances.putIfAbsent(words[1], 0L) == null;
+                    case "close" -> balances.remove(words[1], 0L);
+                    case "move" -> move(words[1], words[2], Long.parseLong(words[3]), leads);
+                    default -> "unknown command";
+                };
         readView = bug == Bug.STALE_READ_VIEW && followsLeader() ? before : Map.copyOf(balances);
         if (bug != Bug.STALE_SNAPSHOT_INDEX || !words[0].equals("move")) {
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
@@ -128,7 +133,8 @@ public class Bank extends BaseStateMachine {
 
     @Override
     public synchronized CompletableFuture<Message> query(Message account) {
-        return CompletableFuture.completedFuture(Message.valueOf(Objects.toString(readView.get(account.getContent().toStringUtf8()), "no such account")));
+        return CompletableFuture.completedFuture(Message.valueOf(
+                Objects.toString(readView.get(account.getContent().toStringUtf8()), "no such account")));
     }
 
     @Override
@@ -185,7 +191,10 @@ public class Bank extends BaseStateMachine {
         }
         List<String> lines = Files.readAllLines(snapshot.getFile().getPath());
         transfers = Long.parseLong(lines.get(0));
-        lines.stream().skip(1).map(line -> line.split(" ")).forEach(words -> balances.put(words[0], Long.valueOf(words[1])));
+        lines.stream()
+                .skip(1)
+                .map(line -> line.split(" "))
+                .forEach(words -> balances.put(words[0], Long.valueOf(words[1])));
         readView = Map.copyOf(balances);
         setLastAppliedTermIndex(snapshot.getTermIndex());
     }

@@ -1,34 +1,35 @@
 package io.schism.ratis.bank;
-import io.schism.ratis.Ratis;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.statemachine.TransactionContext;
-import io.schism.workloads.memory.Bug;
-import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
-import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.io.IOException;
-import org.apache.ratis.conf.RaftProperties;
-import java.util.Map;
-import java.util.List;
-import io.schism.results.spi.file.DirectoryTree;
-import org.apache.ratis.statemachine.SnapshotInfo;
-import java.nio.file.Files;
-import org.apache.ratis.server.storage.RaftStorage;
-import java.nio.file.Path;
-import io.schism.checkers.Verdict;
-import org.apache.ratis.io.MD5Hash;
-import org.apache.ratis.protocol.RaftGroupId;
-import org.junit.jupiter.api.Test;
-import io.schism.api.application.ReplicaFailure;
-import org.apache.ratis.server.storage.FileInfo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.api.application.ReplicaFailure;
+import io.schism.checkers.Verdict;
+import io.schism.ratis.Ratis;
+import io.schism.results.spi.file.DirectoryTree;
+import io.schism.workloads.memory.Bug;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.LifeCycle;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Seeds one violation of each rule. No server runs. */
 class RatisContractTest {
@@ -71,7 +72,9 @@ class RatisContractTest {
                 case "unreported-snapshot" -> null;
                 case "snapshot-term" -> new SingleFileSnapshotInfo(file, TermIndex.valueOf(1, latest.getIndex()));
                 case "snapshot-files" -> new FileListSnapshotInfo(List.of(), latest.getTermIndex());
-                case "snapshot-digest" -> new SingleFileSnapshotInfo(new FileInfo(file.getPath(), MD5Hash.newInstance(new byte[16])), latest.getTermIndex());
+                case "snapshot-digest" ->
+                    new SingleFileSnapshotInfo(
+                            new FileInfo(file.getPath(), MD5Hash.newInstance(new byte[16])), latest.getTermIndex());
                 default -> latest;
             };
         }
@@ -79,7 +82,8 @@ class RatisContractTest {
         @Override
         public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
             if (rule.equals("lost-snapshot")) {
-                for (Path file : DirectoryTree.entries(storage.getStorageDir().getStateMachineDir().toPath())) {
+                for (Path file : DirectoryTree.entries(
+                        storage.getStorageDir().getStateMachineDir().toPath())) {
                     Files.delete(file);
                 }
             }
@@ -88,22 +92,38 @@ class RatisContractTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"null-future", "not-paused", "snapshot-ahead", "snapshot-regressed", "unreported-snapshot", "snapshot-term", "snapshot-files", "snapshot-digest", "lost-snapshot"})
+    @ValueSource(
+            strings = {
+                "null-future",
+                "not-paused",
+                "snapshot-ahead",
+                "snapshot-regressed",
+                "unreported-snapshot",
+                "snapshot-term",
+                "snapshot-files",
+                "snapshot-digest",
+                "lost-snapshot"
+            })
     void namesBrokenRule(String rule) {
-        assertThat(StandaloneCheckTest.run(Bank.application(directory -> new Violating(rule))).failures())
-                .extracting(ReplicaFailure::subject).containsExactly(rule);
+        assertThat(StandaloneCheckTest.run(Bank.application(directory -> new Violating(rule)))
+                        .failures())
+                .extracting(ReplicaFailure::subject)
+                .containsExactly(rule);
     }
 
     @Test
     void passesControl() {
-        assertThat(StandaloneCheckTest.run(Bank.application(directory -> new Violating("none"))).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(StandaloneCheckTest.run(Bank.application(directory -> new Violating("none")))
+                        .verdict())
+                .isEqualTo(Verdict.VALID);
     }
 
     @Test
     void copiesServerProperties() {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 7);
-        assertThat(Ratis.application(directory -> new Bank(Bank.Bug.NONE), properties).settings())
+        assertThat(Ratis.application(directory -> new Bank(Bank.Bug.NONE), properties)
+                        .settings())
                 .containsExactly(Map.entry("raft.server.snapshot.retention.file.num", "7"));
     }
 }

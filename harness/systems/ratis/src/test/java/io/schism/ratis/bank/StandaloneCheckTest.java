@@ -1,32 +1,33 @@
 package io.schism.ratis.bank;
-import java.util.Set;
-import java.nio.file.Path;
-import io.schism.ratis.Ratis;
-import io.schism.api.application.StandaloneCheck;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.concurrent.CompletableFuture;
-import java.nio.charset.StandardCharsets;
-import java.time.ZoneOffset;
-import org.apache.ratis.statemachine.TransactionContext;
-import io.schism.api.application.Application;
-import io.schism.checkers.UsageException;
-import io.schism.api.application.StandaloneReport;
-import java.util.List;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.concurrent.atomic.AtomicLong;
-import java.time.LocalDate;
-import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import java.time.Duration;
-import io.schism.checkers.Verdict;
-import java.time.Instant;
-import io.schism.api.application.ReplicaFailure;
-import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.api.application.Application;
+import io.schism.api.application.ReplicaFailure;
 import io.schism.api.application.ReplicaFailure.Category;
+import io.schism.api.application.StandaloneCheck;
+import io.schism.api.application.StandaloneReport;
+import io.schism.checkers.UsageException;
+import io.schism.checkers.Verdict;
+import io.schism.ratis.Ratis;
 import io.schism.ratis.bank.Bank.Bug;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StandaloneCheckTest {
     static StandaloneCheck check(Application<?> application) {
@@ -63,7 +64,9 @@ class StandaloneCheckTest {
             assertThat(failure.category()).isEqualTo(category);
             assertThat(failure.message()).contains(message);
         });
-        assertThat(report.failures().get(0).steps()).filteredOn(step -> step.startsWith("index")).hasSizeBetween(1, 6);
+        assertThat(report.failures().get(0).steps())
+                .filteredOn(step -> step.startsWith("index"))
+                .hasSizeBetween(1, 6);
     }
 
     @Test
@@ -93,7 +96,9 @@ class StandaloneCheckTest {
         assertThat(run(metered.ignore("Metered.reads")).verdict()).isEqualTo(Verdict.VALID);
 
         Application<Bank> buggy = Bank.application(directory -> new Metered(Bug.FIELD_NOT_IN_SNAPSHOT));
-        assertThat(run(buggy.ignore("Metered.reads")).failures()).extracting(ReplicaFailure::subject).contains("Bank.transfers");
+        assertThat(run(buggy.ignore("Metered.reads")).failures())
+                .extracting(ReplicaFailure::subject)
+                .contains("Bank.transfers");
     }
 
     /** Returns the time in years, which a twin that merely ran later would not expose. */
@@ -101,14 +106,15 @@ class StandaloneCheckTest {
         @Override
         public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
             long year = Duration.ofDays(365).toMillis();
-            long now = switch (transaction.getStateMachineLogEntry().getLogData().toStringUtf8()) {
-                case "millis" -> System.currentTimeMillis() / year;
-                case "instant" -> Instant.now().toEpochMilli() / year;
-                case "date" -> new java.util.Date().getTime() / year;
-                case "clock" -> java.time.Clock.systemUTC().millis() / year;
-                case "zoned" -> LocalDate.now(ZoneOffset.UTC).getYear();
-                default -> 0;
-            };
+            long now =
+                    switch (transaction.getStateMachineLogEntry().getLogData().toStringUtf8()) {
+                        case "millis" -> System.currentTimeMillis() / year;
+                        case "instant" -> Instant.now().toEpochMilli() / year;
+                        case "date" -> new java.util.Date().getTime() / year;
+                        case "clock" -> java.time.Clock.systemUTC().millis() / year;
+                        case "zoned" -> LocalDate.now(ZoneOffset.UTC).getYear();
+                        default -> 0;
+                    };
             return CompletableFuture.completedFuture(Message.valueOf(Long.toString(now)));
         }
     }
@@ -120,7 +126,9 @@ class StandaloneCheckTest {
         for (String clock : clocks) {
             dated = dated.command(clock, (any, state) -> clock);
         }
-        assertThat(check(dated).run().failures()).extracting(ReplicaFailure::subject).containsExactlyInAnyOrderElementsOf(clocks);
+        assertThat(check(dated).run().failures())
+                .extracting(ReplicaFailure::subject)
+                .containsExactlyInAnyOrderElementsOf(clocks);
     }
 
     static final class StaticCounter extends BaseStateMachine {
@@ -142,11 +150,15 @@ class StandaloneCheckTest {
 
     @Test
     void namesChecksThatDidNotApply() {
-        Application<?> echo = Ratis.application(directory -> new BaseStateMachine()).command("echo", (any, state) -> any.name());
-        assertThat(run(echo).toString()).startsWith("UNKNOWN").contains("not checked  installing snapshots", "not checked  the state");
+        Application<?> echo =
+                Ratis.application(directory -> new BaseStateMachine()).command("echo", (any, state) -> any.name());
+        assertThat(run(echo).toString())
+                .startsWith("UNKNOWN")
+                .contains("not checked  installing snapshots", "not checked  the state");
 
         record OnDisk(Set<String> accounts, Path ledger) {}
-        Application<Bank> bank = Bank.application(Bug.NONE).state(state -> new OnDisk(state.accounts(), Path.of("ledger").toAbsolutePath()));
+        Application<Bank> bank = Bank.application(Bug.NONE)
+                .state(state -> new OnDisk(state.accounts(), Path.of("ledger").toAbsolutePath()));
         assertThat(run(bank).toString()).startsWith("VALID").contains("not checked  the files or databases of ledger");
     }
 
@@ -155,7 +167,8 @@ class StandaloneCheckTest {
         Application<Bank> bank = Bank.application(directory -> new Bank(Bug.NONE) {
             @Override
             public synchronized CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-                return super.applyTransaction(transaction).thenApply(reply -> transaction.getClientRequest() == null ? null : reply);
+                return super.applyTransaction(transaction)
+                        .thenApply(reply -> transaction.getClientRequest() == null ? null : reply);
             }
         });
         assertThat(run(bank).verdict()).isEqualTo(Verdict.VALID);
@@ -175,20 +188,25 @@ class StandaloneCheckTest {
                 .command("typo", (any, state) -> "opne alice")
                 .command("impossible", (any, state) -> any.of(List.of()))
                 .rejectedIf((request, response) -> new String(response, StandardCharsets.UTF_8).startsWith("unknown"));
-        assertThat(run(bank).toString()).startsWith("UNKNOWN")
-                .contains("typo never succeeded: typo() returned \"unknown command\"", "impossible never succeeded: no request");
+        assertThat(run(bank).toString())
+                .startsWith("UNKNOWN")
+                .contains(
+                        "typo never succeeded: typo() returned \"unknown command\"",
+                        "impossible never succeeded: no request");
     }
 
     @Test
     void blamesUserWhenGeneratorThrows() {
-        assertThatThrownBy(() -> run(Bank.application(Bug.NONE).command("broken", (any, state) -> List.of().get(0))))
+        assertThatThrownBy(() -> run(Bank.application(Bug.NONE)
+                        .command("broken", (any, state) -> List.of().get(0))))
                 .isInstanceOf(UsageException.class)
                 .hasMessageContainingAll("the generator of broken threw", "at StandaloneCheckTest.java:");
     }
 
     @Test
     void namesCapturedValueThatCannotBeCopied() {
-        assertThatThrownBy(() -> check(Bank.application(Bug.NONE).query("captures", (any, state) -> toString())).run())
+        assertThatThrownBy(() -> check(Bank.application(Bug.NONE).query("captures", (any, state) -> toString()))
+                        .run())
                 .isInstanceOf(UsageException.class)
                 .hasMessageContaining("captures an instance of " + StandaloneCheckTest.class.getName());
     }
@@ -202,7 +220,8 @@ class StandaloneCheckTest {
             }
         });
         assertThat(check(blocked).callTimeout(Duration.ofMillis(200)).run().toString())
-                .startsWith("UNKNOWN").contains("did not return within 200 ms");
+                .startsWith("UNKNOWN")
+                .contains("did not return within 200 ms");
     }
 
     @Test
@@ -210,7 +229,9 @@ class StandaloneCheckTest {
         Application<Bank> bank = Bank.application(directory -> new Bank(Bug.NONE) {
             @Override
             public synchronized CompletableFuture<Message> query(Message account) {
-                return getServer().thenApply(server -> Message.valueOf(server.getServerRpc().toString()));
+                return getServer()
+                        .thenApply(
+                                server -> Message.valueOf(server.getServerRpc().toString()));
             }
         });
         assertThat(run(bank).toString()).startsWith("UNKNOWN").contains("RaftServer.getServerRpc");

@@ -1,41 +1,52 @@
 package io.schism.ratis.internal;
 
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.schism.checkers.UsageException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.junit.jupiter.api.Test;
 
 class ApplicationSettingsTest {
     @Test
     void usesTheApplicationsReadOptionAndTimeoutsUnlessOverridden() {
-        ApplicationSettings own = new ApplicationSettings(Map.of(
-                "raft.server.read.option", "LINEARIZABLE",
-                "raft.server.read.leader.lease.enabled", "true",
-                "raft.server.rpc.timeout.min", "2s",
-                "raft.server.rpc.timeout.max", "4000"), false);
+        ApplicationSettings own = new ApplicationSettings(
+                Map.of(
+                        "raft.server.read.option", "LINEARIZABLE",
+                        "raft.server.read.leader.lease.enabled", "true",
+                        "raft.server.rpc.timeout.min", "2s",
+                        "raft.server.rpc.timeout.max", "4000"),
+                false);
 
-        assertThat(own.settings(Map.of()).all()).containsEntry("read", "lease").containsEntry("heartbeat", "1000ms").containsEntry("election-timeout", "4000ms");
+        assertThat(own.settings(Map.of()).all())
+                .containsEntry("read", "lease")
+                .containsEntry("heartbeat", "1000ms")
+                .containsEntry("election-timeout", "4000ms");
         assertThat(own.settings(Map.of("read", "logged")).all()).containsEntry("read", "logged");
-        assertThat(new ApplicationSettings(Map.of(), false).settings(Map.of()).all()).containsEntry("read", "default");
+        assertThat(new ApplicationSettings(Map.of(), false).settings(Map.of()).all())
+                .containsEntry("read", "default");
     }
 
     @Test
     void replacesOnlyThePropertiesThatSchismManages() {
-        ApplicationSettings own = new ApplicationSettings(Map.of(
-                "raft.server.storage.dir", "/var/bank",
-                "raft.grpc.server.port", "9000",
-                "raft.server.snapshot.auto.trigger.threshold", "400000",
-                "raft.server.log.appender.buffer.byte-limit", "16MB",
-                "bank.audit.dir", "audit"), false);
+        ApplicationSettings own = new ApplicationSettings(
+                Map.of(
+                        "raft.server.storage.dir", "/var/bank",
+                        "raft.grpc.server.port", "9000",
+                        "raft.server.snapshot.auto.trigger.threshold", "400000",
+                        "raft.server.log.appender.buffer.byte-limit", "16MB",
+                        "bank.audit.dir", "audit"),
+                false);
 
-        String[] managed = {"raft.grpc.server.port", "raft.server.snapshot.auto.trigger.threshold", "raft.server.storage.dir"};
-        assertThat(own.deviations(own.settings(Map.of("append", "composed")))).satisfiesExactly(
-                note -> assertThat(note).endsWith("it ignored " + String.join(", ", managed)),
-                note -> assertThat(note).endsWith("set bootstrap=per-node, snapshot-install=plain"));
+        String[] managed = {
+            "raft.grpc.server.port", "raft.server.snapshot.auto.trigger.threshold", "raft.server.storage.dir"
+        };
+        assertThat(own.deviations(own.settings(Map.of("append", "composed"))))
+                .satisfiesExactly(
+                        note -> assertThat(note).endsWith("it ignored " + String.join(", ", managed)),
+                        note -> assertThat(note).endsWith("set bootstrap=per-node, snapshot-install=plain"));
         assertThat(own.properties(own.settings(Map.of())))
                 .doesNotContainKeys(managed)
                 .containsEntry("bank.audit.dir", "audit")
@@ -46,7 +57,8 @@ class ApplicationSettingsTest {
     @Test
     void rejectsSettingsOfTheKeyValueStore() {
         assertThatThrownBy(() -> new ApplicationSettings(Map.of(), true).settings(Map.of("apply", "async")))
-                .isInstanceOf(UsageException.class).hasMessageContaining("--set apply is not a setting");
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("--set apply is not a setting");
     }
 
     @Test
@@ -54,7 +66,9 @@ class ApplicationSettingsTest {
         Path server = Path.of("ratis-server-3.2.2.jar");
         Path bundled = Path.of("ratis-grpc-3.3.0.jar");
 
-        assertThat(RatisJars.on(List.of(server, Path.of("ratis-grpc-3.2.2.jar"), bundled)).map(RatisJars::version)).contains("3.2.2");
+        assertThat(RatisJars.on(List.of(server, Path.of("ratis-grpc-3.2.2.jar"), bundled))
+                        .map(RatisJars::version))
+                .contains("3.2.2");
         assertThatThrownBy(() -> RatisJars.on(List.of(server, bundled))).hasMessageContaining("ratis-grpc 3.3.0");
     }
 }

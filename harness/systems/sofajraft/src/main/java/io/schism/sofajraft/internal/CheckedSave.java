@@ -1,13 +1,14 @@
 package io.schism.sofajraft.internal;
-import java.nio.file.Files;
+
 import com.alipay.sofa.jraft.Closure;
-import com.alipay.sofa.jraft.error.RaftError;
-import java.util.function.Consumer;
-import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.Status;
-import java.util.concurrent.atomic.AtomicBoolean;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.schism.api.application.ContractViolation;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /** The closure of {@code onSnapshotSave}, checked against the {@linkplain JraftRule rules}. Thread-safe. */
 final class CheckedSave implements Closure {

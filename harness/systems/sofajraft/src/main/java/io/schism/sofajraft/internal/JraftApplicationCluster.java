@@ -1,22 +1,21 @@
 package io.schism.sofajraft.internal;
-import io.schism.workloads.SessionWorkload;
-import io.schism.api.environment.LaunchSpec;
-import java.nio.file.Path;
-import io.schism.api.environment.NodeConfig;
-import java.util.concurrent.ConcurrentHashMap;
-import java.io.IOException;
-import java.util.TreeMap;
-import io.schism.api.spi.process.JvmOptions;
-import io.schism.api.environment.EnvironmentException;
-import java.nio.file.Files;
-import java.util.ArrayList;
 
 import io.schism.api.application.Application;
 import io.schism.api.application.ApplicationCodec;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.LaunchSpec;
+import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.application.ApplicationProvider;
-import java.lang.management.ManagementFactory;
+import io.schism.api.spi.process.JvmOptions;
+import io.schism.workloads.SessionWorkload;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -69,7 +68,8 @@ final class JraftApplicationCluster extends JraftCluster implements ApplicationP
         defaults.keySet().removeAll(settings.keySet());
         List<String> notes = new ArrayList<>();
         if (!defaults.isEmpty()) {
-            notes.add("These settings differ from SOFAJRaft's defaults: " + defaults + ". Override them with Application.set.");
+            notes.add("These settings differ from SOFAJRaft's defaults: " + defaults
+                    + ". Override them with Application.set.");
         }
         notes.add("Only Application.verify() reports a snapshot that the state machine declines or never finishes.");
         return notes;
@@ -77,8 +77,13 @@ final class JraftApplicationCluster extends JraftCluster implements ApplicationP
 
     @Override
     List<String> jvmOptions() {
-        return Stream.concat(JvmOptions.moduleOptions().stream(),
-                Stream.of("-Xmx512m", JraftNode.option(JraftNode.APPLICATION, applicationFile().toString()))).toList();
+        return Stream.concat(
+                        JvmOptions.moduleOptions().stream(),
+                        Stream.of(
+                                "-Xmx512m",
+                                JraftNode.option(
+                                        JraftNode.APPLICATION, applicationFile().toString())))
+                .toList();
     }
 
     @Override

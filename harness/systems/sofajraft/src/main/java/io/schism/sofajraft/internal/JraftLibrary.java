@@ -1,9 +1,9 @@
 package io.schism.sofajraft.internal;
-import io.schism.api.application.ApplicationCodec;
 
 import com.alipay.sofa.jraft.StateMachine;
 import com.google.protobuf.MessageLite;
 import io.schism.api.application.Application;
+import io.schism.api.application.ApplicationCodec;
 import io.schism.api.application.ApplicationResponse;
 import io.schism.api.application.Payload;
 import io.schism.api.application.RaftLibrary;

@@ -1,5 +1,4 @@
 package io.schism.sofajraft.internal;
-import java.nio.file.Files;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.JRaftUtils;
@@ -19,6 +18,7 @@ import io.schism.statemachine.SharedRaftTrace;
 import io.schism.statemachine.TcpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +71,8 @@ public final class JraftNode {
         if (property(APPLICATION).isEmpty()) {
             return JraftKeyValue.server(JraftNode::property, id, data);
         }
-        Application<?> application = ApplicationCodec.decode(Files.readString(Path.of(property(APPLICATION))), JraftNode.class.getClassLoader());
+        Application<?> application = ApplicationCodec.decode(
+                Files.readString(Path.of(property(APPLICATION))), JraftNode.class.getClassLoader());
         return JraftServer.create(application, id, data, Optional.of(new EventJournal(data)));
     }
 

@@ -19,7 +19,8 @@ final class JraftOptions {
     static final Map<String, String> FREQUENT_SNAPSHOTS = Map.of("snapshotIntervalSecs", "3");
 
     /** Defaults of SOFAJRaft that every run can override. */
-    private static final Map<String, String> CLUSTER_DEFAULTS = Map.of("electionTimeoutMs", "1000", "readOnlyOptions", "ReadOnlySafe");
+    private static final Map<String, String> CLUSTER_DEFAULTS =
+            Map.of("electionTimeoutMs", "1000", "readOnlyOptions", "ReadOnlySafe");
 
     private JraftOptions() {}
 

@@ -1,9 +1,8 @@
 package io.schism.ratis.internal.node;
 
-import io.schism.ratis.internal.raft.PeerIds;
-
 import io.schism.api.system.LockStep.Request;
 import io.schism.nemesis.control.Node;
+import io.schism.ratis.internal.raft.PeerIds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

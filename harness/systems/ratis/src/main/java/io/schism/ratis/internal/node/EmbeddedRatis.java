@@ -1,13 +1,11 @@
 package io.schism.ratis.internal.node;
 
 import io.schism.api.spi.application.ApplicationContext;
-
 import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep.Request;
 import io.schism.ratis.internal.raft.RatisDecoder;
 import io.schism.ratis.internal.store.Reply;
-import io.schism.statemachine.KeyValueStateMachine;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.time.Duration;
@@ -31,7 +29,6 @@ import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpc;
@@ -39,7 +36,6 @@ import org.apache.ratis.server.ServerFactory;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
-import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.codahale.metrics.jmx.JmxReporter;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -62,7 +58,6 @@ public final class EmbeddedRatis implements EmbeddedNode {
 
     /** Room for the rest of an entry with a large command, but not for another entry. */
     private static final int ENTRY_OVERHEAD_BYTES = 140;
-
 
     private Context context;
     private SteppedGrpc grpc;
@@ -153,7 +148,10 @@ public final class EmbeddedRatis implements EmbeddedNode {
         stateMachine = context instanceof ApplicationContext recorded
                 ? StateMachineWrapper.recording(recorded.application(), options, recorded::record)
                 : StateMachineWrapper.ofStore(new VariedStore(options, context), options);
-        grpc = new SteppedGrpc(context, new RatisDecoder(stateMachine.ids()), options.heartbeat().multipliedBy(2));
+        grpc = new SteppedGrpc(
+                context,
+                new RatisDecoder(stateMachine.ids()),
+                options.heartbeat().multipliedBy(2));
         blocking = new BlockingRpc(context, new RatisDecoder(stateMachine.ids()), options.heartbeat());
         server = stateMachine.newServer(properties(options)).build();
         local = new LocalServer(server, stateMachine, options.read());
@@ -229,7 +227,6 @@ public final class EmbeddedRatis implements EmbeddedNode {
         }
     }
 
-
     @Override
     public byte[] readLocal(byte[] request) {
         return stateMachine.probe().readLocal(request);
@@ -258,7 +255,10 @@ public final class EmbeddedRatis implements EmbeddedNode {
     @Override
     public CompletableFuture<byte[]> write(byte[] command, long callId) {
         return local.write(ClientId.valueOf(new UUID(0, 1)), callId, command)
-                .thenApply(reply -> stateMachine.probe().response(reply).orElseThrow(() -> new IllegalStateException(reply.getException())));
+                .thenApply(reply -> stateMachine
+                        .probe()
+                        .response(reply)
+                        .orElseThrow(() -> new IllegalStateException(reply.getException())));
     }
 
     @Override

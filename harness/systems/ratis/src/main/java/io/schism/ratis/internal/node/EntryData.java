@@ -1,17 +1,17 @@
 package io.schism.ratis.internal.node;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.Map;
-import java.nio.file.Files;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A copy of the state machine data that a node has received. The harness needs whole entries, but Ratis' log lacks this
@@ -60,9 +60,11 @@ final class EntryData {
         if (command.getStateMachineEntry().getLogEntryProtoSerializedSize() == 0) {
             return Optional.of(command);
         }
-        return find(entry).map(data -> command.toBuilder()
-                .setStateMachineEntry(StateMachineEntryProto.newBuilder().setStateMachineData(data))
-                .build());
+        return find(entry)
+                .map(data -> command.toBuilder()
+                        .setStateMachineEntry(
+                                StateMachineEntryProto.newBuilder().setStateMachineData(data))
+                        .build());
     }
 
     private Path file(LogEntryProto entry) {

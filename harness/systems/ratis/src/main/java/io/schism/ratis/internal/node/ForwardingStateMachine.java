@@ -1,15 +1,14 @@
 package io.schism.ratis.internal.node;
 
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.RaftPeer;
-import org.jspecify.annotations.Nullable;
-import org.apache.ratis.statemachine.StateMachineStorage;
-import org.apache.ratis.statemachine.StateMachine;
-import java.io.IOException;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
-import org.apache.ratis.statemachine.SnapshotInfo;
-import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
 
 /** The methods that a {@link StateMachineWrapper} passes on unchanged. */
 abstract class ForwardingStateMachine implements StateMachine, StateMachine.EventApi, StateMachine.LeaderEventApi {
@@ -40,7 +39,6 @@ abstract class ForwardingStateMachine implements StateMachine, StateMachine.Even
     public FollowerEventApi followerEvent() {
         return delegate().followerEvent();
     }
-
 
     @Override
     public String toString() {

@@ -1,13 +1,13 @@
 package io.schism.ratis.internal.node;
 
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import java.io.DataOutputStream;
-import java.util.zip.CRC32C;
-import org.apache.ratis.proto.RaftProtos.MetadataProto;
-import java.nio.file.Path;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
+import java.io.DataOutputStream;
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 
 /**
@@ -25,7 +25,11 @@ final class InitialEntry {
     /** Writes a closed log segment with the entry. Ratis must not have opened its log yet. */
     static void write(RaftStorageDirectory directory) throws IOException {
         ByteArrayOutputStream entry = new ByteArrayOutputStream();
-        LogEntryProto.newBuilder().setTerm(1).setMetadataEntry(MetadataProto.getDefaultInstance()).build().writeDelimitedTo(entry);
+        LogEntryProto.newBuilder()
+                .setTerm(1)
+                .setMetadataEntry(MetadataProto.getDefaultInstance())
+                .build()
+                .writeDelimitedTo(entry);
         CRC32C checksum = new CRC32C();
         checksum.update(entry.toByteArray());
 

@@ -1,18 +1,15 @@
 package io.schism.ratis.internal.node;
 
-import io.schism.ratis.internal.raft.PeerIds;
-
 import io.schism.ratis.internal.node.NodeOptions.ReadMode;
+import io.schism.ratis.internal.raft.PeerIds;
 import io.schism.ratis.internal.store.NodeReport;
 import io.schism.ratis.internal.store.Reply;
 import io.schism.ratis.internal.store.Request;
-import io.schism.statemachine.KeyValueStateMachine;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -84,14 +81,15 @@ final class LocalServer {
         return server.getDivision(RatisConfiguration.GROUP).getInfo();
     }
 
-
     CompletableFuture<Reply> write(byte[] request) {
         long callId = callIds.incrementAndGet();
         CompletableFuture<RaftClientReply> submitted = write(client, callId, request);
         return toReply(submitted, callId, reply -> new Reply.Done(reply.getLogIndex()))
                 .thenApply(outcome -> submitted.isCompletedExceptionally()
                         ? outcome
-                        : probe.response(submitted.join()).<Reply>map(Reply.Result::new).orElse(outcome));
+                        : probe.response(submitted.join())
+                                .<Reply>map(Reply.Result::new)
+                                .orElse(outcome));
     }
 
     /**
@@ -102,8 +100,7 @@ final class LocalServer {
         if (level == ReplicationLevel.MAJORITY || written instanceof Reply.Failure) {
             return CompletableFuture.completedFuture(written);
         }
-        RaftClientRequest.Type watch =
-                RaftClientRequest.watchRequestType(stateMachine.lastCommandIndex(), level);
+        RaftClientRequest.Type watch = RaftClientRequest.watchRequestType(stateMachine.lastCommandIndex(), level);
         return submit(client, callIds.incrementAndGet(), Message.EMPTY, watch)
                 .thenApply(reply -> reply.isSuccess()
                         ? written
@@ -152,7 +149,8 @@ final class LocalServer {
             return CompletableFuture.completedFuture(
                     new Reply.Failure(Kind.TOO_MANY_REQUESTS, "the retry cache of " + id() + " may lack this write"));
         }
-        Supplier<CompletableFuture<RaftClientReply>> submission = () -> write(ClientId.valueOf(attempt.client()), attempt.call(), attempt.command());
+        Supplier<CompletableFuture<RaftClientReply>> submission =
+                () -> write(ClientId.valueOf(attempt.client()), attempt.call(), attempt.command());
         CompletableFuture<RaftClientReply> first = submission.get();
         CompletableFuture<RaftClientReply> last =
                 switch ((int) (attempt.call() % DUPLICATE_INTERVAL)) {
@@ -202,12 +200,7 @@ final class LocalServer {
     CompletableFuture<Reply> transferLeadership(String node) throws IOException {
         long callId = callIds.incrementAndGet();
         TransferLeadershipRequest request = new TransferLeadershipRequest(
-                client,
-                server.getId(),
-                RatisConfiguration.GROUP,
-                callId,
-                ids.id(node),
-                TRANSFER_TIMEOUT_MS);
+                client, server.getId(), RatisConfiguration.GROUP, callId, ids.id(node), TRANSFER_TIMEOUT_MS);
         return toReply(server.transferLeadershipAsync(request), callId, reply -> new Reply.Done(0));
     }
 
@@ -228,9 +221,11 @@ final class LocalServer {
         long applied = info().getLastAppliedIndex();
         RaftConfiguration latest = configuration();
         return new Reply.MemberList(
-                ids.names(latest.getCurrentPeers()), ids.names(latest.getPreviousPeers()), latest.getLogEntryIndex(), applied);
+                ids.names(latest.getCurrentPeers()),
+                ids.names(latest.getPreviousPeers()),
+                latest.getLogEntryIndex(),
+                applied);
     }
-
 
     /**
      * Raises the priority of all members alike, which changes nothing but takes joint consensus. Replies with the index of
@@ -263,8 +258,7 @@ final class LocalServer {
     CompletableFuture<Reply> change(Request.ChangeMembers change) throws IOException {
         List<RaftPeer> currentPeers = List.copyOf(configuration().getCurrentPeers());
         List<RaftPeer> requested = new ArrayList<>(currentPeers);
-        requested.removeIf(peer ->
-                List.of(change.added(), change.removed()).contains(ids.name(peer.getId())));
+        requested.removeIf(peer -> List.of(change.added(), change.removed()).contains(ids.name(peer.getId())));
         if (!change.added().isEmpty()) {
             requested.add(RaftPeer.newBuilder()
                     .setId(ids.id(change.added()))
@@ -403,7 +397,6 @@ final class LocalServer {
             return -1; // stepping down: the term has advanced, but the role has not changed yet
         }
     }
-
 
     private static Throwable unwrap(Throwable failure) {
         return failure.getCause() == null ? failure : failure.getCause();

@@ -1,7 +1,5 @@
 package io.schism.ratis.internal.node;
 
-import java.util.function.Supplier;
-
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.Field;
@@ -9,6 +7,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
@@ -26,7 +25,8 @@ final class NodeLog {
     /** The value of {@code LoggerFactory.SUCCESSFUL_INITIALIZATION}. */
     private static final int INITIALIZED = 3;
 
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS ", Locale.ROOT);
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS ", Locale.ROOT);
 
     private static volatile boolean lockStep;
     private static volatile boolean ownBinding;
@@ -122,7 +122,11 @@ final class NodeLog {
 
         @Override
         protected void handleNormalizedLoggingCall(
-                Level level, @Nullable Marker marker, String pattern, Object @Nullable [] arguments, @Nullable Throwable failure) {
+                Level level,
+                @Nullable Marker marker,
+                String pattern,
+                Object @Nullable [] arguments,
+                @Nullable Throwable failure) {
             print(level.name(), name, MessageFormatter.basicArrayFormat(pattern, arguments), failure);
         }
     }

@@ -1,13 +1,10 @@
 package io.schism.ratis.internal.node;
 
-import java.nio.file.Files;
 import java.io.IOException;
-
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.net.URLDecoder;
-import java.util.Optional;
-
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 
@@ -102,7 +100,8 @@ public record NodeOptions(
                 /* composedAppend= */ false,
                 Clients.IDEMPOTENT,
                 new LogOptions(1 << 16, SnapshotFiles.SINGLE, true),
-                Map.of(), Optional.empty());
+                Map.of(),
+                Optional.empty());
     }
 
     /**
@@ -171,7 +170,9 @@ public record NodeOptions(
         arguments.add("segment-bytes=" + log.segmentBytes());
         arguments.add("snapshot-files=" + log.snapshotFiles());
         arguments.add("guarded-install=" + log.guardedInstall());
-        new TreeMap<>(properties).forEach((key, value) -> arguments.add("property." + key + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8)));
+        new TreeMap<>(properties)
+                .forEach((key, value) ->
+                        arguments.add("property." + key + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8)));
         application.ifPresent(encoded -> arguments.add("application=" + encoded));
         return arguments;
     }
@@ -180,7 +181,10 @@ public record NodeOptions(
     static NodeOptions read(List<String> arguments) throws IOException {
         List<String> all = new ArrayList<>();
         for (String argument : arguments) {
-            all.addAll(argument.startsWith(INCLUDE) ? Files.readAllLines(Path.of(argument.substring(INCLUDE.length()))) : List.of(argument));
+            all.addAll(
+                    argument.startsWith(INCLUDE)
+                            ? Files.readAllLines(Path.of(argument.substring(INCLUDE.length())))
+                            : List.of(argument));
         }
         return parse(all);
     }
@@ -228,7 +232,9 @@ public record NodeOptions(
                 new LogOptions(
                         Long.parseLong(required(values, "segment-bytes")),
                         SnapshotFiles.valueOf(required(values, "snapshot-files")),
-                        Boolean.parseBoolean(required(values, "guarded-install"))), properties, Optional.ofNullable(values.get("application")));
+                        Boolean.parseBoolean(required(values, "guarded-install"))),
+                properties,
+                Optional.ofNullable(values.get("application")));
     }
 
     private static String required(Map<String, String> values, String name) {

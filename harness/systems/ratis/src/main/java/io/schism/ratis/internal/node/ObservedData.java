@@ -1,16 +1,16 @@
 package io.schism.ratis.internal.node;
 
-import org.apache.ratis.util.JavaUtils;
-import org.apache.ratis.statemachine.StateMachine;
-import java.util.concurrent.CompletableFuture;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import org.apache.ratis.statemachine.TransactionContext;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import java.util.function.Supplier;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.JavaUtils;
+import org.jspecify.annotations.Nullable;
 
 /** Passes Ratis' calls for state machine data on, and shows them to a probe. Nodes serve no data streams. Thread-safe. */
 final class ObservedData implements StateMachine.DataApi {

@@ -1,8 +1,7 @@
 package io.schism.ratis.internal.node;
 
-import io.schism.ratis.internal.raft.PeerIds;
-
 import io.schism.ratis.internal.node.NodeOptions.ReadMode;
+import io.schism.ratis.internal.raft.PeerIds;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

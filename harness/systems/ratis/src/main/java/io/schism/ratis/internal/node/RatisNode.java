@@ -3,7 +3,6 @@ package io.schism.ratis.internal.node;
 import io.schism.api.application.Application;
 import io.schism.api.application.ApplicationCodec;
 import io.schism.api.spi.application.EventJournal;
-
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -18,9 +17,7 @@ import java.util.concurrent.Executors;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.io.grpc.NameResolverRegistry;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
@@ -96,10 +93,12 @@ public final class RatisNode implements Closeable {
 
     private static StateMachineWrapper stateMachine(NodeOptions options) throws IOException {
         if (options.application().isPresent()) {
-            Application<?> application = ApplicationCodec.decode(options.application().get(), RatisNode.class.getClassLoader());
+            Application<?> application =
+                    ApplicationCodec.decode(options.application().get(), RatisNode.class.getClassLoader());
             return StateMachineWrapper.recording(application, options, new EventJournal(options.data()));
         }
-        return StateMachineWrapper.ofStore(new ReplicatedStore(options.data(), options.log().snapshotFiles(), options.commonBootstrap()), options);
+        return StateMachineWrapper.ofStore(
+                new ReplicatedStore(options.data(), options.log().snapshotFiles(), options.commonBootstrap()), options);
     }
 
     int peerPort() {

@@ -1,38 +1,38 @@
 package io.schism.ratis.internal.node;
 
-import java.time.Duration;
-import io.schism.api.application.ContractViolation;
-import java.util.Map;
-import org.apache.ratis.protocol.exceptions.StateMachineException;
-import java.util.regex.Pattern;
-import org.apache.ratis.statemachine.StateMachine;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.server.protocol.TermIndex;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import io.schism.api.application.Payload;
-import org.apache.ratis.statemachine.TransactionContext;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import java.util.concurrent.ConcurrentHashMap;
-import org.apache.ratis.protocol.Message;
-import java.util.function.Function;
 import io.schism.api.application.ApplicationResponse;
 import io.schism.api.application.CommittedEntry;
-import io.schism.api.spi.application.ApplicationWire;
-import java.util.Optional;
+import io.schism.api.application.ContractViolation;
+import io.schism.api.application.Payload;
 import io.schism.api.spi.application.ApplicationRecorder;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import java.nio.channels.ClosedByInterruptException;
-import org.apache.ratis.protocol.RaftClientReply;
+import io.schism.api.spi.application.ApplicationWire;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /** Reports what a user's state machine does to an {@link ApplicationRecorder}. Thread-safe. */
 final class RecordingProbe implements StateMachineProbe {
     /** The errors that disk faults inject. */
-    private static final Pattern DISK_ERROR = Pattern.compile("No space left on device|Read-only file system|Input/output error|sync failed");
+    private static final Pattern DISK_ERROR =
+            Pattern.compile("No space left on device|Read-only file system|Input/output error|sync failed");
 
     /** Ratis repeats a failed read, so a temporary failure is allowed. */
     private static final int MAX_FAILED_READS = 5;
@@ -42,7 +42,7 @@ final class RecordingProbe implements StateMachineProbe {
 
     private final StateMachine stateMachine;
     private final ApplicationRecorder<?> recorder;
-    
+
     private final EntryData entryData;
     private final Map<Long, Integer> failedReads = new ConcurrentHashMap<>();
     private volatile TermIndex delivered = TermIndex.valueOf(0, -1);
@@ -52,10 +52,10 @@ final class RecordingProbe implements StateMachineProbe {
     /** Whether Ratis has delivered entries out of order, which a state machine may reject. */
     private volatile boolean misdelivered;
 
-    RecordingProbe(StateMachine stateMachine, ApplicationRecorder<?> recorder,  Path directory) {
+    RecordingProbe(StateMachine stateMachine, ApplicationRecorder<?> recorder, Path directory) {
         this.stateMachine = stateMachine;
         this.recorder = recorder;
-        
+
         entryData = new EntryData(directory);
     }
 
@@ -71,15 +71,17 @@ final class RecordingProbe implements StateMachineProbe {
             return Optional.empty();
         }
         // Only the reply to an applied command has an index, and index 0 is never a command.
-        return Optional.of(error != null && reply.getLogIndex() <= 0
-                ? ApplicationWire.rejected(describe(error))
-                : ApplicationWire.committed(reply.getLogIndex(), toResponse(reply.getMessage(), error)));
+        return Optional.of(
+                error != null && reply.getLogIndex() <= 0
+                        ? ApplicationWire.rejected(describe(error))
+                        : ApplicationWire.committed(reply.getLogIndex(), toResponse(reply.getMessage(), error)));
     }
 
     private static ApplicationResponse toResponse(@Nullable Message result, @Nullable Throwable failure) {
         return failure != null
                 ? ApplicationResponse.ofError(describe(failure))
-                : ApplicationResponse.of(result == null ? new byte[0] : result.getContent().toByteArray());
+                : ApplicationResponse.of(
+                        result == null ? new byte[0] : result.getContent().toByteArray());
     }
 
     @Override
@@ -89,7 +91,8 @@ final class RecordingProbe implements StateMachineProbe {
         return run(query, method).thenApply(respond).thenApply(StateMachineProbe::message);
     }
 
-    private static CompletableFuture<ApplicationResponse> run(Payload query, Function<Message, CompletableFuture<Message>> method) {
+    private static CompletableFuture<ApplicationResponse> run(
+            Payload query, Function<Message, CompletableFuture<Message>> method) {
         return CompletableFuture.completedFuture(StateMachineProbe.message(query.bytes()))
                 .thenCompose(method)
                 .handle(RecordingProbe::toResponse);
@@ -97,9 +100,11 @@ final class RecordingProbe implements StateMachineProbe {
 
     @Override
     public byte[] readLocal(byte[] request) {
-        return recorder.readLocal(request, query -> run(query, stateMachine::query)
-                .orTimeout(LOCAL_QUERY_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .join());
+        return recorder.readLocal(
+                request,
+                query -> run(query, stateMachine::query)
+                        .orTimeout(LOCAL_QUERY_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                        .join());
     }
 
     @Override
@@ -124,16 +129,19 @@ final class RecordingProbe implements StateMachineProbe {
             recorder.applyingPartial(entry.getIndex());
             return;
         }
-        deliver(new CommittedEntry(entry.getTerm(), entry.getIndex(), data),
+        deliver(
+                new CommittedEntry(entry.getTerm(), entry.getIndex(), data),
                 Optional.ofNullable(transaction.getClientRequest())
-                        .map(request -> Payload.of(request.getMessage().getContent().toByteArray())));
+                        .map(request ->
+                                Payload.of(request.getMessage().getContent().toByteArray())));
     }
 
     @Override
     public CompletableFuture<Message> applied(long index, CompletableFuture<Message> result) {
         CompletableFuture<Message> recorded = result.whenComplete((message, failure) -> recorder.applied(
                 // A follower need not build a reply. What a leader returns reaches the client.
-                index, message == null && failure == null ? Optional.empty() : Optional.of(toResponse(message, failure))));
+                index,
+                message == null && failure == null ? Optional.empty() : Optional.of(toResponse(message, failure))));
         recorder.betweenEntries();
         return recorded;
     }
@@ -170,11 +178,18 @@ final class RecordingProbe implements StateMachineProbe {
         String returned = "takeSnapshot() returned index " + index;
         SnapshotInfo latest = stateMachine.getLatestSnapshot();
         if (index > delivered.getIndex()) {
-            violated("snapshot-ahead", returned + ", which has not been applied; return the last index that the snapshot contains");
+            violated(
+                    "snapshot-ahead",
+                    returned + ", which has not been applied; return the last index that the snapshot contains");
         } else if (index < snapshotIndex) {
-            violated("snapshot-regressed", returned + " after a later snapshot; call setLastAppliedTermIndex when you load a snapshot");
+            violated(
+                    "snapshot-regressed",
+                    returned + " after a later snapshot; call setLastAppliedTermIndex when you load a snapshot");
         } else if (latest == null || latest.getIndex() < index) {
-            violated("unreported-snapshot", returned + ", but getLatestSnapshot() does not have it; call updateLatestSnapshot after each snapshot");
+            violated(
+                    "unreported-snapshot",
+                    returned
+                            + ", but getLatestSnapshot() does not have it; call updateLatestSnapshot after each snapshot");
         }
         snapshotIndex = index;
     }
@@ -189,13 +204,21 @@ final class RecordingProbe implements StateMachineProbe {
         if (failure == null) {
             failedReads.remove(entry.getIndex());
             // An entry that is not committed may have been replaced meanwhile.
-            if (entry.getIndex() <= delivered.getIndex() && entryData.find(entry).filter(written -> !written.equals(data)).isPresent()) {
-                violated("state-machine-data", "DataApi.read returned other data than was written for an entry, and Ratis sends it"
-                        + " to followers; keep the data unchanged while its entry is in the log");
+            if (entry.getIndex() <= delivered.getIndex()
+                    && entryData
+                            .find(entry)
+                            .filter(written -> !written.equals(data))
+                            .isPresent()) {
+                violated(
+                        "state-machine-data",
+                        "DataApi.read returned other data than was written for an entry, and Ratis sends it"
+                                + " to followers; keep the data unchanged while its entry is in the log");
             }
         } else if (!closed && failedReads.merge(entry.getIndex(), 1, Integer::sum) >= MAX_FAILED_READS) {
-            violated("state-machine-data", "DataApi.read keeps failing for an entry (" + describe(failure)
-                    + "), so a follower cannot catch up; keep the data while its entry is in the log");
+            violated(
+                    "state-machine-data",
+                    "DataApi.read keeps failing for an entry (" + describe(failure)
+                            + "), so a follower cannot catch up; keep the data while its entry is in the log");
         }
     }
 
@@ -209,9 +232,14 @@ final class RecordingProbe implements StateMachineProbe {
         if (misdelivered || closed || failure instanceof OutOfMemoryError) {
             return false;
         }
-        violated("stopped-server", method + " failed with " + describe(failure) + ", which stops the Ratis server; the node's log has the stack trace");
+        violated(
+                "stopped-server",
+                method + " failed with " + describe(failure)
+                        + ", which stops the Ratis server; the node's log has the stack trace");
         // The checker excuses an injected error, from which the node recovers by a restart.
-        return causes(failure).noneMatch(cause -> DISK_ERROR.matcher(String.valueOf(cause.getMessage())).find());
+        return causes(failure)
+                .noneMatch(cause ->
+                        DISK_ERROR.matcher(String.valueOf(cause.getMessage())).find());
     }
 
     @Override
@@ -220,7 +248,12 @@ final class RecordingProbe implements StateMachineProbe {
     }
 
     private static String describe(Throwable failure) {
-        return causes(failure).reduce(failure, (outer, inner) -> inner).toString().lines().findFirst().orElse("");
+        return causes(failure)
+                .reduce(failure, (outer, inner) -> inner)
+                .toString()
+                .lines()
+                .findFirst()
+                .orElse("");
     }
 
     private static Stream<Throwable> causes(Throwable failure) {

@@ -3,26 +3,19 @@ package io.schism.ratis.internal.node;
 import io.schism.statemachine.KeyValueStateMachine;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -35,13 +28,9 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state machine of the {@link StoreApplication}. Applies log entries to the store, takes snapshots, and loads both local snapshots and those
@@ -73,19 +62,16 @@ public class ReplicatedStore extends BaseStateMachine {
         restoreFile = directory.resolve(NodeOptions.RESTORE_FILE);
     }
 
-
     KeyValueStateMachine store() {
         return store;
     }
 
-
-
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage raftStorage) throws IOException {
         super.initialize(server, group, raftStorage);
-        
+
         storage.init(raftStorage);
-        
+
         if (storage.loadLatestSnapshot() == null && !InitialEntry.hasLog(raftStorage.getStorageDir())) {
             writeInitialSnapshot();
         }
@@ -149,12 +135,9 @@ public class ReplicatedStore extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
-        
+
         getLifeCycle().startAndTransition(() -> load(storage.loadLatestSnapshot()), IOException.class);
     }
-
-
-
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext context) {
@@ -182,7 +165,7 @@ public class ReplicatedStore extends BaseStateMachine {
     @Override
     public synchronized long takeSnapshot() throws IOException {
         TermIndex last = getLastAppliedTermIndex();
-        if (last == null || last.getIndex() < 0 || getLifeCycleState() == LifeCycle.State.PAUSED ) {
+        if (last == null || last.getIndex() < 0 || getLifeCycleState() == LifeCycle.State.PAUSED) {
             return -1;
         }
         save(last);
@@ -213,7 +196,6 @@ public class ReplicatedStore extends BaseStateMachine {
         return new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), last);
     }
 
-
     private void load(@Nullable SingleFileSnapshotInfo snapshot) throws IOException {
         if (snapshot == null) {
             return;
@@ -230,7 +212,7 @@ public class ReplicatedStore extends BaseStateMachine {
             }
         }
         load(file.toPath());
-        
+
         setLastAppliedTermIndex(SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file));
     }
 
@@ -239,5 +221,4 @@ public class ReplicatedStore extends BaseStateMachine {
             store.load(in);
         }
     }
-
 }

@@ -18,7 +18,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.thirdparty.io.grpc.Context;
@@ -105,11 +104,7 @@ final class RequestRouter {
     /** A read or write, with the request that forwards it to the leader. */
     private record Call(boolean readOnly, boolean forwarded, Request.Execute forwardRequest) {
         Call(Request.Execute ask) {
-            this(
-                    Route.of(ask.command()) == Route.READ,
-                    ask.forwarded(),
-                    
-                    new Request.Execute(ask.command(), true));
+            this(Route.of(ask.command()) == Route.READ, ask.forwarded(), new Request.Execute(ask.command(), true));
         }
     }
 

@@ -1,13 +1,12 @@
 package io.schism.ratis.internal.node;
 
-import java.nio.file.StandardCopyOption;
 import java.io.FileOutputStream;
-
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;

@@ -1,48 +1,47 @@
 package io.schism.ratis.internal.node;
 
-import org.apache.ratis.util.function.CheckedSupplier;
-import org.apache.ratis.util.JavaUtils;
 import io.schism.api.application.Application;
-import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.statemachine.StateMachine;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
-import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.protocol.RaftPeerId;
+import io.schism.api.spi.application.ApplicationRecorder;
+import io.schism.api.spi.application.ReplicaEvent;
+import io.schism.ratis.internal.raft.PeerIds;
+import io.schism.ratis.internal.store.Request;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.function.CheckedRunnable;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.apache.ratis.protocol.RaftGroupMemberId;
-import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.statemachine.TransactionContext;
-import io.schism.ratis.internal.raft.PeerIds;
-import java.util.function.Consumer;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import java.util.concurrent.ConcurrentHashMap;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
-import java.util.function.Function;
-import java.io.IOException;
-import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.util.LifeCycle;
-import java.io.UncheckedIOException;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.ratis.server.RaftServer;
-import io.schism.api.spi.application.ReplicaEvent;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import io.schism.api.spi.application.ApplicationRecorder;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.slf4j.LoggerFactory;
-import java.util.Collection;
-import org.apache.ratis.util.function.CheckedRunnable;
-import java.util.Map;
-import org.apache.ratis.statemachine.SnapshotInfo;
-
-import io.schism.ratis.internal.store.Request;
 
 /**
  * What the Ratis server of every node runs. It passes each call to an application's unmodified state machine, shows it to a
@@ -95,11 +94,13 @@ final class StateMachineWrapper extends ForwardingStateMachine {
     }
 
     /** Wraps a new state machine, and records what it does. */
-    static <S> StateMachineWrapper recording(Application<S> application, NodeOptions options, Consumer<ReplicaEvent> sink) throws IOException {
+    static <S> StateMachineWrapper recording(
+            Application<S> application, NodeOptions options, Consumer<ReplicaEvent> sink) throws IOException {
         S instance = create(application, options);
         StateMachine delegate = (StateMachine) instance;
         ApplicationRecorder<S> recorder = new ApplicationRecorder<>(application, instance, sink);
-        return new StateMachineWrapper(PeerIds.of(application), delegate, new RecordingProbe(delegate, recorder, options.data()), options);
+        return new StateMachineWrapper(
+                PeerIds.of(application), delegate, new RecordingProbe(delegate, recorder, options.data()), options);
     }
 
     private static <S> S create(Application<S> application, NodeOptions options) throws IOException {
@@ -203,23 +204,25 @@ final class StateMachineWrapper extends ForwardingStateMachine {
         probe.restored(last);
     }
 
-    
     @Override
     public void pause() {
         if (options.log().guardedInstall()) {
             try {
-                guard.beforeInstall(division().getRaftStorage().getStorageDir(), division().getRaftLog());
+                guard.beforeInstall(
+                        division().getRaftStorage().getStorageDir(), division().getRaftLog());
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot sync the received snapshot", e);
             }
         }
         boolean first = installations.incrementAndGet() == 1;
-        
-            probe.restoring();
-            run("pause", delegate::pause);
-            if (first && delegate.getLifeCycleState() != LifeCycle.State.PAUSED) {
-                probe.violated("not-paused", "the life cycle state is " + delegate.getLifeCycleState()
-                        + " after pause(), but Ratis requires PAUSED; make that transition in pause()");
+
+        probe.restoring();
+        run("pause", delegate::pause);
+        if (first && delegate.getLifeCycleState() != LifeCycle.State.PAUSED) {
+            probe.violated(
+                    "not-paused",
+                    "the life cycle state is " + delegate.getLifeCycleState()
+                            + " after pause(), but Ratis requires PAUSED; make that transition in pause()");
         }
     }
 
@@ -235,17 +238,18 @@ final class StateMachineWrapper extends ForwardingStateMachine {
         run("reinitialize", delegate::reinitialize);
         SnapshotInfo snapshot = delegate.getLatestSnapshot();
         if (installations.getAndSet(0) == 1 && (snapshot == null || snapshot.getIndex() <= deliveredIndex)) {
-            probe.violated("unreported-snapshot", "getLatestSnapshot() does not return the installed snapshot after reinitialize();"
-                    + " load the latest snapshot from the disk there");
+            probe.violated(
+                    "unreported-snapshot",
+                    "getLatestSnapshot() does not return the installed snapshot after reinitialize();"
+                            + " load the latest snapshot from the disk there");
         }
         restored(snapshot);
         NodeLog.repeat(() -> "successfully install the entire snapshot-" + deliveredIndex);
     }
 
-    
     @Override
     public long takeSnapshot() throws IOException {
-        
+
         probe.snapshotting();
         try {
             long index = delegate.takeSnapshot();
@@ -276,7 +280,10 @@ final class StateMachineWrapper extends ForwardingStateMachine {
     }
 
     private TransactionContext ownTransaction(RaftClientRequest request) {
-        return TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request).build();
+        return TransactionContext.newBuilder()
+                .setStateMachine(this)
+                .setClientRequest(request)
+                .build();
     }
 
     private static boolean isBarrier(StateMachineLogEntryProto command) {
@@ -303,7 +310,8 @@ final class StateMachineWrapper extends ForwardingStateMachine {
     }
 
     @Override
-    public TransactionContext applyTransactionSerial(TransactionContext transaction) throws InvalidProtocolBufferException {
+    public TransactionContext applyTransactionSerial(TransactionContext transaction)
+            throws InvalidProtocolBufferException {
         if (isBarrier(transaction.getStateMachineLogEntry())) {
             return transaction;
         }
@@ -318,8 +326,12 @@ final class StateMachineWrapper extends ForwardingStateMachine {
             notifyTermIndexUpdated(entry.getTerm(), entry.getIndex());
             return commands.handle((done, failure) -> Message.EMPTY);
         }
-        CompletableFuture<Message> result = probe.applied(entry.getIndex(), call("applyTransaction",
-                () -> Objects.requireNonNull(delegate.applyTransaction(transaction), "the returned future is null")));
+        CompletableFuture<Message> result = probe.applied(
+                entry.getIndex(),
+                call(
+                        "applyTransaction",
+                        () -> Objects.requireNonNull(
+                                delegate.applyTransaction(transaction), "the returned future is null")));
         deliveredIndex = entry.getIndex();
         lastCommandIndex = entry.getIndex();
         retryHorizon.applied(entry.getIndex(), System.nanoTime());
@@ -340,7 +352,9 @@ final class StateMachineWrapper extends ForwardingStateMachine {
     }
 
     private CompletableFuture<Message> query(Message request, Function<Message, CompletableFuture<Message>> method) {
-        return request.getContent().equals(PING) ? CompletableFuture.completedFuture(Message.EMPTY) : probe.query(request, method);
+        return request.getContent().equals(PING)
+                ? CompletableFuture.completedFuture(Message.EMPTY)
+                : probe.query(request, method);
     }
 
     @Override
@@ -378,18 +392,24 @@ final class StateMachineWrapper extends ForwardingStateMachine {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, @Nullable RaftPeerId leader) {
-        NodeLog.repeat(() -> member + ": change Leader from another to " + leader + " at term " + division().getInfo().getCurrentTerm());
+        NodeLog.repeat(() -> member + ": change Leader from another to " + leader + " at term "
+                + division().getInfo().getCurrentTerm());
         delegate.event().notifyLeaderChanged(member, leader);
     }
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        run("notifyConfigurationChanged", () -> delegate.event().notifyConfigurationChanged(term, index, configuration));
+        run(
+                "notifyConfigurationChanged",
+                () -> delegate.event().notifyConfigurationChanged(term, index, configuration));
     }
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) throws IOException {
-        delegate.leaderEvent().notifyNotLeader(pending.stream().filter(each -> !isBarrier(each.getStateMachineLogEntry())).toList());
+        delegate.leaderEvent()
+                .notifyNotLeader(pending.stream()
+                        .filter(each -> !isBarrier(each.getStateMachineLogEntry()))
+                        .toList());
     }
 
     @Override

@@ -1,17 +1,15 @@
 package io.schism.ratis.internal.node;
-import java.io.Serializable;
-import java.util.List;
-
-import org.apache.ratis.thirdparty.io.grpc.InternalMetadata;
 
 import io.schism.api.system.EmbeddedNode;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.ratis.internal.raft.RatisDecoder;
 import java.io.IOException;
+import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,6 +25,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.InternalMetadata;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
@@ -82,9 +81,13 @@ final class SteppedGrpc {
     }
 
     /** The form in which an error reaches an isolated node. */
-    private record CopiedError(long call, Status.Code code, @Nullable String description, List<byte[]> trailers) implements Serializable {
+    private record CopiedError(
+            long call, Status.Code code, @Nullable String description, List<byte[]> trailers) implements Serializable {
         Object readResolve() {
-            return new CallError(call, code.toStatus().withDescription(description), InternalMetadata.newMetadata(trailers.toArray(byte[][]::new)));
+            return new CallError(
+                    call,
+                    code.toStatus().withDescription(description),
+                    InternalMetadata.newMetadata(trailers.toArray(byte[][]::new)));
         }
     }
 

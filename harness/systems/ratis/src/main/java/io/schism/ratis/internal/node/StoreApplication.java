@@ -1,26 +1,28 @@
 package io.schism.ratis.internal.node;
 
-import io.schism.api.application.RaftLibrary;
-
-import io.schism.checkers.store.StoreRequest;
 import io.schism.api.application.Application;
-import org.apache.ratis.protocol.Message;
+import io.schism.api.application.RaftLibrary;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.statemachine.Route;
 import io.schism.statemachine.WireFormat;
 import java.nio.file.Path;
-
-import io.schism.statemachine.Route;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.Message;
 
 /** Schism's own applications on Ratis. Thread-safe. */
 public final class StoreApplication {
     private StoreApplication() {}
 
     /** Returns the key-value store. In a cluster, workloads take the place of its generators. */
-    static Application<ReplicatedStore> of(RaftLibrary<ReplicatedStore> library, Application.StateMachineFactory<ReplicatedStore> factory) {
+    static Application<ReplicatedStore> of(
+            RaftLibrary<ReplicatedStore> library, Application.StateMachineFactory<ReplicatedStore> factory) {
         return withoutRequests(library, factory)
-                .command("put", (any, state) -> encode(new StoreRequest.Put(any.name(), Integer.toString(any.upTo(99)))))
-                .command("append", (any, state) -> encode(new StoreRequest.Append(any.name(), Integer.toString(any.upTo(99)))))
+                .command(
+                        "put", (any, state) -> encode(new StoreRequest.Put(any.name(), Integer.toString(any.upTo(99)))))
+                .command(
+                        "append",
+                        (any, state) -> encode(new StoreRequest.Append(any.name(), Integer.toString(any.upTo(99)))))
                 .command("delete", (any, state) -> encode(new StoreRequest.Delete(any.name())))
                 .query("get", (any, state) -> encode(new StoreRequest.Get(any.name())));
     }
@@ -30,7 +32,8 @@ public final class StoreApplication {
         return withoutRequests(library, HashingStore::new);
     }
 
-    private static Application<ReplicatedStore> withoutRequests(RaftLibrary<ReplicatedStore> library, Application.StateMachineFactory<ReplicatedStore> factory) {
+    private static Application<ReplicatedStore> withoutRequests(
+            RaftLibrary<ReplicatedStore> library, Application.StateMachineFactory<ReplicatedStore> factory) {
         return new Application<>(library, factory)
                 .named("key-value")
                 .state(ReplicatedStore::store)

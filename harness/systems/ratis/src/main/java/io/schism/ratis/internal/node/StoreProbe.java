@@ -1,11 +1,11 @@
 package io.schism.ratis.internal.node;
 
-import org.apache.ratis.protocol.Message;
-import java.util.function.Function;
-import org.apache.ratis.protocol.RaftClientReply;
 import io.schism.statemachine.KeyValueStateMachine;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
 
 /** Passes requests to the key-value store unchanged. Its responses and digests already carry log indexes. Thread-safe. */
 record StoreProbe(KeyValueStateMachine store) implements StateMachineProbe {

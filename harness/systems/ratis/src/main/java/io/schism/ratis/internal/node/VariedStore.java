@@ -1,8 +1,5 @@
 package io.schism.ratis.internal.node;
 
-import java.nio.file.Path;
-import org.apache.ratis.server.RaftServer;
-
 import io.schism.api.system.EmbeddedNode;
 import io.schism.checkers.raft.RaftMessage;
 import java.io.IOException;
@@ -27,6 +24,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -48,7 +46,6 @@ final class VariedStore extends ReplicatedStore {
     /** How often a callback blocks or a read fails in one run of a node, so that it must recover in the end. */
     private static final int MAX_FAULTS = 3;
 
-
     private final EmbeddedNode.Context context;
     private final LibraryUsage.Apply apply;
     private final LibraryUsage.Data data;
@@ -60,7 +57,7 @@ final class VariedStore extends ReplicatedStore {
     /** A snapshot that a follower has fetched. */
     private record Fetched(long term, long index, ByteString state) {}
 
-    VariedStore( NodeOptions options, EmbeddedNode.Context context) {
+    VariedStore(NodeOptions options, EmbeddedNode.Context context) {
         super(options.data(), options.log().snapshotFiles(), options.commonBootstrap());
         this.context = context;
         apply = LibraryUsage.get(LibraryUsage.APPLY, context);

@@ -40,7 +40,8 @@ final class LogSegment implements RaftProtocol.FileDecoder {
         digest.update(LogProtoUtils.removeStateMachineData(entry).toByteArray());
         RaftConfigurationProto peers = entry.getConfigurationEntry();
         Change change = entry.hasConfigurationEntry()
-                ? new Change(List.of(), List.of(), names(peers.getPeersList(), ids), names(peers.getOldPeersList(), ids))
+                ? new Change(
+                        List.of(), List.of(), names(peers.getPeersList(), ids), names(peers.getOldPeersList(), ids))
                 : null;
         return new LogEntry(entry.getTerm(), index(entry.getIndex()), digest.getValue(), change);
     }

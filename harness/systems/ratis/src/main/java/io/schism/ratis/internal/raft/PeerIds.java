@@ -1,14 +1,14 @@
 package io.schism.ratis.internal.raft;
 
-import org.apache.ratis.protocol.RaftPeer;
-import org.jspecify.annotations.Nullable;
-import java.util.regex.Pattern;
 import io.schism.api.application.Application;
-import java.util.stream.IntStream;
-import java.util.List;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
 
 /** Converts between Schism's node names, such as {@code n1}, and the IDs that an application gives its peers. Immutable. */
 public final class PeerIds {
@@ -29,7 +29,8 @@ public final class PeerIds {
 
     /** Returns the ID of a node. A name without a number is its own ID. */
     public RaftPeerId id(String name) {
-        return RaftPeerId.valueOf(NUMBERED.matcher(name).matches() ? format.apply(Integer.parseInt(name.substring(1))) : name);
+        return RaftPeerId.valueOf(
+                NUMBERED.matcher(name).matches() ? format.apply(Integer.parseInt(name.substring(1))) : name);
     }
 
     /** Returns the name of a peer, or an empty string for none. */

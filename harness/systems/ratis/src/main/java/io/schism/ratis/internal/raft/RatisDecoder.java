@@ -1,7 +1,5 @@
 package io.schism.ratis.internal.raft;
 
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftEvent.Configured;
@@ -19,6 +17,7 @@ import java.util.Properties;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 
 /** Decodes the Raft messages and files of one Ratis cluster. Every log index is one higher than in Ratis' own logs. */
 public final class RatisDecoder implements RaftProtocol.Decoder {
@@ -86,7 +85,9 @@ public final class RatisDecoder implements RaftProtocol.Decoder {
 
     @Override
     public RaftProtocol.FileDecoder file(Node node, String path, RaftProtocol.FileContent content) {
-        return path.endsWith(METADATA) ? (offset, bytes) -> content.state(metadata(bytes)) : new LogSegment(content, ids);
+        return path.endsWith(METADATA)
+                ? (offset, bytes) -> content.state(metadata(bytes))
+                : new LogSegment(content, ids);
     }
 
     /** Ratis writes this file in one piece, syncs it and renames it. */
@@ -95,7 +96,9 @@ public final class RatisDecoder implements RaftProtocol.Decoder {
             Properties properties = new Properties();
             properties.load(new StringReader(new String(bytes, StandardCharsets.UTF_8)));
             return new HardState(
-                    Long.parseLong(properties.getProperty("term", "")), ids.name(properties.getProperty("votedFor", "")), 0);
+                    Long.parseLong(properties.getProperty("term", "")),
+                    ids.name(properties.getProperty("votedFor", "")),
+                    0);
         } catch (IllegalArgumentException e) {
             throw new IOException("raft-meta has no term", e);
         }

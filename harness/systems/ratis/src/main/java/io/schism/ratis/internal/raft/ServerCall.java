@@ -131,8 +131,9 @@ public final class ServerCall {
         if (appendTerms.size() > MAX_PENDING_APPENDS) {
             appendTerms.remove(appendTerms.keySet().iterator().next());
         }
-        List<LogEntry> entries =
-                append.getEntriesList().stream().map(entry -> LogSegment.entry(entry, ids)).toList();
+        List<LogEntry> entries = append.getEntriesList().stream()
+                .map(entry -> LogSegment.entry(entry, ids))
+                .toList();
         RaftMessage message = newRequest(MessageType.APPEND, append.getLeaderTerm())
                 .withEntries(entries)
                 .withCommit(LogSegment.index(append.getLeaderCommit()));

@@ -1,31 +1,31 @@
 package io.schism.ratis.internal.standalone;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
-import java.io.File;
-import io.schism.ratis.internal.node.RatisConfiguration;
-import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.server.DivisionInfo;
-import io.schism.api.application.Application;
-import java.io.IOException;
-import org.apache.ratis.conf.RaftProperties;
-import java.util.Map;
-import java.util.List;
-import org.apache.ratis.server.storage.RaftStorageDirectory;
-import org.apache.ratis.protocol.RaftPeerId;
-import java.nio.file.Files;
-import org.apache.ratis.server.storage.RaftStorage;
-import java.nio.file.Path;
-import org.apache.ratis.statemachine.StateMachine;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
-import org.apache.ratis.protocol.RaftPeer;
 
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import io.schism.api.application.Application;
 import io.schism.api.application.StandaloneReplica.NeedsServerException;
+import io.schism.ratis.internal.node.RatisConfiguration;
+import java.io.File;
+import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a state machine can ask of its server when there is none: identity, properties, role, term, members and storage
@@ -47,9 +47,14 @@ final class EmulatedServer {
     EmulatedServer(Application<?> application, int node, Path directory, StateMachine stateMachine) throws IOException {
         this.stateMachine = stateMachine;
         id = RaftPeerId.valueOf(application.nodeId(node));
-        group = RaftGroup.valueOf(RatisConfiguration.GROUP, IntStream.rangeClosed(1, Math.max(node, MEMBERS))
-                .mapToObj(member -> RaftPeer.newBuilder().setId(application.nodeId(member)).setAddress("127.0.0.1:" + member).build())
-                .toList());
+        group = RaftGroup.valueOf(
+                RatisConfiguration.GROUP,
+                IntStream.rangeClosed(1, Math.max(node, MEMBERS))
+                        .mapToObj(member -> RaftPeer.newBuilder()
+                                .setId(application.nodeId(member))
+                                .setAddress("127.0.0.1:" + member)
+                                .build())
+                        .toList());
         root = directory.resolve(group.getGroupId().getUuid().toString()).toFile();
         application.settings().forEach(properties::set);
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
@@ -103,35 +108,41 @@ final class EmulatedServer {
     }
 
     RaftServer server() {
-        return emulate(RaftServer.class, Map.of(
-                "getId", () -> id,
-                "getPeer", () -> group.getPeer(id),
-                "getGroupIds", () -> List.of(group.getGroupId()),
-                "getGroups", () -> List.of(group),
-                "getDivision", this::division,
-                "getProperties", this::properties,
-                "getLifeCycleState", () -> LifeCycle.State.RUNNING));
+        return emulate(
+                RaftServer.class,
+                Map.of(
+                        "getId", () -> id,
+                        "getPeer", () -> group.getPeer(id),
+                        "getGroupIds", () -> List.of(group.getGroupId()),
+                        "getGroups", () -> List.of(group),
+                        "getDivision", this::division,
+                        "getProperties", this::properties,
+                        "getLifeCycleState", () -> LifeCycle.State.RUNNING));
     }
 
     private RaftServer.Division division() {
-        return emulate(RaftServer.Division.class, Map.of(
-                "getMemberId", this::member,
-                "getPeer", () -> group.getPeer(id),
-                "getGroup", this::group,
-                "getInfo", this::info,
-                "getRaftServer", this::server,
-                "getRaftStorage", this::storage,
-                "getStateMachine", () -> stateMachine));
+        return emulate(
+                RaftServer.Division.class,
+                Map.of(
+                        "getMemberId", this::member,
+                        "getPeer", () -> group.getPeer(id),
+                        "getGroup", this::group,
+                        "getInfo", this::info,
+                        "getRaftServer", this::server,
+                        "getRaftStorage", this::storage,
+                        "getStateMachine", () -> stateMachine));
     }
 
     private DivisionInfo info() {
-        return emulate(DivisionInfo.class, Map.of(
-                "getCurrentRole", this::role,
-                "isLeaderReady", this::leads,
-                "getLeaderId", () -> leader,
-                "getCurrentTerm", this::term,
-                "getLastAppliedIndex", this::appliedIndex,
-                "getLifeCycleState", () -> LifeCycle.State.RUNNING));
+        return emulate(
+                DivisionInfo.class,
+                Map.of(
+                        "getCurrentRole", this::role,
+                        "isLeaderReady", this::leads,
+                        "getLeaderId", () -> leader,
+                        "getCurrentTerm", this::term,
+                        "getLastAppliedIndex", this::appliedIndex,
+                        "getLifeCycleState", () -> LifeCycle.State.RUNNING));
     }
 
     RaftStorage storage() {

@@ -1,38 +1,38 @@
 package io.schism.ratis.internal.standalone;
-import java.util.ArrayList;
-import io.schism.api.application.ContractViolation;
-import io.schism.api.application.StandaloneReplica;
+
+import io.schism.api.application.Application;
+import io.schism.api.application.ApplicationResponse;
 import io.schism.api.application.CommittedEntry;
-import java.util.concurrent.CompletableFuture;
+import io.schism.api.application.ContractViolation;
+import io.schism.api.application.Payload;
+import io.schism.api.application.StandaloneReplica;
+import io.schism.api.cluster.NotAppliedException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import org.apache.ratis.statemachine.TransactionContext;
-import io.schism.api.application.Application;
 import java.util.TreeMap;
-import java.io.IOException;
-import org.apache.ratis.protocol.RaftClientRequest;
-import java.util.Map;
-import io.schism.api.application.ApplicationResponse;
-import java.util.List;
-import java.util.concurrent.ExecutionException;
-import org.apache.ratis.protocol.ClientId;
-import io.schism.api.cluster.NotAppliedException;
-import org.apache.ratis.protocol.RaftPeerId;
-import java.util.LinkedHashMap;
-import org.apache.ratis.statemachine.SnapshotInfo;
-import java.util.HashMap;
-import java.nio.file.Path;
-import org.apache.ratis.statemachine.StateMachine;
-import org.apache.ratis.protocol.RaftPeer;
-import io.schism.api.application.Payload;
 import java.util.UUID;
-
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * Calls a state machine in the order of Ratis' {@code RaftServerImpl}, without a server. The data of a {@link CommittedEntry}
@@ -115,7 +115,8 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
             throw NotAppliedException.preconditionFailed(rejection.toString());
         }
         transactions.put(index, transaction);
-        byte[] data = transaction.initLogEntry(term, index).getStateMachineLogEntry().toByteArray();
+        byte[] data =
+                transaction.initLogEntry(term, index).getStateMachineLogEntry().toByteArray();
         return new CommittedEntry(term, index, Optional.of(Payload.of(data)));
     }
 
@@ -126,9 +127,14 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
         }
         LogEntryProto proto = toProto(entry);
         emulated(() -> {
-            TransactionContext transaction = transactions.computeIfAbsent(entry.index(), index -> stateMachine.startTransaction(proto, server.role()));
-            if (!proto.getStateMachineLogEntry().getStateMachineEntry().getStateMachineData().isEmpty()) {
-                Optional.ofNullable(stateMachine.data().write(proto, transaction)).ifPresent(dataWrites::add);
+            TransactionContext transaction = transactions.computeIfAbsent(
+                    entry.index(), index -> stateMachine.startTransaction(proto, server.role()));
+            if (!proto.getStateMachineLogEntry()
+                    .getStateMachineEntry()
+                    .getStateMachineData()
+                    .isEmpty()) {
+                Optional.ofNullable(stateMachine.data().write(proto, transaction))
+                        .ifPresent(dataWrites::add);
             }
         });
     }
@@ -163,7 +169,8 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
     private void flushData(List<CommittedEntry> batch) throws ExecutionException, InterruptedException {
         if (!dataWrites.isEmpty() && !batch.isEmpty()) {
             dataWrites.add(stateMachine.data().flush(batch.get(batch.size() - 1).index()));
-            CompletableFuture.allOf(dataWrites.toArray(CompletableFuture<?>[]::new)).get();
+            CompletableFuture.allOf(dataWrites.toArray(CompletableFuture<?>[]::new))
+                    .get();
             dataWrites.clear();
         }
     }
@@ -172,11 +179,14 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
         TransactionContext transaction = transactions.remove(entry.index());
         if (transaction == null) {
             // The entry was appended before a restart, and the Raft log does not store state machine data.
-            transaction = stateMachine.startTransaction(LogProtoUtils.removeStateMachineData(toProto(entry)), server.role());
+            transaction =
+                    stateMachine.startTransaction(LogProtoUtils.removeStateMachineData(toProto(entry)), server.role());
         }
-        CompletableFuture<Message> reply = stateMachine.applyTransaction(stateMachine.applyTransactionSerial(transaction));
+        CompletableFuture<Message> reply =
+                stateMachine.applyTransaction(stateMachine.applyTransactionSerial(transaction));
         if (reply == null) {
-            throw new ContractViolation("null-future", "applyTransaction() returned null; return a future on every replica");
+            throw new ContractViolation(
+                    "null-future", "applyTransaction() returned null; return a future on every replica");
         }
         return reply;
     }
@@ -185,7 +195,10 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
     private void applyLibraryEntry(CommittedEntry entry, boolean beginsTerm) {
         if (beginsTerm) {
             RaftConfigurationProto configuration = RaftConfigurationProto.newBuilder()
-                    .addAllPeers(server.group().getPeers().stream().map(RaftPeer::getRaftPeerProto).toList()).build();
+                    .addAllPeers(server.group().getPeers().stream()
+                            .map(RaftPeer::getRaftPeerProto)
+                            .toList())
+                    .build();
             stateMachine.event().notifyConfigurationChanged(entry.term(), entry.index(), configuration);
             if (server.leads() && entry.term() == server.term()) {
                 stateMachine.leaderEvent().notifyLeaderReady();
@@ -207,7 +220,8 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
 
     private static Optional<ApplicationResponse> await(CompletableFuture<Message> future) throws InterruptedException {
         try {
-            return Optional.ofNullable(future.get()).map(reply -> ApplicationResponse.of(reply.getContent().toByteArray()));
+            return Optional.ofNullable(future.get())
+                    .map(reply -> ApplicationResponse.of(reply.getContent().toByteArray()));
         } catch (ExecutionException e) {
             return Optional.of(ApplicationResponse.ofError(String.valueOf(e.getCause())));
         }
@@ -222,8 +236,11 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
         }
         Map.Entry<Long, Long> term = terms.floorEntry(latest.getIndex());
         if (term != null && term.getValue() != latest.getTerm()) {
-            throw new ContractViolation("snapshot-term", "the snapshot at index " + latest.getIndex() + " reports term " + latest.getTerm()
-                    + ", but that entry has term " + term.getValue() + "; take both from getLastAppliedTermIndex()");
+            throw new ContractViolation(
+                    "snapshot-term",
+                    "the snapshot at index " + latest.getIndex() + " reports term " + latest.getTerm()
+                            + ", but that entry has term " + term.getValue()
+                            + "; take both from getLastAppliedTermIndex()");
         }
     }
 
@@ -257,7 +274,8 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
     }
 
     private static LogEntryProto toProto(CommittedEntry entry) throws IOException {
-        return LogProtoUtils.toLogEntryProto(StateMachineLogEntryProto.parseFrom(entry.data().orElseThrow().bytes()), entry.term(), entry.index());
+        return LogProtoUtils.toLogEntryProto(
+                StateMachineLogEntryProto.parseFrom(entry.data().orElseThrow().bytes()), entry.term(), entry.index());
     }
 
     private static Message message(Payload payload) {

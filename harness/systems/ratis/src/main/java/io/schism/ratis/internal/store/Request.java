@@ -1,9 +1,8 @@
 package io.schism.ratis.internal.store;
 
+import io.schism.statemachine.Route;
 import io.schism.statemachine.WireFormat;
 import java.util.List;
-import io.schism.statemachine.Route;
-
 import java.util.UUID;
 
 /** A request to a node. */

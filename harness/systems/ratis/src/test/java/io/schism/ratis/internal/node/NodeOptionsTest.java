@@ -1,7 +1,5 @@
 package io.schism.ratis.internal.node;
 
-import java.util.Optional;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +35,8 @@ class NodeOptionsTest {
                 false,
                 NodeOptions.Clients.RATIS,
                 new NodeOptions.LogOptions(8192, NodeOptions.SnapshotFiles.SEVERAL, true),
-                Map.of("raft.server.log.purge.gap", "2", "bank.motto", "two\nlines"), Optional.of("H4sI"));
+                Map.of("raft.server.log.purge.gap", "2", "bank.motto", "two\nlines"),
+                Optional.of("H4sI"));
 
         assertThat(NodeOptions.parse(options.arguments())).isEqualTo(options);
     }

@@ -1,13 +1,9 @@
 package io.schism.ratis.internal.node;
 
-import io.schism.ratis.internal.RatisLibrary;
-
-import io.schism.api.application.Application;
-
-import io.schism.ratis.internal.node.NodeOptions.SnapshotFiles;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.ratis.internal.RatisLibrary;
+import io.schism.ratis.internal.node.NodeOptions.SnapshotFiles;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -31,15 +27,17 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicatedStoreTest {
     @Test
     void isACorrectApplication() {
-        StoreApplication.of(new RatisLibrary<>(), directory -> new ReplicatedStore(directory, SnapshotFiles.SEVERAL, true)).verify();
+        StoreApplication.of(
+                        new RatisLibrary<>(), directory -> new ReplicatedStore(directory, SnapshotFiles.SEVERAL, true))
+                .verify();
     }
-
 
     @Test
     void takesNoSnapshotWhileOneIsBeingInstalled(@TempDir Path directory) throws IOException {
         try (RaftStorage storage = storageIn(directory)) {
             storage.initialize();
-            StateMachineWrapper store = StateMachineWrapper.ofStore(new ReplicatedStore(directory, SnapshotFiles.SINGLE, true), unguarded(directory));
+            StateMachineWrapper store = StateMachineWrapper.ofStore(
+                    new ReplicatedStore(directory, SnapshotFiles.SINGLE, true), unguarded(directory));
             store.initialize(serverWithOnlyAnId(), RaftGroupId.randomId(), storage);
 
             store.pause();
@@ -54,7 +52,8 @@ class ReplicatedStoreTest {
     void startsFromAnEntryThatALeaderCouldHaveWritten(@TempDir Path directory) throws IOException {
         try (RaftStorage storage = storageIn(directory)) {
             storage.initialize();
-            StateMachineWrapper store = StateMachineWrapper.ofStore(new ReplicatedStore(directory, SnapshotFiles.SINGLE, true), unguarded(directory));
+            StateMachineWrapper store = StateMachineWrapper.ofStore(
+                    new ReplicatedStore(directory, SnapshotFiles.SINGLE, true), unguarded(directory));
 
             store.initialize(serverWithOnlyAnId(), RaftGroupId.randomId(), storage);
 

@@ -1,35 +1,34 @@
 package io.schism.ratis.internal.node;
 
-import java.time.Duration;
-import io.schism.ratis.internal.store.Reply;
-import io.schism.ratis.Ratis;
-import io.schism.statemachine.WireFormat;
-import java.util.concurrent.CompletableFuture;
-import java.nio.file.Path;
-import io.schism.statemachine.Route;
-import org.apache.ratis.statemachine.TransactionContext;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.apache.ratis.protocol.Message;
-import io.schism.api.application.ApplicationResponse;
-import java.io.IOException;
-import io.schism.api.application.CommittedEntry;
-import io.schism.api.spi.application.ApplicationWire;
-import org.apache.ratis.server.RaftServer;
-import io.schism.api.spi.application.ReplicaEvent;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.protocol.RaftClientRequest;
-import java.util.Map;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.application.ApplicationResponse;
+import io.schism.api.application.CommittedEntry;
+import io.schism.api.spi.application.ApplicationWire;
+import io.schism.api.spi.application.ReplicaEvent;
+import io.schism.ratis.Ratis;
+import io.schism.ratis.internal.store.Reply;
+import io.schism.statemachine.Route;
+import io.schism.statemachine.WireFormat;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a scripted state machine on one real server in this JVM. */
 @Timeout(120)
@@ -54,7 +53,12 @@ class StateMachineWrapperIT {
             return switch (request.getMessage().getContent().toStringUtf8()) {
                 case "refuse" -> throw new IOException("refused");
                 case "reject" -> super.startTransaction(request).setException(new IOException("rejected"));
-                default -> TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request).setStateMachineData(DATA).build();
+                default ->
+                    TransactionContext.newBuilder()
+                            .setStateMachine(this)
+                            .setClientRequest(request)
+                            .setStateMachineData(DATA)
+                            .build();
             };
         }
 
@@ -80,8 +84,10 @@ class StateMachineWrapperIT {
     }
 
     private void start() throws Exception {
-        NodeOptions options = NodeOptions.of("n1", 0, 0, Map.of("n1", "127.0.0.1:1"), directory, Duration.ofMillis(200));
-        wrapper = StateMachineWrapper.recording(Ratis.application(unused -> new Scripted()).nodeIds("%d"), options, events::add);
+        NodeOptions options =
+                NodeOptions.of("n1", 0, 0, Map.of("n1", "127.0.0.1:1"), directory, Duration.ofMillis(200));
+        wrapper = StateMachineWrapper.recording(
+                Ratis.application(unused -> new Scripted()).nodeIds("%d"), options, events::add);
         server = wrapper.newServer(RatisConfiguration.properties(options)).build();
         local = new LocalServer(server, wrapper, NodeOptions.ReadMode.LOGGED);
         server.start();
@@ -117,8 +123,11 @@ class StateMachineWrapperIT {
 
         assertThat(response(write("refuse"))).isEqualTo(ApplicationWire.rejected("java.io.IOException: refused"));
         assertThat(response(write("reject"))).isEqualTo(ApplicationWire.rejected("java.io.IOException: rejected"));
-        assertThat(response(write("fail"))).isEqualTo(ApplicationWire.committed(nextCommand().index(), ApplicationResponse.ofError("java.io.IOException: failed")));
-        assertThat(response(write("null"))).isEqualTo(ApplicationWire.committed(nextCommand().index(), ApplicationResponse.of(new byte[0])));
+        assertThat(response(write("fail")))
+                .isEqualTo(ApplicationWire.committed(
+                        nextCommand().index(), ApplicationResponse.ofError("java.io.IOException: failed")));
+        assertThat(response(write("null")))
+                .isEqualTo(ApplicationWire.committed(nextCommand().index(), ApplicationResponse.of(new byte[0])));
     }
 
     @Test
@@ -129,7 +138,9 @@ class StateMachineWrapperIT {
         CompletableFuture<Reply> read = local.read(WireFormat.request(Route.READ, "call", "anything"));
         late.complete(Message.valueOf("done"));
 
-        assertThat(response(pending)).isEqualTo(ApplicationWire.committed(index, next(ReplicaEvent.Responded.class).response()));
+        assertThat(response(pending))
+                .isEqualTo(ApplicationWire.committed(
+                        index, next(ReplicaEvent.Responded.class).response()));
         assertThat(read.get()).isInstanceOf(Reply.Result.class);
         assertThat(events).noneMatch(ReplicaEvent.ContractBroken.class::isInstance);
     }
@@ -152,7 +163,9 @@ class StateMachineWrapperIT {
     void reportsDataThatChangesWhileItsEntryIsInTheLog() throws Exception {
         start();
         write("null").get();
-        LogEntryProto entry = server.getDivision(RatisConfiguration.GROUP).getRaftLog().get(nextCommand().index());
+        LogEntryProto entry = server.getDivision(RatisConfiguration.GROUP)
+                .getRaftLog()
+                .get(nextCommand().index());
         wrapper.data().read(entry, null).get();
         assertThat(events).noneMatch(ReplicaEvent.ContractBroken.class::isInstance);
 
@@ -165,10 +178,10 @@ class StateMachineWrapperIT {
     @Test
     void reportsAnExceptionOfTheStateMachine() throws Exception {
         start();
-        
 
         var unused = write("anything else");
 
-        assertThat(next(ReplicaEvent.ContractBroken.class).message()).startsWith("applyTransaction failed with java.lang.IllegalStateException: unknown command");
+        assertThat(next(ReplicaEvent.ContractBroken.class).message())
+                .startsWith("applyTransaction failed with java.lang.IllegalStateException: unknown command");
     }
 }

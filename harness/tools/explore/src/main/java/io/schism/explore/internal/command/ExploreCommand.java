@@ -1,5 +1,4 @@
 package io.schism.explore.internal.command;
-import io.schism.results.ReferenceEvidence;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.UsageException;
@@ -22,6 +21,7 @@ import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.results.Decision;
 import io.schism.results.ReferenceComparison;
+import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -156,10 +156,10 @@ public final class ExploreCommand extends LockStepCommand {
                 result.found().map(found -> found.reproducer().story()));
         result.found().ifPresent(this::printFailure);
         if (isApplication) {
- result.comparison().ifPresent(comparison -> printLibrary(comparison, result));
-} else {
- result.comparison().ifPresent(comparison -> printComparison(comparison, result));
-}
+            result.comparison().ifPresent(comparison -> printLibrary(comparison, result));
+        } else {
+            result.comparison().ifPresent(comparison -> printComparison(comparison, result));
+        }
         SearchTotals totals = result.totals();
         row(
                 "search",
@@ -239,9 +239,15 @@ public final class ExploreCommand extends LockStepCommand {
     }
 
     private void printLibrary(ReferenceComparison comparison, Exploration.Result result) {
-        result.found().map(Investigation::comparison).filter(ReferenceEvidence.Sampled.class::isInstance)
-             .ifPresent(trials -> row("against", comparison.reference().describe() + ": " + trials.describe()));
-        comparison.undecided().forEach(undecided -> row("unknown", describe(undecided) + "; " + undecided.comparison().describe()));
+        result.found()
+                .map(Investigation::comparison)
+                .filter(ReferenceEvidence.Sampled.class::isInstance)
+                .ifPresent(trials -> row("against", comparison.reference().describe() + ": " + trials.describe()));
+        comparison
+                .undecided()
+                .forEach(undecided -> row(
+                        "unknown",
+                        describe(undecided) + "; " + undecided.comparison().describe()));
         if (!comparison.old().isEmpty()) {
             row("library", "These failures are the library's own, and do not fail the run:");
             comparison.old().forEach(old -> row("", describe(old)));
@@ -268,7 +274,9 @@ public final class ExploreCommand extends LockStepCommand {
     }
 
     private static String describeCounts(Map<String, Long> counts) {
-        return counts.entrySet().stream().map(count -> count.getKey() + " (" + Formats.count(count.getValue()) + ")").collect(Collectors.joining(", "));
+        return counts.entrySet().stream()
+                .map(count -> count.getKey() + " (" + Formats.count(count.getValue()) + ")")
+                .collect(Collectors.joining(", "));
     }
 
     /** Prints what was checked of a system, and returns what was not. */
@@ -304,7 +312,8 @@ public final class ExploreCommand extends LockStepCommand {
 
     private void printThoroughness(Exploration.Result result, boolean isApplication) {
         SearchTotals totals = result.totals();
-        List<String> missed = new ArrayList<>(isApplication ? printApplicationChecks(totals) : printSystemChecks(result));
+        List<String> missed =
+                new ArrayList<>(isApplication ? printApplicationChecks(totals) : printSystemChecks(result));
         result.disksUnsupportedReason().ifPresent(reason -> missed.add("syncs and power failures: " + reason));
         missed.addAll(result.skipped());
         totals.firstGap()

@@ -39,13 +39,18 @@ record LockStepOutput(PrintWriter out) {
     /** Prints the last steps of a schedule with their numbers and reactions. */
     void steps(List<ScheduleFile.Line> lines) {
         for (int number = Math.max(1, lines.size() - MAX_STEPS + 1); number <= lines.size(); number++) {
-            command("%6d".formatted(number), withoutPayload(lines.get(number - 1)).toString());
+            command(
+                    "%6d".formatted(number),
+                    withoutPayload(lines.get(number - 1)).toString());
         }
     }
 
     /** A payload can be long and binary, so only the file has it. */
     private static ScheduleFile.Line withoutPayload(ScheduleFile.Line line) {
-        return line.step().applicationRequest().map(request -> new ScheduleFile.Line(line.step().with(request.describe()), line.reaction())).orElse(line);
+        return line.step()
+                .applicationRequest()
+                .map(request -> new ScheduleFile.Line(line.step().with(request.describe()), line.reaction()))
+                .orElse(line);
     }
 
     /** Prints a label and a text, which is wrapped. */

@@ -1,19 +1,18 @@
 package io.schism.explore.internal.compare;
+
 import io.schism.api.spi.application.ApplicationChecker;
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.SystemFailure;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.Occurrence;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.results.ReferenceEvidence;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.schism.explore.internal.engine.Episode;
-import java.io.IOException;
-import io.schism.checkers.SystemFailure;
 import java.util.Optional;
-import io.schism.results.ReferenceEvidence;
-
-import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.explore.internal.schedule.Occurrence;
 
 /**
  * Divides the violations in an application's episode between the application and its library, after playing the same steps
@@ -35,7 +34,7 @@ public record Attribution(List<Occurrence> ofApplication, Map<Occurrence, Refere
                 ofLibrary.put(violation, new ReferenceEvidence.Reproduced());
             } else if (blamesApplication(violation.anomaly())) {
                 ofApplication.add(violation);
-            
+
             } else if (!sameReactions && catalog.symptomOf(hit).explained()) {
                 // A known bug is no excuse if the control went through the same states without it.
                 ofLibrary.put(violation, new ReferenceEvidence.KnownInReference());
@@ -46,6 +45,7 @@ public record Attribution(List<Occurrence> ofApplication, Map<Occurrence, Refere
 
     /** Threads are parked only in the application's code, so the control cannot repeat the steps to a deadlock. */
     private static boolean blamesApplication(Anomaly anomaly) {
-        return ApplicationChecker.blamesApplication(anomaly) || anomaly.systemFailure().equals(Optional.of(SystemFailure.DEADLOCK));
+        return ApplicationChecker.blamesApplication(anomaly)
+                || anomaly.systemFailure().equals(Optional.of(SystemFailure.DEADLOCK));
     }
 }

@@ -1,6 +1,4 @@
 package io.schism.explore.internal.compare;
-import io.schism.explore.internal.search.ScheduleShrinker;
-import java.util.ArrayList;
 
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.engine.Episode;
@@ -10,10 +8,12 @@ import io.schism.explore.internal.search.Deadline;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.explore.internal.search.ScheduleShrinker;
 import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -58,7 +58,7 @@ public final class BuildComparison {
     private final Map<Symptom, FailureGroup> reproduced = new LinkedHashMap<>();
     private final Map<Symptom, Suspect> suspects = new LinkedHashMap<>();
     private final SplittableRandom random = new SplittableRandom(0);
-    
+
     /** A failure of an application that needs no trials, until it is taken. */
     private Optional<Hit> ofApplication = Optional.empty();
 
@@ -181,7 +181,10 @@ public final class BuildComparison {
                     countReproduced(index, episode, List.of(violation), evidence);
                 }
             });
-            ofApplication = ofApplication.or(() -> open.stream().filter(attribution.ofApplication()::contains).findFirst().map(violation -> Hit.of(episode, violation)));
+            ofApplication = ofApplication.or(() -> open.stream()
+                    .filter(attribution.ofApplication()::contains)
+                    .findFirst()
+                    .map(violation -> Hit.of(episode, violation)));
         }
         if (!open.isEmpty() && ofApplication.isEmpty()) {
             replay(index, episode, open);
@@ -347,7 +350,8 @@ public final class BuildComparison {
             Hit hit = ofApplication.get();
             ofApplication = Optional.empty();
             Hit shrunk = ScheduleShrinker.shrink(tested, hit, limits.running().within(limits.perShrink()));
-            return Optional.of(new NewFailure(shrunk, hit.episode().lines().size(), new ReferenceEvidence.NoReference()));
+            return Optional.of(
+                    new NewFailure(shrunk, hit.episode().lines().size(), new ReferenceEvidence.NoReference()));
         }
         Optional<Suspect> found = suspects.values().stream()
                 .filter(suspect -> suspect.status(last) == Status.NEW)

@@ -82,7 +82,8 @@ public final class Reference implements AutoCloseable {
         return new Reference(application.control(), Optional.empty(), Map.of(), Map.of());
     }
 
-    private Reference(EpisodePool pool, Optional<String> program, Map<String, String> defaults, Map<String, String> tested) {
+    private Reference(
+            EpisodePool pool, Optional<String> program, Map<String, String> defaults, Map<String, String> tested) {
         this.pool = pool;
         this.defaults = defaults;
         try {
@@ -97,8 +98,9 @@ public final class Reference implements AutoCloseable {
         String software = description.getOrDefault("software", program.orElse("the default build")) + " "
                 + description.getOrDefault("version", "");
         build = pool.application()
-   .map(control -> new ReferenceComparison.Build(control.library().name() + " with a minimal state machine", "", false))
-   .orElseGet(() -> new ReferenceComparison.Build(software.strip(), digest, unchanged));
+                .map(control -> new ReferenceComparison.Build(
+                        control.library().name() + " with a minimal state machine", "", false))
+                .orElseGet(() -> new ReferenceComparison.Build(software.strip(), digest, unchanged));
     }
 
     /** Returns whether this is the {@linkplain #controlOf control} of an application. */
@@ -166,7 +168,9 @@ public final class Reference implements AutoCloseable {
     /** Names the build whose episodes this one replays, so that their {@code park} steps can be translated. */
     void compareWith(EpisodePool testedBuild) {
         tested = Optional.of(testedBuild);
-        alignment = isControl() ? Optional.empty() : ParkTranslation.align(testedBuild.servers(defaults), pool.servers(defaults));
+        alignment = isControl()
+                ? Optional.empty()
+                : ParkTranslation.align(testedBuild.servers(defaults), pool.servers(defaults));
     }
 
     /** See {@link EpisodePool#onStuck}. */

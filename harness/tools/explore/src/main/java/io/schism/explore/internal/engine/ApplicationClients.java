@@ -1,50 +1,57 @@
 package io.schism.explore.internal.engine;
-import io.schism.explore.internal.schedule.ScheduleFile;
-import io.schism.api.spi.application.ApplicationChecker;
-import java.util.HashMap;
-import java.util.random.RandomGenerator;
-import java.util.TreeMap;
-import java.util.LinkedHashMap;
-import java.util.SplittableRandom;
-import io.schism.checkers.history.ErrorKind;
-import java.util.List;
-import io.schism.workloads.client.StoreException;
-import io.schism.nemesis.control.Node;
-import io.schism.api.spi.application.ReplicaEvent;
-import java.util.Objects;
-import io.schism.explore.internal.schedule.CommandText;
-import java.util.Optional;
-import io.schism.api.system.LockStep;
-import io.schism.explore.internal.schedule.StepKind;
-import io.schism.api.spi.application.ApplicationReply;
-import io.schism.statemachine.Route;
-import io.schism.checkers.history.History;
-import java.util.ArrayList;
-import java.util.NavigableSet;
-import io.schism.api.spi.application.ApplicationCall;
-import io.schism.api.application.Application;
-import java.util.function.Consumer;
-import io.schism.api.spi.application.LogFollower;
-import java.util.Map;
-import java.util.TreeSet;
-import io.schism.checkers.history.Operation;
-import org.jspecify.annotations.Nullable;
-import io.schism.explore.internal.schedule.ScheduleStep;
-import io.schism.results.RecordedCall;
-import io.schism.checkers.Checker;
 
-import io.schism.workloads.client.Outcome;
+import io.schism.api.application.Application;
+import io.schism.api.spi.application.ApplicationCall;
+import io.schism.api.spi.application.ApplicationChecker;
+import io.schism.api.spi.application.ApplicationReply;
+import io.schism.api.spi.application.LogFollower;
+import io.schism.api.spi.application.ReplicaEvent;
+import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Response;
+import io.schism.checkers.Checker;
+import io.schism.checkers.history.ErrorKind;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.explore.internal.schedule.CommandText;
+import io.schism.explore.internal.schedule.ScheduleFile;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import io.schism.results.RecordedCall;
+import io.schism.statemachine.Route;
+import io.schism.workloads.client.Outcome;
+import io.schism.workloads.client.StoreException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** The history of an application's episode: its commands and queries, and what its nodes have recorded. Not thread-safe. */
 public final class ApplicationClients implements AutoCloseable {
     /** The process that observes the nodes. Each call has one of its own after it. */
     private static final int OBSERVER = 0;
 
-    
-private static final String FAILS = " fails";
-private static final Map<StepKind, Route> ROUTES = Map.of(StepKind.WRITE, Route.WRITE, StepKind.HEAL, Route.WRITE, StepKind.READ, Route.READ, StepKind.READ_LOCAL, Route.LOCAL);
+    private static final String FAILS = " fails";
+    private static final Map<StepKind, Route> ROUTES = Map.of(
+            StepKind.WRITE,
+            Route.WRITE,
+            StepKind.HEAL,
+            Route.WRITE,
+            StepKind.READ,
+            Route.READ,
+            StepKind.READ_LOCAL,
+            Route.LOCAL);
 
     private final Application<?> application;
     private final EpisodeLog log;
@@ -85,7 +92,9 @@ private static final Map<StepKind, Route> ROUTES = Map.of(StepKind.WRITE, Route.
         if (route == null || step.applicationRequest().isPresent()) {
             return step;
         }
-        return follower.generate(route, seeds.nextLong()).map(call -> step.with(CommandText.format(call.request()))).orElse(step);
+        return follower.generate(route, seeds.nextLong())
+                .map(call -> step.with(CommandText.format(call.request())))
+                .orElse(step);
     }
 
     /** Returns whether a step of an application needs a request and has none. */
@@ -95,12 +104,16 @@ private static final Map<StepKind, Route> ROUTES = Map.of(StepKind.WRITE, Route.
 
     /** Returns whether the request of a step failed at once, with no other effect. */
     public static boolean wasRefused(ScheduleFile.Line line) {
-        return line.step().applicationRequest().filter(request -> line.reaction().equals(Optional.of(request.name() + FAILS))).isPresent();
+        return line.step()
+                .applicationRequest()
+                .filter(request -> line.reaction().equals(Optional.of(request.name() + FAILS)))
+                .isPresent();
     }
 
     /** Returns the call that a step spells out. */
     static Optional<ApplicationCall> callOf(ScheduleStep step) {
-        return step.applicationRequest().map(request -> new ApplicationCall(Objects.requireNonNull(ROUTES.get(step.kind())), request));
+        return step.applicationRequest()
+                .map(request -> new ApplicationCall(Objects.requireNonNull(ROUTES.get(step.kind())), request));
     }
 
     /** Sends a call. For the checks of progress, it succeeds if the state machine has responded, even with a rejection. */
@@ -110,8 +123,10 @@ private static final Map<StepKind, Route> ROUTES = Map.of(StepKind.WRITE, Route.
         open.put(invocation, Optional.empty());
         Consumer<Outcome> receiver = outcome -> {
             open.replace(invocation, Optional.of(outcome));
-            boolean served = outcome.type() == Operation.Type.OK || outcome.errorKind() == ErrorKind.PRECONDITION_FAILED;
-            client.accept(new Response(served ? Optional.empty() : Optional.of(String.valueOf(outcome.error())), List.of()));
+            boolean served =
+                    outcome.type() == Operation.Type.OK || outcome.errorKind() == ErrorKind.PRECONDITION_FAILED;
+            client.accept(
+                    new Response(served ? Optional.empty() : Optional.of(String.valueOf(outcome.error())), List.of()));
         };
         if (wasRejected(invocation.node, call)) {
             receiver.accept(Outcome.fail("rejected by the application"));
@@ -122,10 +137,13 @@ private static final Map<StepKind, Route> ROUTES = Map.of(StepKind.WRITE, Route.
 
     private boolean wasRejected(Node node, ApplicationCall call) {
         Optional<RecordedCall> same = original.stream()
-                .filter(other -> node.name().equals(other.invocation().node()) && call.json().equals(other.invocation().value()))
+                .filter(other -> node.name().equals(other.invocation().node())
+                        && call.json().equals(other.invocation().value()))
                 .findFirst();
         same.ifPresent(original::remove);
-        return same.map(RecordedCall::completion).filter(completion -> completion.errorKind() == ErrorKind.PRECONDITION_FAILED).isPresent();
+        return same.map(RecordedCall::completion)
+                .filter(completion -> completion.errorKind() == ErrorKind.PRECONDITION_FAILED)
+                .isPresent();
     }
 
     /** Takes an event of a node, which enters the history at the next {@link #flush}. */
@@ -148,11 +166,13 @@ private static final Map<StepKind, Route> ROUTES = Map.of(StepKind.WRITE, Route.
     private void complete(Invocation invocation, Outcome outcome) {
         ApplicationCall call = invocation.applicationCall.orElseThrow();
         boolean ok = outcome.type() == Operation.Type.OK;
-        recordCompletion(invocation.process + 1, invocation.node, call.f(), ok ? outcome : outcome.withValue(call.json()));
+        recordCompletion(
+                invocation.process + 1, invocation.node, call.f(), ok ? outcome : outcome.withValue(call.json()));
         // The recording omits the response, so that it still holds once the state machine is fixed.
         log.reacted(call.request().name() + (ok ? " returns" : FAILS));
         if (ok && call.route() == Route.WRITE) {
-            log.milestone(invocation.node + " acknowledged " + call.request().describe() + " at index " + ApplicationReply.fromJson(outcome.value()).from());
+            log.milestone(invocation.node + " acknowledged " + call.request().describe() + " at index "
+                    + ApplicationReply.fromJson(outcome.value()).from());
         }
     }
 
@@ -160,11 +180,15 @@ private static final Map<StepKind, Route> ROUTES = Map.of(StepKind.WRITE, Route.
         follower.accept(event);
         if (event instanceof ReplicaEvent.EntryDelivered delivered) {
             appliedIndexes.put(node, delivered.entry().index());
-            delivered.entry().data().ifPresent(command -> commandIndexes.add(delivered.entry().index()));
+            delivered
+                    .entry()
+                    .data()
+                    .ifPresent(command -> commandIndexes.add(delivered.entry().index()));
         } else if (event instanceof ReplicaEvent.Restored restored) {
             appliedIndexes.put(node, restored.index());
             if (restored.index() > 0) {
-                log.milestone(node + (restored.installed() ? " installed the snapshot" : " recovered its state") + " at index " + restored.index());
+                log.milestone(node + (restored.installed() ? " installed the snapshot" : " recovered its state")
+                        + " at index " + restored.index());
             }
         }
     }
@@ -172,23 +196,38 @@ private static final Map<StepKind, Route> ROUTES = Map.of(StepKind.WRITE, Route.
     /** Ends the open calls of a node that has stopped. */
     void abandon(Node node) {
         open.replaceAll((invocation, outcome) -> invocation.node.equals(node) && outcome.isEmpty()
-                ? Optional.of(Outcome.of(new StoreException(StoreException.Kind.UNAVAILABLE, "connection closed", null), invocation.request instanceof LockStep.Request.Read))
+                ? Optional.of(Outcome.of(
+                        new StoreException(StoreException.Kind.UNAVAILABLE, "connection closed", null),
+                        invocation.request instanceof LockStep.Request.Read))
                 : outcome);
         flush();
         appliedIndexes.remove(node);
     }
 
     private void recordInvocation(int process, Node node, String f, @Nullable Object value) {
-        operations.add(new Operation(operations.size(), log.now(), process, Operation.Type.INVOKE, f, null, value, null, node.name()));
+        operations.add(new Operation(
+                operations.size(), log.now(), process, Operation.Type.INVOKE, f, null, value, null, node.name()));
     }
 
     private void recordCompletion(int process, Node node, String f, Outcome outcome) {
-        operations.add(new Operation(operations.size(), log.now(), process, outcome.type(), f, null, outcome.value(), outcome.error(), node.name(), outcome.errorKind()));
+        operations.add(new Operation(
+                operations.size(),
+                log.now(),
+                process,
+                outcome.type(),
+                f,
+                null,
+                outcome.value(),
+                outcome.error(),
+                node.name(),
+                outcome.errorKind()));
     }
 
     /** Returns how many commands a node's state machine has been given, including those in its snapshot. */
     public int commandsAt(Node node) {
-        return commandIndexes.headSet(appliedIndexes.getOrDefault(node, -1L), true).size();
+        return commandIndexes
+                .headSet(appliedIndexes.getOrDefault(node, -1L), true)
+                .size();
     }
 
     History history() {

@@ -1,17 +1,18 @@
 package io.schism.explore.internal.engine;
-import java.util.LinkedHashMap;
-import io.schism.api.system.LockStep;
-import java.nio.file.Path;
-import java.util.Set;
-import io.schism.api.system.EmbeddedNode;
-import io.schism.api.system.SteppedStore;
-import io.schism.api.system.NodeIsolation;
-import java.util.Optional;
-import java.time.Duration;
-import io.schism.api.system.EmbeddedServers;
-import java.util.Map;
+
 import io.schism.api.application.Application;
+import io.schism.api.system.EmbeddedNode;
+import io.schism.api.system.EmbeddedServers;
+import io.schism.api.system.LockStep;
+import io.schism.api.system.NodeIsolation;
+import io.schism.api.system.SteppedStore;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * The servers of a library, with the application that they run. Thread-safe.
@@ -19,7 +20,9 @@ import java.util.List;
  * @param classes finds the class files of both
  * @param preemptedClasses those of the application, since the library's races are not under test
  */
-record ApplicationServers(EmbeddedServers library, Application<?> application, ClassLoader classes, List<String> preemptedClasses) implements EmbeddedServers {
+record ApplicationServers(
+        EmbeddedServers library, Application<?> application, ClassLoader classes, List<String> preemptedClasses)
+        implements EmbeddedServers {
     @Override
     public Optional<SteppedStore.Support> storeSupport() {
         return Optional.empty();
@@ -59,8 +62,8 @@ record ApplicationServers(EmbeddedServers library, Application<?> application, C
     @Override
     public Map<String, String> description() {
         Map<String, String> description = new LinkedHashMap<>(library.description());
-description.computeIfPresent("software", (key, software) -> application.name() + " with " + software);
-return description;
+        description.computeIfPresent("software", (key, software) -> application.name() + " with " + software);
+        return description;
     }
 
     @Override

@@ -1,5 +1,4 @@
 package io.schism.explore.internal.engine;
-import java.util.Optional;
 
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -7,6 +6,7 @@ import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** Step 0 of an episode, which makes n1 the leader of a quiet cluster. Not thread-safe. */
 final class ClusterSetup {
@@ -69,7 +69,9 @@ final class ClusterSetup {
 
     /** Returns what is missing, with the first exception that a node has logged. */
     private String cause() throws IOException {
-        String missing = stepper.running().size() < stepper.shape().size() ? "a node did not join" : "n1 did not become the leader";
+        String missing = stepper.running().size() < stepper.shape().size()
+                ? "a node did not join"
+                : "n1 did not become the leader";
         for (SteppedNode node : cluster.nodes()) {
             Optional<String> exception = StallLog.firstException(cluster.output(node, 0));
             if (exception.isPresent()) {

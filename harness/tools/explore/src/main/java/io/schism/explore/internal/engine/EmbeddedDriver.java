@@ -1,14 +1,11 @@
 package io.schism.explore.internal.engine;
-import io.schism.api.application.ApplicationCodec;
-import io.schism.api.spi.application.ApplicationContext;
-import io.schism.api.spi.application.ReplicaEvent;
-import io.schism.api.spi.application.ApplicationSession;
-import io.schism.api.spi.application.ApplicationCall;
+
 import io.schism.api.application.Application;
-
-import io.schism.workloads.client.Outcome;
-import io.schism.statemachine.Transport;
-
+import io.schism.api.application.ApplicationCodec;
+import io.schism.api.spi.application.ApplicationCall;
+import io.schism.api.spi.application.ApplicationContext;
+import io.schism.api.spi.application.ApplicationSession;
+import io.schism.api.spi.application.ReplicaEvent;
 import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
@@ -27,9 +24,10 @@ import io.schism.explore.internal.process.BlockingCalls;
 import io.schism.explore.internal.process.RewritingLoader;
 import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.nemesis.control.Node;
-import io.schism.statemachine.KeyValueStateMachine;
 import io.schism.statemachine.Route;
 import io.schism.statemachine.StateMachineClient;
+import io.schism.statemachine.Transport;
+import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.StoreException;
 import java.io.IOException;
@@ -106,7 +104,9 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         Files.createDirectories(cluster.dataDirectory(node));
         RewritingLoader loader = loaders.next(servers, loading);
         VirtualProcess process = cluster.launch(node, loader, slack());
-Member member = servers instanceof ApplicationServers ? new ApplicationMember(node, loader, process) : new Member(node, loader, process);
+        Member member = servers instanceof ApplicationServers
+                ? new ApplicationMember(node, loader, process)
+                : new Member(node, loader, process);
         members.put(node, member);
         processes.add(member.process);
         member.process.spawn("main", member::start);
@@ -176,7 +176,9 @@ Member member = servers instanceof ApplicationServers ? new ApplicationMember(no
     }
 
     private static StoreException asStoreException(RuntimeException e) {
-        return e instanceof StoreException known ? known : new StoreException(StoreException.Kind.UNAVAILABLE, e.toString(), null);
+        return e instanceof StoreException known
+                ? known
+                : new StoreException(StoreException.Kind.UNAVAILABLE, e.toString(), null);
     }
 
     @Override
@@ -253,7 +255,7 @@ Member member = servers instanceof ApplicationServers ? new ApplicationMember(no
     /** One run of a node. Its methods run on the node's threads. */
     private class Member implements EmbeddedNode.Context {
         final Node node;
-final ClassLoader loader;
+        final ClassLoader loader;
         private final VirtualProcess process;
         private final List<PolledWatches> streams = new ArrayList<>();
         private @Nullable EmbeddedNode started;
@@ -312,7 +314,7 @@ final ClassLoader loader;
         /** Runs on the thread of the episode, while the node is idle. */
         void pollWatches() {
             EmbeddedNode server = started;
- if (server != null && process.exitStatus().isEmpty()) {
+            if (server != null && process.exitStatus().isEmpty()) {
                 streams.forEach(stream -> stream.poll(name(), server::readLocal));
             }
         }
@@ -438,13 +440,14 @@ final ClassLoader loader;
 
         ApplicationMember(Node node, ClassLoader loader, VirtualProcess process) {
             super(node, loader, process);
-process.setApplicationClasses(servers.preemptedClasses());
+            process.setApplicationClasses(servers.preemptedClasses());
         }
 
         @Override
         public Application<?> application() {
             if (copy == null) {
-                copy = ApplicationCodec.decode(ApplicationCodec.encode(((ApplicationServers) servers).application()), loader);
+                copy = ApplicationCodec.decode(
+                        ApplicationCodec.encode(((ApplicationServers) servers).application()), loader);
             }
             return copy;
         }

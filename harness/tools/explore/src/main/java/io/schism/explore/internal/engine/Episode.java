@@ -1,6 +1,6 @@
 package io.schism.explore.internal.engine;
-import io.schism.api.spi.application.ApplicationChecker;
 
+import io.schism.api.spi.application.ApplicationChecker;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -130,9 +130,9 @@ public record Episode(
      */
     public Optional<String> model() {
         if (shape.kind().application()) {
- return Optional.empty();
-}
- boolean checkable = shape.kind().store()
+            return Optional.empty();
+        }
+        boolean checkable = shape.kind().store()
                 ? result.allGuarantees().stream()
                                 .anyMatch(guarantee -> guarantee.id().equals("watch-events") && guarantee.tested())
                         && !(shape.kind().sharedClock()
@@ -157,7 +157,8 @@ public record Episode(
     /** Returns why the episode proves nothing beyond its violations: it got stuck, or a checker reached no verdict. */
     public Optional<String> inconclusiveReason() {
         return stuck.map(Stuck::describe)
-                .or(() -> result.verdict() == Verdict.UNKNOWN ? Optional.of(result.reason()) : Optional.empty()).or(this::gapInApplication);
+                .or(() -> result.verdict() == Verdict.UNKNOWN ? Optional.of(result.reason()) : Optional.empty())
+                .or(this::gapInApplication);
     }
 
     /**
@@ -166,17 +167,27 @@ public record Episode(
      */
     private Optional<String> gapInApplication() {
         return applicationResult()
-                .filter(part -> part.allEvidence().map(Evidence::anomaly).noneMatch(anomaly -> ApplicationChecker.blamesApplication(anomaly) || anomaly.equals(Anomaly.REPLICAS_DIVERGED)))
-                .flatMap(part -> part.verdict() == Verdict.UNKNOWN ? Optional.of(part.reason()) : part.unchecked().stream().findFirst());
+                .filter(part -> part.allEvidence()
+                        .map(Evidence::anomaly)
+                        .noneMatch(anomaly -> ApplicationChecker.blamesApplication(anomaly)
+                                || anomaly.equals(Anomaly.REPLICAS_DIVERGED)))
+                .flatMap(part -> part.verdict() == Verdict.UNKNOWN
+                        ? Optional.of(part.reason())
+                        : part.unchecked().stream().findFirst());
     }
 
     private Optional<CheckResult> applicationResult() {
-        return result.parts().stream().filter(part -> part.checker().equals(ApplicationChecker.NAME)).findFirst();
+        return result.parts().stream()
+                .filter(part -> part.checker().equals(ApplicationChecker.NAME))
+                .findFirst();
     }
 
     /** Returns how often each command and query of an application succeeded, by name. */
     public Map<String, Long> successes() {
-        return applicationResult().flatMap(part -> part.details(ApplicationChecker.Successes.class)).map(ApplicationChecker.Successes::successes).orElse(Map.of());
+        return applicationResult()
+                .flatMap(part -> part.details(ApplicationChecker.Successes.class))
+                .map(ApplicationChecker.Successes::successes)
+                .orElse(Map.of());
     }
 
     /** Returns whether there is no {@link #inconclusiveReason}. */

@@ -1,9 +1,9 @@
 package io.schism.explore.internal.engine;
+
 import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.CombinedChecker;
-
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.spi.Formats;
@@ -31,11 +31,18 @@ final class EpisodeCheck {
         log.trace.forEach(rules);
         ProtocolReport protocol = rules.report();
         Optional<StoreHistory> ofStore = cluster.store.map(all -> all.history);
-        History history = cluster.application.map(ApplicationClients::history).or(() -> ofStore.map(StoreHistory::history)).orElseGet(cluster.clients::history);
- Checker checker = cluster.application.map(ApplicationClients::checker).or(() -> ofStore.map(StoreHistory::checker)).orElse(Episode.HISTORY_CHECKER);
+        History history = cluster.application
+                .map(ApplicationClients::history)
+                .or(() -> ofStore.map(StoreHistory::history))
+                .orElseGet(cluster.clients::history);
+        Checker checker = cluster.application
+                .map(ApplicationClients::checker)
+                .or(() -> ofStore.map(StoreHistory::checker))
+                .orElse(Episode.HISTORY_CHECKER);
         List<CheckResult> parts = new ArrayList<>(List.of(protocol.result(ProtocolMode.AUTO)));
         if (cluster.application.isPresent()) {
-            parts.add(CombinedChecker.checkSafely(checker, history, Budget.ofDefaults().withThreads(1)));
+            parts.add(CombinedChecker.checkSafely(
+                    checker, history, Budget.ofDefaults().withThreads(1)));
         } else {
             parts.addAll(ofStore.map(StoreHistory::results).orElseGet(() -> List.of(cluster.clients.consistency())));
             parts.add(cluster.clients.replicas());

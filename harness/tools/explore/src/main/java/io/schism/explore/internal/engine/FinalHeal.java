@@ -1,8 +1,8 @@
 package io.schism.explore.internal.engine;
-import io.schism.explore.internal.schedule.ScheduleStep;
 
 import io.schism.api.system.LockStep.Request;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Incident.StallKind;
@@ -21,7 +21,7 @@ final class FinalHeal {
 
     private final Stepper stepper;
     private final SteppedCluster cluster;
-private final ScheduleStep step;
+    private final ScheduleStep step;
     private final List<Invocation> writes = new ArrayList<>();
     private final List<Invocation> reads = new ArrayList<>();
     private final Set<Node> members = new TreeSet<>();
@@ -30,11 +30,11 @@ private final ScheduleStep step;
     private Optional<Invocation> acknowledged = Optional.empty();
     private long acknowledgedTime;
 
-/** How many commands of an application each member must apply. */
-private int commands;
+    /** How many commands of an application each member must apply. */
+    private int commands;
 
     FinalHeal(Stepper stepper, SteppedCluster cluster, ScheduleStep step) {
-this.step = step;
+        this.step = step;
         this.stepper = stepper;
         this.cluster = cluster;
     }
@@ -87,7 +87,8 @@ this.step = step;
                     .findFirst()
                     .orElse(running.get(number / 2 % running.size()));
             String command = cluster.application.isPresent() ? step.argument() : "";
-writes.add(stepper.call(ScheduleStep.of(StepKind.WRITE, target.name()).with(command), target));
+            writes.add(
+                    stepper.call(ScheduleStep.of(StepKind.WRITE, target.name()).with(command), target));
         }
         Optional<Invocation> write = acknowledgedWrite();
         if (write.isEmpty()) {
@@ -99,7 +100,9 @@ writes.add(stepper.call(ScheduleStep.of(StepKind.WRITE, target.name()).with(comm
             return;
         } else if (acknowledged.isEmpty()) {
             acknowledged = write;
-commands = cluster.application.map(all -> all.commandsAt(writer.name())).orElse(0);
+            commands = cluster.application
+                    .map(all -> all.commandsAt(writer.name()))
+                    .orElse(0);
             acknowledgedTime = cluster.log.now();
             members.addAll(cluster.members(writer));
             behind.addAll(members);
@@ -141,7 +144,7 @@ commands = cluster.application.map(all -> all.commandsAt(writer.name())).orElse(
         long element = ((Request.Append) acknowledged.get().request).element();
         reads.stream().filter(read -> read.elements().contains(element)).forEach(read -> behind.remove(read.node));
         cluster.application.ifPresent(all -> behind.removeIf(node -> all.commandsAt(node) >= commands));
-return behind.isEmpty();
+        return behind.isEmpty();
     }
 
     private void reportStall(FairRounds rounds) throws IOException {

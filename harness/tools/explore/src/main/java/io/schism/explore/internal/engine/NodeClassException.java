@@ -1,7 +1,7 @@
 package io.schism.explore.internal.engine;
-import java.util.Arrays;
 
 import java.io.IOException;
+import java.util.Arrays;
 
 /** A mistake in the class that embeds a library. It ends the run, because no other episode would fare better. */
 final class NodeClassException extends IOException {

@@ -1,9 +1,9 @@
 package io.schism.explore.internal.engine;
-import io.schism.nemesis.control.DiskControl.FileOperation;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.process.ControlledProcess;
+import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.results.Incident;
 import java.io.IOException;
 import java.util.List;

@@ -35,8 +35,10 @@ final class NodeLoaders implements AutoCloseable {
     }
 
     static RewritingLoader create(EmbeddedServers servers) {
-        ClassLoader classes = servers instanceof ApplicationServers application ? application.classes() : servers.nodeClass().getClassLoader();
- return new RewritingLoader(servers.nodeClass(), classes, servers.classPath(), servers.preemptedClasses());
+        ClassLoader classes = servers instanceof ApplicationServers application
+                ? application.classes()
+                : servers.nodeClass().getClassLoader();
+        return new RewritingLoader(servers.nodeClass(), classes, servers.classPath(), servers.preemptedClasses());
     }
 
     /** Discards the warm loaders at the end of the current episode. */

@@ -126,7 +126,8 @@ final class Settling {
             stalls = unanswered(leader, followers);
         }
         // The queries of an application are steps of their own.
-if (!stalls.isEmpty() || cluster.application.isPresent()) { return stalls;
+        if (!stalls.isEmpty() || cluster.application.isPresent()) {
+            return stalls;
         }
         if (reads.isEmpty() && !followers.isEmpty()) {
             stableSince = rounds.count();
@@ -164,9 +165,9 @@ if (!stalls.isEmpty() || cluster.application.isPresent()) { return stalls;
     /** Returns how many writes or revisions a node has applied, or 0 if it does not say. */
     private int writesAt(SteppedNode node) throws IOException {
         if (cluster.application.isPresent()) {
-return cluster.application.get().commandsAt(node.name());
-}
-Invocation previous = localReads.get(node.name());
+            return cluster.application.get().commandsAt(node.name());
+        }
+        Invocation previous = localReads.get(node.name());
         Optional<Invocation> latest = read(node, true);
         latest.ifPresent(call -> localReads.put(node.name(), call));
         if (cluster.store.isPresent()) {
@@ -204,9 +205,7 @@ Invocation previous = localReads.get(node.name());
                     : call.node.equals(leader.name()) && call.ledTerm == term && call.request instanceof Request.Append;
             if (owed && call.response.isEmpty()) {
                 stalls.add(new Stall(
-                        kindOf(call.request),
-                        call.node,
-                        call.node + " did not respond to " + call.describe()));
+                        kindOf(call.request), call.node, call.node + " did not respond to " + call.describe()));
             }
         }
         for (StoreClients.Attempt attempt :

@@ -1,5 +1,4 @@
 package io.schism.explore.internal.engine;
-import java.util.Optional;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.results.Incident.LoggedError;
@@ -7,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;

@@ -1,13 +1,14 @@
 package io.schism.explore.internal.engine;
-import io.schism.api.system.LockStep;
+
+import io.schism.api.application.Application;
 import io.schism.api.application.ApplicationCodec;
-import io.schism.api.system.SystemOptions;
+import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.application.LogFollower;
 import io.schism.api.system.EmbeddedServers;
-import io.schism.api.spi.application.ApplicationProvider;
-import io.schism.api.application.Application;
-import java.util.stream.Stream;
+import io.schism.api.system.LockStep;
+import io.schism.api.system.SystemOptions;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** An application as a system in lock-step. Its settings are the user's, so episodes draw none. Thread-safe. */
 public final class SteppedApplication implements LockStep {
@@ -38,9 +39,14 @@ public final class SteppedApplication implements LockStep {
     /** Returns the packages of the state machine and of its superclasses outside the library. */
     private static List<String> packagesOf(Application<?> application) {
         try (LogFollower<?> follower = new LogFollower<>(application)) {
-            return Stream.<Class<?>>iterate(follower.stateMachineClass().orElse(Object.class), type -> type != Object.class, Class::getSuperclass)
+            return Stream.<Class<?>>iterate(
+                            follower.stateMachineClass().orElse(Object.class),
+                            type -> type != Object.class,
+                            Class::getSuperclass)
                     .filter(type -> !application.library().owns(type))
-                    .map(type -> type.getPackageName().isEmpty() ? type.getNestHost().getName() : type.getPackageName() + ".")
+                    .map(type -> type.getPackageName().isEmpty()
+                            ? type.getNestHost().getName()
+                            : type.getPackageName() + ".")
                     .distinct()
                     .toList();
         }
@@ -54,11 +60,13 @@ public final class SteppedApplication implements LockStep {
     /** Returns the same library with the application's {@linkplain Application#control control}. */
     public SteppedApplication control() {
         // With equal arguments, the loaders of both share their rewritten class files.
-        return new SteppedApplication((ApplicationProvider) application().control().system(), classes, preempted);
+        return new SteppedApplication(
+                (ApplicationProvider) application().control().system(), classes, preempted);
     }
 
     @Override
     public Servers lockStep(SystemOptions options) {
-        return new ApplicationServers((EmbeddedServers) ((LockStep) system).lockStep(options), application(), classes, preempted);
+        return new ApplicationServers(
+                (EmbeddedServers) ((LockStep) system).lockStep(options), application(), classes, preempted);
     }
 }

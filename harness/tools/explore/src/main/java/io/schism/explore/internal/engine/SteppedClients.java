@@ -1,6 +1,6 @@
 package io.schism.explore.internal.engine;
-import io.schism.api.spi.application.ApplicationCall;
 
+import io.schism.api.spi.application.ApplicationCall;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Response;
 import io.schism.checkers.Anomaly;
@@ -112,10 +112,10 @@ final class SteppedClients {
         Invocation call = new Invocation(invocations++, node, request);
         open.add(call);
         call.addedBefore = Set.copyOf(added);
-call.applicationCall = applicationCall;
-if (applicationCall.isPresent()) {
-return call;
-}
+        call.applicationCall = applicationCall;
+        if (applicationCall.isPresent()) {
+            return call;
+        }
         if (request instanceof Request.Append append) {
             elements = append.element();
         }
@@ -133,9 +133,9 @@ return call;
     void complete(Invocation call, Response response) {
         open.remove(call);
         call.response = Optional.of(response);
-if (call.applicationCall.isPresent()) {
-return;
-}
+        if (call.applicationCall.isPresent()) {
+            return;
+        }
         if (!call.succeeded()) {
             log.reacted(name(call.request) + " returns an error");
             record(

@@ -1,8 +1,7 @@
 package io.schism.explore.internal.engine;
-import io.schism.api.spi.application.ApplicationCall;
 
 import io.schism.api.environment.LaunchSpec;
-import io.schism.api.spi.process.CrashReport;
+import io.schism.api.spi.application.ApplicationCall;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Message;
@@ -84,7 +83,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     final LockStep.Servers servers;
     final Optional<StoreClients> store;
-final Optional<ApplicationClients> application;
+    final Optional<ApplicationClients> application;
     private boolean sharesClock;
     private Node reacting = ClusterShape.node(1);
 
@@ -113,8 +112,10 @@ final Optional<ApplicationClients> application;
                         driver.store().orElseThrow(),
                         servers.storeSupport().orElseThrow()))
                 : Optional.empty();
-        application = servers instanceof ApplicationServers running ? Optional.of(new ApplicationClients(running.application(), log)) : Optional.empty();
-log.leaderLeases = servers.needsSharedClock();
+        application = servers instanceof ApplicationServers running
+                ? Optional.of(new ApplicationClients(running.application(), log))
+                : Optional.empty();
+        log.leaderLeases = servers.needsSharedClock();
         beginEpoch(0);
     }
 
@@ -221,7 +222,7 @@ log.leaderLeases = servers.needsSharedClock();
         node.gate.disable();
         driver.stopped(node.name());
         clients.abandon(node.name());
-application.ifPresent(all -> all.abandon(node.name()));
+        application.ifPresent(all -> all.abandon(node.name()));
         store.ifPresent(all -> all.abandon(node.name()));
     }
 
@@ -429,7 +430,7 @@ application.ifPresent(all -> all.abandon(node.name()));
         sent.clear();
         store.ifPresent(all -> all.history.flush());
         application.ifPresent(ApplicationClients::flush);
-responses.forEach(clients::complete);
+        responses.forEach(clients::complete);
         responses.clear();
     }
 
@@ -469,8 +470,8 @@ responses.forEach(clients::complete);
                 node.crashPoint.disarm();
             }
         } finally {
-application.ifPresent(ApplicationClients::close);
-}
-workspace.clear(List.copyOf(nodes.keySet()), onDisks);
+            application.ifPresent(ApplicationClients::close);
+        }
+        workspace.clear(List.copyOf(nodes.keySet()), onDisks);
     }
 }

@@ -437,7 +437,8 @@ public final class Stepper {
         Request request = cluster.clients.request(step);
         Optional<Node> newcomer = step.newcomer();
         List<Node> members = step.nodes().subList(0, step.nodes().size() - (newcomer.isPresent() ? 1 : 0));
-        if (!cluster.supports(request) || (application().isPresent() && ApplicationClients.lacksRequest(step))
+        if (!cluster.supports(request)
+                || (application().isPresent() && ApplicationClients.lacksRequest(step))
                 || cluster.clients.openAt(node.name()) >= MAX_OPEN_REQUESTS
                 || newcomer.flatMap(cluster::find).isPresent()
                 || !members.stream().allMatch(this::hasStarted)) {

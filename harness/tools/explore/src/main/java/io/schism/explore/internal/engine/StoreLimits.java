@@ -1,5 +1,4 @@
 package io.schism.explore.internal.engine;
-import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
@@ -17,6 +16,7 @@ import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.checkers.store.WatchOptions;
 import io.schism.explore.internal.schedule.EpisodeKind;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 import io.schism.explore.internal.schedule.RequestText;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
@@ -36,7 +36,9 @@ public final class StoreLimits {
 
     /** Returns the simplest kind of episode that these servers can run. */
     public static EpisodeKind usualKind(LockStep.Servers servers) {
-        return new EpisodeKind(servers instanceof ApplicationServers ? EpisodeWorkload.APPLICATION : EpisodeWorkload.LIST_APPEND, servers.needsSharedClock());
+        return new EpisodeKind(
+                servers instanceof ApplicationServers ? EpisodeWorkload.APPLICATION : EpisodeWorkload.LIST_APPEND,
+                servers.needsSharedClock());
     }
 
     /** Returns the names of the features that no episode on these servers uses. */
@@ -65,8 +67,10 @@ public final class StoreLimits {
                     "these settings rely on bounded clock drift; add clock=shared to the cluster line");
         }
         if (kind.application() != (servers instanceof ApplicationServers)) {
-            throw new UsageException(kind.application() ? "this system is no application; use another workload"
-               : "an application runs only its own commands; use the workload application");
+            throw new UsageException(
+                    kind.application()
+                            ? "this system is no application; use another workload"
+                            : "an application runs only its own commands; use the workload application");
         }
         if (kind.store() && servers.storeSupport().isEmpty()) {
             throw new UsageException("this system has no store workload in lock-step; use list-append");
@@ -85,7 +89,10 @@ public final class StoreLimits {
             return Optional.of("a native server; remove \"state\", since hold-sync holds all syncs of a Java node");
         } else if (!kind.application() && step.applicationRequest().isPresent()) {
             return Optional.of("an application; remove the command or query from it");
-        } else if (kind.application() && (step.kind().needsStore() || step.kind() == StepKind.WRITE_LARGE || step.kind() == StepKind.RESTORE)) {
+        } else if (kind.application()
+                && (step.kind().needsStore()
+                        || step.kind() == StepKind.WRITE_LARGE
+                        || step.kind() == StepKind.RESTORE)) {
             return Optional.of("Schism's own state machine; remove it");
         } else if (!step.kind().needsStore()) {
             return Optional.empty();

@@ -1,7 +1,5 @@
 package io.schism.explore.internal.process;
 
-import java.util.concurrent.SynchronousQueue;
-
 import static io.schism.explore.internal.process.VirtualProcess.NEVER;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
@@ -13,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;

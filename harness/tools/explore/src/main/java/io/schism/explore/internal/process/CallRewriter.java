@@ -38,11 +38,16 @@ final class CallRewriter {
 
     /** The classes that are instantiated and extended in place of the JDK's. */
     private static final Map<String, String> SUBSTITUTES = Map.of(
-            "java/util/concurrent/ThreadPoolExecutor", Type.getInternalName(VirtualExecutor.class),
-            "java/util/concurrent/ScheduledThreadPoolExecutor", Type.getInternalName(VirtualExecutor.class),
-            "java/util/concurrent/ForkJoinPool", Type.getInternalName(VirtualForkJoinPool.class),
-"java/io/FileOutputStream", Type.getInternalName(VirtualFileOutputStream.class),
-            "java/io/RandomAccessFile", Type.getInternalName(VirtualRandomAccessFile.class));
+            "java/util/concurrent/ThreadPoolExecutor",
+            Type.getInternalName(VirtualExecutor.class),
+            "java/util/concurrent/ScheduledThreadPoolExecutor",
+            Type.getInternalName(VirtualExecutor.class),
+            "java/util/concurrent/ForkJoinPool",
+            Type.getInternalName(VirtualForkJoinPool.class),
+            "java/io/FileOutputStream",
+            Type.getInternalName(VirtualFileOutputStream.class),
+            "java/io/RandomAccessFile",
+            Type.getInternalName(VirtualRandomAccessFile.class));
 
     private static final Set<String> STAGES =
             Set.of("java/util/concurrent/CompletableFuture", "java/util/concurrent/CompletionStage");
@@ -72,7 +77,10 @@ final class CallRewriter {
         for (Class<?> type : List.of(
                 ThreadCalls.class,
                 BlockingCalls.class,
-                ExecutorCalls.class, ForkJoinCalls.class, UncontrolledCalls.class, SystemCalls.class,
+                ExecutorCalls.class,
+                ForkJoinCalls.class,
+                UncontrolledCalls.class,
+                SystemCalls.class,
                 FileCalls.class,
                 LockCalls.class,
                 node)) {

@@ -1,15 +1,15 @@
 package io.schism.explore.internal.process;
-import java.util.concurrent.ExecutorService;
-import java.util.Collection;
-import java.util.stream.Stream;
-import java.util.concurrent.Executors;
-import java.util.List;
 
+import java.util.Collection;
+import java.util.List;
 import java.util.Spliterator;
-import java.util.stream.BaseStream;
-import java.util.stream.StreamSupport;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
+import java.util.stream.BaseStream;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * The fork-join tasks and parallel streams of a {@link VirtualProcess}. A stream becomes sequential, and a forked task gets a

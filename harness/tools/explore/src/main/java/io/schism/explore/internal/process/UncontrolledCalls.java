@@ -1,11 +1,11 @@
 package io.schism.explore.internal.process;
-import java.util.List;
-import io.schism.api.application.Application;
-import java.nio.file.OpenOption;
-import java.util.regex.Pattern;
-import java.nio.file.Path;
 
+import io.schism.api.application.Application;
 import java.nio.channels.AsynchronousFileChannel;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Detects what lock-step cannot control, and stops the {@link VirtualProcess}. The episode is then inconclusive, instead of
@@ -26,8 +26,9 @@ public final class UncontrolledCalls {
     /** Precedes the opening of RocksDB. Only a library's node can close it at a crash, so an application could not restart. */
     public static void beforeNativeDatabase() {
         List<String> prefixes = Strand.require().process.applicationClasses;
-        if (StackWalker.getInstance().walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(Application.class.getName())
-                || prefixes.stream().anyMatch(frame.getClassName()::startsWith)))) {
+        if (StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(Application.class.getName())
+                        || prefixes.stream().anyMatch(frame.getClassName()::startsWith)))) {
             throw reject("opens RocksDB");
         }
     }

@@ -1,13 +1,13 @@
 package io.schism.explore.internal.process;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Future;
-import java.util.Collection;
-import java.util.function.Predicate;
-import java.util.List;
 
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Takes the place of every fork-join pool in a {@link VirtualProcess}, and hands its tasks to a {@link VirtualExecutor}. Public
@@ -25,12 +25,25 @@ public class VirtualForkJoinPool extends ForkJoinPool {
         executor = new VirtualExecutor(parallelism);
     }
 
-    public VirtualForkJoinPool(int parallelism, ForkJoinWorkerThreadFactory factory, Thread.UncaughtExceptionHandler handler, boolean asyncMode) {
+    public VirtualForkJoinPool(
+            int parallelism,
+            ForkJoinWorkerThreadFactory factory,
+            Thread.UncaughtExceptionHandler handler,
+            boolean asyncMode) {
         this(parallelism);
     }
 
-    public VirtualForkJoinPool(int parallelism, ForkJoinWorkerThreadFactory factory, Thread.UncaughtExceptionHandler handler, boolean asyncMode,
-            int core, int max, int minRunnable, Predicate<? super ForkJoinPool> saturate, long keepAlive, TimeUnit unit) {
+    public VirtualForkJoinPool(
+            int parallelism,
+            ForkJoinWorkerThreadFactory factory,
+            Thread.UncaughtExceptionHandler handler,
+            boolean asyncMode,
+            int core,
+            int max,
+            int minRunnable,
+            Predicate<? super ForkJoinPool> saturate,
+            long keepAlive,
+            TimeUnit unit) {
         this(parallelism);
     }
 

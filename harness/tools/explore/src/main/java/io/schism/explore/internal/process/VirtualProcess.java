@@ -75,9 +75,9 @@ public final class VirtualProcess implements ControlledProcess {
     @Nullable InProcessDisk disk;
 
     /** See {@link #setApplicationClasses}. */
-List<String> applicationClasses = List.of();
+    List<String> applicationClasses = List.of();
 
-/** How many of the waiting strands hold a monitor. */
+    /** How many of the waiting strands hold a monitor. */
     int monitorHolders;
 
     /** Counts the calls of {@link #awaitIdle}. */

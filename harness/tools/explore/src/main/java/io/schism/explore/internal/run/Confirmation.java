@@ -46,7 +46,10 @@ final class Confirmation {
                 running.getAsBoolean()
                         ? "the failure in " + file
                                 + " did not recur with fresh class loaders; if the nodes share static"
-                                + " state, such as an executor, give each its own" + (pool.application().isPresent() ? ", or test them in real time" : ", or return NodeIsolation.ALWAYS from isolation()")
+                                + " state, such as an executor, give each its own"
+                                + (pool.application().isPresent()
+                                        ? ", or test them in real time"
+                                        : ", or return NodeIsolation.ALWAYS from isolation()")
                         : "the search was stopped before it had confirmed a failure; replay " + file);
         if (unconfirmed.size() < MAX_UNCONFIRMED) {
             pool.renewClasses();

@@ -1,5 +1,4 @@
 package io.schism.explore.internal.run;
-import java.util.stream.Stream;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.Binaries;
@@ -31,6 +30,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,7 +101,7 @@ public final class Exploration {
     public Exploration(LockStepTarget target, Options options, Consumer<String> progress) {
         this.target = target;
         // The old failures of an application are those of its library.
-this.options = target.application().isPresent() ? options.acceptingOld() : options;
+        this.options = target.application().isPresent() ? options.acceptingOld() : options;
         this.progress = new SearchProgress(progress);
     }
 
@@ -139,7 +139,7 @@ this.options = target.application().isPresent() ? options.acceptingOld() : optio
                 Runtime.getRuntime().availableProcessors());
 
         SettingSpace variants = pool.settingSpace();
-options.focus().requireSupport(pool.servers(variants.usual()));
+        options.focus().requireSupport(pool.servers(variants.usual()));
         Reference reference = selectReference(pool, variants.usual());
         requireExtraSteps(pool, variants.usual());
         LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.usual());
@@ -169,7 +169,9 @@ options.focus().requireSupport(pool.servers(variants.usual()));
         } catch (IOException | UsageException | OutOfMemoryError e) {
             // A rejected drawn setting makes the run unknown. After a usage error, a campaign would skip lock-step.
             problem = Optional.of(Heap.exhaustion(e).orElse(String.valueOf(e.getMessage())));
-            if (e instanceof UsageException mistake && target.application().isPresent() && failures.found().isEmpty()) {
+            if (e instanceof UsageException mistake
+                    && target.application().isPresent()
+                    && failures.found().isEmpty()) {
                 var unused = conclude(run, failures, problem);
                 throw mistake;
             }
@@ -218,7 +220,8 @@ options.focus().requireSupport(pool.servers(variants.usual()));
     private @Nullable Reference selectReference(EpisodePool pool, Map<String, String> settings) {
         if (target.application().isPresent()) {
             if (options.against().isPresent()) {
-                throw new UsageException("an application is compared with a minimal state machine, not with another build; remove --against, and accept known failures with --baseline");
+                throw new UsageException(
+                        "an application is compared with a minimal state machine, not with another build; remove --against, and accept known failures with --baseline");
             }
             return Reference.controlOf(pool);
         }
@@ -272,7 +275,8 @@ options.focus().requireSupport(pool.servers(variants.usual()));
         Optional<String> doubt = problem.or(() -> missingReference)
                 .or(() -> failures.unconfirmed().stream().findFirst())
                 .or(() -> failures.listing().flatMap(FailureListing::doubt))
-                .or(failures.inconclusive()::doubt).or(this::neverSucceeded)
+                .or(failures.inconclusive()::doubt)
+                .or(this::neverSucceeded)
                 .or(() -> sought.map(
                         guarantee -> "the search looked only for violations of " + guarantee + ", and found none"))
                 .or(() -> progress.stopped()
@@ -280,7 +284,8 @@ options.focus().requireSupport(pool.servers(variants.usual()));
                         : Optional.empty());
         InconclusiveEpisodes.Summary inconclusive = failures.inconclusive().summary();
         boolean isApplication = target.application().isPresent();
-String summary = "no " + (accepted.isEmpty() && (!hasOld || isApplication) ? "" : "new ") + "violation " + (isApplication ? "by the application " : "") + "in "
+        String summary = "no " + (accepted.isEmpty() && (!hasOld || isApplication) ? "" : "new ") + "violation "
+                + (isApplication ? "by the application " : "") + "in "
                 + Formats.count(totals.episodes(), "episode") + ", " + Formats.count(totals.steps(), "step") + " and "
                 + Formats.count(totals.elections(), "election")
                 + (inconclusive.episodes() == 0
@@ -308,11 +313,15 @@ String summary = "no " + (accepted.isEmpty() && (!hasOld || isApplication) ? "" 
     private Optional<String> neverSucceeded() {
         Map<String, Long> successes = progress.totals().successes();
         List<String> names = target.application().stream()
-                .flatMap(application -> Stream.concat(application.commandNames().stream(), application.queryNames().stream()))
+                .flatMap(application ->
+                        Stream.concat(application.commandNames().stream(), application.queryNames().stream()))
                 .filter(name -> successes.getOrDefault(name, 0L) == 0)
                 .toList();
-        return names.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", names) + " never succeeded in "
-            + Formats.count(progress.totals().episodes(), "episode") + "; generate requests that the state machine accepts, or search for longer");
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of(String.join(", ", names) + " never succeeded in "
+                        + Formats.count(progress.totals().episodes(), "episode")
+                        + "; generate requests that the state machine accepts, or search for longer");
     }
 
     /** The details of the result {@code search}. */

@@ -1,11 +1,11 @@
 package io.schism.explore.internal.run;
-import io.schism.explore.internal.compare.Attribution;
 
 import io.schism.api.system.SettingSpace;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.explore.internal.compare.Attribution;
 import io.schism.explore.internal.compare.BuildComparison;
 import io.schism.explore.internal.compare.BuildComparison.NewFailure;
 import io.schism.explore.internal.compare.Catalog;
@@ -126,7 +126,11 @@ final class FailureSearch {
             found = Optional.of(
                     new Investigation(run, failure.hit(), failure.originalSteps(), failure.comparison(), List.of()));
             Episode episode = failure.hit().episode();
-List<Occurrence> old = reference.isControl() ? List.copyOf(Attribution.of(episode, reference, catalog).ofLibrary().keySet()) : reference.violationsIn(episode);
+            List<Occurrence> old = reference.isControl()
+                    ? List.copyOf(Attribution.of(episode, reference, catalog)
+                            .ofLibrary()
+                            .keySet())
+                    : reference.violationsIn(episode);
             investigate(failure.hit(), failure.originalSteps(), failure.comparison(), old, search);
         } else if (!reference.intact()) {
             throw new IOException("the reference was replaced during the search; run it again");

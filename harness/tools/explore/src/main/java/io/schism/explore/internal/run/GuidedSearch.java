@@ -1,5 +1,4 @@
 package io.schism.explore.internal.run;
-import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SettingSpace;
@@ -9,7 +8,7 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.core.spi.run.ScheduleSearch;
 import io.schism.core.spi.run.ScheduleSearch.Clues;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.explore.internal.schedule.EpisodeKind;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.results.RunInfo;
@@ -108,7 +107,8 @@ public final class GuidedSearch {
                 .filter(family -> clues.faults().stream().anyMatch(fault -> fault.is(family)))
                 .flatMap(family -> stepsLike(family).stream())
                 .collect(Collectors.toSet());
-        return new SearchFocus(requests.isEmpty() ? Optional.empty() : Optional.of(EpisodeWorkload.STORE), requests, steps);
+        return new SearchFocus(
+                requests.isEmpty() ? Optional.empty() : Optional.of(EpisodeWorkload.STORE), requests, steps);
     }
 
     /** Every episode has partitions, delays and lost messages. */

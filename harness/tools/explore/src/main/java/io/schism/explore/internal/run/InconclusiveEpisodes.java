@@ -141,7 +141,8 @@ public final class InconclusiveEpisodes {
         ofReference.ignore(episode.steps());
         examine(episode);
         if (failedSetups >= MIN_FOR_RATE && failedSetups == progress.totals().episodes()) {
-            throw new IOException(saved.get(0).reason() + "; the logs of the nodes are in " + run.path().resolve(nameOf(1)).resolve("nodes"));
+            throw new IOException(saved.get(0).reason() + "; the logs of the nodes are in "
+                    + run.path().resolve(nameOf(1)).resolve("nodes"));
         }
     }
 
@@ -196,10 +197,10 @@ public final class InconclusiveEpisodes {
     }
 
     private static String nameOf(int number) {
-return "inconclusive-" + number;
-}
+        return "inconclusive-" + number;
+    }
 
-private Saved save(Episode episode, String evidence) throws IOException {
+    private Saved save(Episode episode, String evidence) throws IOException {
         String name = nameOf(saved.size() + 1);
         String reason = episode.inconclusiveReason().orElseThrow();
         Path file = run.save(name, episode, reason, List.of(), Optional.empty());

@@ -1,9 +1,8 @@
 package io.schism.explore.internal.run;
-import io.schism.api.application.Application;
-import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.schism.api.application.Application;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -19,6 +18,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.EpisodePool;
@@ -73,7 +73,9 @@ final class LockStepRun {
         configuration.put("binary", target.program().orElse(null));
         configuration.put("set", target.settings());
         target.name().ifPresent(name -> configuration.put("target-name", name));
-        Plugins.pathOf(target.application().map(Application::classLoader).orElse(target.system().getClass().getClassLoader()))
+        Plugins.pathOf(target.application()
+                        .map(Application::classLoader)
+                        .orElse(target.system().getClass().getClassLoader()))
                 .ifPresent(path -> configuration.put(RunInfo.PLUGIN, path));
         configuration.put("models", List.of());
         Map<String, String> versions = pool.describe(settings);
@@ -95,10 +97,10 @@ final class LockStepRun {
     }
 
     Path path() {
-return directory.path();
-}
+        return directory.path();
+    }
 
-/** Stores the test that repeats a search. */
+    /** Stores the test that repeats a search. */
     void storeTest(Exploration.Options search) {
         directory.writeTest(info.test()
                 .with(TestKey.SYSTEM, info.system())

@@ -1,7 +1,7 @@
 package io.schism.explore.internal.run;
+
 import io.schism.api.application.Application;
 import io.schism.api.spi.application.ApplicationProvider;
-
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
 import io.schism.core.spi.verdict.Baseline;

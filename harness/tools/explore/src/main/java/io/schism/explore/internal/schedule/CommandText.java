@@ -1,9 +1,10 @@
 package io.schism.explore.internal.schedule;
-import java.util.regex.Matcher;
+
 import io.schism.api.application.ApplicationRequest;
-import java.util.regex.Pattern;
 import io.schism.api.application.Payload;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The text of an application's command or query in a step: its name, its choices, and its payload in quotes. */
 public final class CommandText {
@@ -30,7 +31,7 @@ public final class CommandText {
     static Optional<ApplicationRequest> parse(String argument) {
         Matcher text = PATTERN.matcher(argument);
         return text.matches()
-            ? Optional.of(new ApplicationRequest(text.group(1), text.group(2), Payload.parse(text.group(3))))
-            : Optional.empty();
+                ? Optional.of(new ApplicationRequest(text.group(1), text.group(2), Payload.parse(text.group(3))))
+                : Optional.empty();
     }
 }

@@ -1,7 +1,8 @@
 package io.schism.explore.internal.schedule;
+
+import io.schism.checkers.UsageException;
 import java.util.Locale;
 import java.util.stream.Stream;
-import io.schism.checkers.UsageException;
 
 /** What the clients of an episode send. */
 public enum EpisodeWorkload {
@@ -18,8 +19,11 @@ public enum EpisodeWorkload {
      * @throws UsageException if lock-step has none
      */
     public static EpisodeWorkload named(String id) {
-        return Stream.of(values()).filter(workload -> workload.id().equals(id)).findFirst()
-            .orElseThrow(() -> new UsageException("--workload " + id + " does not run in lock-step; use store or list-append, or schism test"));
+        return Stream.of(values())
+                .filter(workload -> workload.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new UsageException(
+                        "--workload " + id + " does not run in lock-step; use store or list-append, or schism test"));
     }
 
     /** Returns the name in schedules and on the command line, such as {@code list-append}. */

@@ -71,7 +71,10 @@ public record ScheduleFile(
         comments.stream().flatMap(String::lines).forEach(comment -> text.add("# " + comment));
         text.add("system " + system);
         text.add("cluster voters=" + shape.voters() + " learners=" + shape.learners() + " disks="
-                + (shape.disks() ? "on" : "off") + (shape.kind().workload() == EpisodeWorkload.LIST_APPEND ? "" : " workload=" + shape.kind().workload().id())
+                + (shape.disks() ? "on" : "off")
+                + (shape.kind().workload() == EpisodeWorkload.LIST_APPEND
+                        ? ""
+                        : " workload=" + shape.kind().workload().id())
                 + (shape.kind().sharedClock() ? " clock=shared" : ""));
         shape.settings().forEach((name, value) -> text.add("set " + name + "=" + value));
         old.forEach(violation -> text.add("old " + violation.step() + " " + violation.anomaly()));
@@ -173,7 +176,10 @@ public record ScheduleFile(
                             "on".equals(shape.group(3)),
                             Map.of(),
                             new EpisodeKind(
-                                    shape.group(4) == null ? EpisodeWorkload.LIST_APPEND : EpisodeWorkload.named(shape.group(4)), "shared".equals(shape.group(5)))));
+                                    shape.group(4) == null
+                                            ? EpisodeWorkload.LIST_APPEND
+                                            : EpisodeWorkload.named(shape.group(4)),
+                                    "shared".equals(shape.group(5)))));
                 }
                 case "old" -> old.add(occurrence(header(VIOLATION, line, true, "old STEP ANOMALY")));
                 case "shows" ->

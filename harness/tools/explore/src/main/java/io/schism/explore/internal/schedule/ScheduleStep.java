@@ -1,6 +1,6 @@
 package io.schism.explore.internal.schedule;
-import io.schism.api.application.ApplicationRequest;
 
+import io.schism.api.application.ApplicationRequest;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.nemesis.control.Node;
@@ -63,7 +63,11 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
             if (!kind.accepts(step.argument())) {
                 throw new UsageException(kind.id() + " has the form " + step.with(kind.example()));
             }
-            return step.request().map(RequestText::format).or(() -> step.applicationRequest().map(CommandText::format)).map(step::with).orElse(step);
+            return step.request()
+                    .map(RequestText::format)
+                    .or(() -> step.applicationRequest().map(CommandText::format))
+                    .map(step::with)
+                    .orElse(step);
         }
         Matcher delivery = DELIVERY.matcher(String.join(" ", words));
         if (!delivery.matches()) {

@@ -22,7 +22,7 @@ public enum StepKind {
     /** Advances A's clock by more than an election timeout at once. */
     PAUSE(1),
     /** Asks A to append a new number to the list, or sends it a command of an application; see {@link CommandText}. */
- WRITE(1, CommandText.OPTIONAL, CommandText.EXAMPLE),
+    WRITE(1, CommandText.OPTIONAL, CommandText.EXAMPLE),
     /** Like {@link #WRITE}, with an entry that fills a message. */
     WRITE_LARGE(1),
     /** Asks A for a linearizable read. */

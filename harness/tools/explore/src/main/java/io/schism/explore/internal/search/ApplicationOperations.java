@@ -1,11 +1,12 @@
 package io.schism.explore.internal.search;
+
 import io.schism.explore.internal.engine.SteppedNode;
-import java.util.random.RandomGenerator;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 
 /**
  * Takes the replicas of an application along the different ways of reaching a log index: as a leader or a follower, through a

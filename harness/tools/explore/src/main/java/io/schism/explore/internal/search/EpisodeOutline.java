@@ -1,35 +1,35 @@
 package io.schism.explore.internal.search;
-import java.util.Objects;
-import java.util.Deque;
-import io.schism.explore.internal.engine.ApplicationClients;
-import java.util.ArrayDeque;
-import io.schism.explore.internal.engine.Episode;
-import io.schism.explore.internal.schedule.CommandText;
+
+import io.schism.api.application.ApplicationRequest;
 import io.schism.api.application.Payload;
 import io.schism.api.spi.application.ApplicationCall;
-import java.util.Optional;
-import io.schism.api.application.ApplicationRequest;
-import java.util.ArrayList;
-import java.util.List;
-import io.schism.explore.internal.schedule.StepKind;
-import io.schism.explore.internal.schedule.ClusterShape;
-import java.util.TreeMap;
 import io.schism.api.spi.application.ApplicationReply;
 import io.schism.api.spi.application.ReplicaEvent;
-import java.util.Comparator;
-import java.io.IOException;
-import io.schism.explore.internal.engine.Stepper;
-import io.schism.statemachine.Route;
-import io.schism.explore.internal.schedule.ScheduleStep;
-import java.util.Collections;
 import io.schism.checkers.history.History;
-import io.schism.explore.internal.engine.HeldMessages;
-import java.util.NavigableMap;
 import io.schism.checkers.history.Operation;
-import java.util.stream.Collectors;
-
+import io.schism.explore.internal.engine.ApplicationClients;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.HeldMessages;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.CommandText;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.nemesis.control.Node;
+import io.schism.statemachine.Route;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * An application's episode without its order of messages: the committed commands, and the way in which the failing replica got
@@ -56,7 +56,8 @@ record EpisodeOutline(List<List<ScheduleStep>> stages) implements Stepper.Script
         }
         outlines.add(course.withLateSnapshot());
         hit.steps().stream()
-                .filter(step -> step.kind() == StepKind.PARK && hit.failure().nodes().contains(step.nodes().get(0).name()))
+                .filter(step -> step.kind() == StepKind.PARK
+                        && hit.failure().nodes().contains(step.nodes().get(0).name()))
                 .reduce((earlier, later) -> later)
                 .ifPresent(park -> outlines.add(course.withParkedThread(park)));
         return outlines;
@@ -66,7 +67,8 @@ record EpisodeOutline(List<List<ScheduleStep>> stages) implements Stepper.Script
     public void play(Stepper cluster) throws IOException {
         HeldMessages messages = cluster.messages();
         ApplicationClients application = cluster.application().orElseThrow();
-        Deque<ScheduleStep> steps = new ArrayDeque<>(stages.stream().flatMap(List::stream).toList());
+        Deque<ScheduleStep> steps =
+                new ArrayDeque<>(stages.stream().flatMap(List::stream).toList());
         while (!steps.isEmpty()) {
             // The leader's snapshot follows its command at once, without an entry of the library in between.
             int commands = application.commandsAt(LEADER);
@@ -97,15 +99,21 @@ record EpisodeOutline(List<List<ScheduleStep>> stages) implements Stepper.Script
         Course(Hit hit) {
             History history = hit.episode().history();
             for (Operation operation : history.operations()) {
-                boolean ofReplica = hit.failure().nodes().contains(operation.source()) && Episode.stepAt(operation.time()) <= hit.step();
+                boolean ofReplica = hit.failure().nodes().contains(operation.source())
+                        && Episode.stepAt(operation.time()) <= hit.step();
                 if (operation.type() == Operation.Type.INVOKE) {
-                    ApplicationCall.of(operation).filter(call -> call.route() == Route.WRITE).ifPresent(call -> sent.add(call.request()));
-                } else if (operation.type() == Operation.Type.OK && operation.f().equals(ReplicaEvent.OBSERVE)) {
+                    ApplicationCall.of(operation)
+                            .filter(call -> call.route() == Route.WRITE)
+                            .ifPresent(call -> sent.add(call.request()));
+                } else if (operation.type() == Operation.Type.OK
+                        && operation.f().equals(ReplicaEvent.OBSERVE)) {
                     ReplicaEvent.fromJson(operation.value()).forEach(event -> observe(event, ofReplica));
                 } else if (operation.type() == Operation.Type.OK) {
-                    ApplicationCall call = ApplicationCall.of(history.get(history.pairOf((int) operation.index()))).orElseThrow();
+                    ApplicationCall call = ApplicationCall.of(history.get(history.pairOf((int) operation.index())))
+                            .orElseThrow();
                     if (call.route() == Route.WRITE) {
-                        commands.put(ApplicationReply.fromJson(operation.value()).to(), call.request());
+                        commands.put(
+                                ApplicationReply.fromJson(operation.value()).to(), call.request());
                     } else if (ofReplica) {
                         lastQuery = Optional.of(call.request());
                     }
@@ -115,7 +123,11 @@ record EpisodeOutline(List<List<ScheduleStep>> stages) implements Stepper.Script
 
         private void observe(ReplicaEvent event, boolean ofReplica) {
             if (event instanceof ReplicaEvent.EntryDelivered delivered) {
-                delivered.entry().data().flatMap(this::commandIn).ifPresent(command -> commands.putIfAbsent(event.index(), command));
+                delivered
+                        .entry()
+                        .data()
+                        .flatMap(this::commandIn)
+                        .ifPresent(command -> commands.putIfAbsent(event.index(), command));
                 applied = ofReplica ? event.index() : applied;
             } else if (event instanceof ReplicaEvent.Restored restore && ofReplica) {
                 before = applied;
@@ -128,7 +140,8 @@ record EpisodeOutline(List<List<ScheduleStep>> stages) implements Stepper.Script
         /** Guesses the command behind an entry, for those that were never acknowledged. */
         private Optional<ApplicationRequest> commandIn(Payload entry) {
             String text = entry.toString();
-            return sent.stream().filter(command -> text.contains(command.payload().toString()))
+            return sent.stream()
+                    .filter(command -> text.contains(command.payload().toString()))
                     .max(Comparator.comparingInt(command -> command.payload().bytes().length));
         }
 
@@ -136,13 +149,15 @@ record EpisodeOutline(List<List<ScheduleStep>> stages) implements Stepper.Script
             List<List<ScheduleStep>> stages = installed ? install() : restart(replica);
             stages.addAll(writes(Math.max(before, restored), applied));
             stages.add(List.of(HEARTBEAT));
-            lastQuery.ifPresent(query -> stages.add(List.of(ScheduleStep.of(StepKind.READ_LOCAL, replica).with(CommandText.format(query)))));
+            lastQuery.ifPresent(query -> stages.add(
+                    List.of(ScheduleStep.of(StepKind.READ_LOCAL, replica).with(CommandText.format(query)))));
             return new EpisodeOutline(stages);
         }
 
         /** A snapshot may have been taken later than its index says. */
         EpisodeOutline withLateSnapshot() {
-            List<List<ScheduleStep>> stages = writes(0, Objects.requireNonNullElse(commands.higherKey(restored), restored));
+            List<List<ScheduleStep>> stages =
+                    writes(0, Objects.requireNonNullElse(commands.higherKey(restored), restored));
             stages.add(List.of(ScheduleStep.of(StepKind.COMPACT, LEADER), ScheduleStep.of(StepKind.CRASH, LEADER)));
             return new EpisodeOutline(stages);
         }
@@ -150,7 +165,8 @@ record EpisodeOutline(List<List<ScheduleStep>> stages) implements Stepper.Script
         EpisodeOutline withParkedThread(ScheduleStep park) {
             List<List<ScheduleStep>> stages = writes(0, applied);
             stages.add(0, List.of(park.renaming(node -> FOLLOWER)));
-            lastQuery.ifPresent(query -> stages.add(List.of(HEARTBEAT, ScheduleStep.of(StepKind.READ, FOLLOWER).with(CommandText.format(query)))));
+            lastQuery.ifPresent(query -> stages.add(
+                    List.of(HEARTBEAT, ScheduleStep.of(StepKind.READ, FOLLOWER).with(CommandText.format(query)))));
             return new EpisodeOutline(stages);
         }
 
@@ -160,18 +176,27 @@ record EpisodeOutline(List<List<ScheduleStep>> stages) implements Stepper.Script
                 List<ScheduleStep> snapshot = List.of(HEARTBEAT, ScheduleStep.of(StepKind.COMPACT, replica));
                 stages.add(snapshot);
                 stages.addAll(writes(restored, before));
-                stages.add(List.of(HEARTBEAT, ScheduleStep.of(StepKind.CRASH, replica), ScheduleStep.of(StepKind.SETTLE)));
+                stages.add(
+                        List.of(HEARTBEAT, ScheduleStep.of(StepKind.CRASH, replica), ScheduleStep.of(StepKind.SETTLE)));
             }
             return stages;
         }
 
         private List<List<ScheduleStep>> install() {
             List<List<ScheduleStep>> stages = writes(0, before);
-            stages.add(List.of(HEARTBEAT, ScheduleStep.of(StepKind.CUT, LEADER, FOLLOWER), ScheduleStep.of(StepKind.CUT, DEPUTY, FOLLOWER)));
+            stages.add(List.of(
+                    HEARTBEAT,
+                    ScheduleStep.of(StepKind.CUT, LEADER, FOLLOWER),
+                    ScheduleStep.of(StepKind.CUT, DEPUTY, FOLLOWER)));
             stages.addAll(writes(before, restored));
-            // A library may retain its open segment, or the log since its previous snapshot. New terms move both without a command.
-            stages.add(List.of(ScheduleStep.of(StepKind.COMPACT, LEADER), ScheduleStep.of(StepKind.TRANSFER, LEADER, DEPUTY), ScheduleStep.of(StepKind.TRANSFER, DEPUTY, LEADER)));
-            List<ScheduleStep> catchUp = new ArrayList<>(List.of(ScheduleStep.of(StepKind.COMPACT, LEADER), ScheduleStep.of(StepKind.HEAL_LINK, LEADER, FOLLOWER)));
+            // A library may retain its open segment, or the log since its previous snapshot. New terms move both
+            // without a command.
+            stages.add(List.of(
+                    ScheduleStep.of(StepKind.COMPACT, LEADER),
+                    ScheduleStep.of(StepKind.TRANSFER, LEADER, DEPUTY),
+                    ScheduleStep.of(StepKind.TRANSFER, DEPUTY, LEADER)));
+            List<ScheduleStep> catchUp = new ArrayList<>(List.of(
+                    ScheduleStep.of(StepKind.COMPACT, LEADER), ScheduleStep.of(StepKind.HEAL_LINK, LEADER, FOLLOWER)));
             catchUp.addAll(Collections.nCopies(CATCH_UP_HEARTBEATS, HEARTBEAT));
             stages.add(catchUp);
             return stages;
@@ -179,7 +204,8 @@ record EpisodeOutline(List<List<ScheduleStep>> stages) implements Stepper.Script
 
         private List<List<ScheduleStep>> writes(long after, long through) {
             return commands.subMap(after, false, Math.max(after, through), true).values().stream()
-                    .map(command -> List.of(ScheduleStep.of(StepKind.WRITE, LEADER).with(CommandText.format(command))))
+                    .map(command ->
+                            List.of(ScheduleStep.of(StepKind.WRITE, LEADER).with(CommandText.format(command))))
                     .collect(Collectors.toCollection(ArrayList::new));
         }
     }

@@ -1,7 +1,6 @@
 package io.schism.explore.internal.search;
-import io.schism.api.application.Application;
-import io.schism.explore.internal.engine.SteppedApplication;
 
+import io.schism.api.application.Application;
 import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
@@ -12,6 +11,7 @@ import io.schism.checkers.UsageException;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.explore.internal.engine.ClassLoading;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.SteppedApplication;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.Workspace;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -269,9 +269,9 @@ public final class EpisodePool implements AutoCloseable {
                 throw new IOException(Heap.exhaustion(e).orElse(e.getMessage()), e);
             } else if (e.getCause() instanceof IOException failure) {
                 throw failure;
-} else if (e.getCause() instanceof UsageException mistake) {
-throw mistake;
-}
+            } else if (e.getCause() instanceof UsageException mistake) {
+                throw mistake;
+            }
             throw new CompletionException(e.getCause());
         }
     }

@@ -71,7 +71,7 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
     static void play(Stepper cluster, RandomGenerator random, int length, Set<ExtraSteps> extras, SearchFocus focus)
             throws IOException {
         cluster.application().ifPresent(application -> application.seed(random.nextLong()));
-Policy policy = draw(cluster, random, extras);
+        Policy policy = draw(cluster, random, extras);
         policy.weights.include(focus.steps());
         Optional<StoreTraffic> traffic =
                 cluster.store().map(store -> new StoreTraffic(policy, cluster, store, focus.requests()));
@@ -273,7 +273,9 @@ Policy policy = draw(cluster, random, extras);
     }
 
     private int commandsAt(Node node) {
-        return cluster.application().map(application -> application.commandsAt(node)).orElse(0);
+        return cluster.application()
+                .map(application -> application.commandsAt(node))
+                .orElse(0);
     }
 
     /** Reads or snapshots a state machine right after a command, before a later entry can complete or repair its effect. */

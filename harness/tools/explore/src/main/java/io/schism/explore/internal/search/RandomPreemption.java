@@ -29,11 +29,11 @@ final class RandomPreemption {
     private static final int FREQUENT = 2;
 
     /** A state machine has far fewer sites than a library. */
-private static final int APPLICATION_FACTOR = 5;
+    private static final int APPLICATION_FACTOR = 5;
 
     private static final int QUERIES = 5;
 
-private static final List<StepKind> PROMPTS =
+    private static final List<StepKind> PROMPTS =
             List.of(StepKind.TIMEOUT, StepKind.TIMEOUT, StepKind.WRITE, StepKind.READ, StepKind.TICK);
 
     private final Policy policy;
@@ -53,7 +53,7 @@ private static final List<StepKind> PROMPTS =
         this.cluster = cluster;
         double rate = extras.contains(ExtraSteps.PREEMPTION) ? policy.oneOf(0, 0.02, 0.06) : 0;
         if (rate > 0) {
-double scaled = cluster.application().isPresent() ? APPLICATION_FACTOR * rate : rate;
+            double scaled = cluster.application().isPresent() ? APPLICATION_FACTOR * rate : rate;
             long seed = policy.random.nextLong();
             cluster.parkWhere(node -> chooser(node.state().role(), seed, scaled));
         }

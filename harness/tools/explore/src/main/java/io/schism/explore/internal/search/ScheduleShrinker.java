@@ -1,12 +1,12 @@
 package io.schism.explore.internal.search;
-import io.schism.explore.internal.engine.ApplicationClients;
-import io.schism.explore.internal.schedule.ScheduleFile;
-import io.schism.explore.internal.schedule.EpisodeWorkload;
 
+import io.schism.explore.internal.engine.ApplicationClients;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 import io.schism.explore.internal.schedule.RequestText;
+import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.RandomSearch.Hit;
@@ -67,9 +67,9 @@ public final class ScheduleShrinker {
     }
 
     private Hit shrink() throws IOException {
-if (current.shape().kind().application()) {
-shrinkOutline();
-}
+        if (current.shape().kind().application()) {
+            shrinkOutline();
+        }
         for (ShrinkTrial before = null; !current.equals(before) && proceed.getAsBoolean(); ) {
             before = current;
             var unused = indexOfFailing(withoutPrefix());
@@ -179,7 +179,8 @@ shrinkOutline();
         List<Predicate<Item>> classes = new ArrayList<>();
         if (current.shape().kind().application()) {
             List<ScheduleFile.Line> lines = best.episode().lines();
-            var unused = indexOfFailing(List.of(current.without(item -> ApplicationClients.wasRefused(lines.get(item.number() - 1)))));
+            var unused = indexOfFailing(
+                    List.of(current.without(item -> ApplicationClients.wasRefused(lines.get(item.number() - 1)))));
         }
         classes.add(item -> item.step().kind().isRequest());
         for (StepKind kind : StepKind.values()) {

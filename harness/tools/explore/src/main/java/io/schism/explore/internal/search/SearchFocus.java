@@ -1,10 +1,10 @@
 package io.schism.explore.internal.search;
-import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import io.schism.api.system.LockStep;
 import io.schism.checkers.UsageException;
 import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.schedule.EpisodeKind;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.workloads.client.RevisionedStore.LeaseStore;
 import io.schism.workloads.spi.RequestSource.Family;
@@ -25,7 +25,7 @@ public record SearchFocus(Optional<EpisodeWorkload> workload, Set<Family> reques
     public static final SearchFocus NONE = of(Optional.empty());
 
     public SearchFocus {
- requests = Set.copyOf(requests);
+        requests = Set.copyOf(requests);
         steps = Set.copyOf(steps);
     }
 
@@ -44,7 +44,8 @@ public record SearchFocus(Optional<EpisodeWorkload> workload, Set<Family> reques
         boolean store = servers.storeSupport().isPresent()
                 && workload.map(EpisodeWorkload.STORE::equals).orElseGet(() -> random.nextInt(3) == 0);
         boolean leases = store && servers.storeSupport().orElseThrow().has(LeaseStore.class);
-        return new EpisodeKind(store ? EpisodeWorkload.STORE : StoreLimits.usualKind(servers).workload(),
+        return new EpisodeKind(
+                store ? EpisodeWorkload.STORE : StoreLimits.usualKind(servers).workload(),
                 servers.needsSharedClock() || (leases && (requests.contains(Family.LEASE) || random.nextInt(4) > 0)));
     }
 }

@@ -1,12 +1,11 @@
 package io.schism.explore.internal.search;
-import io.schism.api.spi.application.ApplicationChecker;
-import io.schism.api.spi.application.ReplicaEvent;
-import io.schism.checkers.history.Operation;
-import io.schism.explore.internal.schedule.EpisodeWorkload;
 
+import io.schism.api.spi.application.ReplicaEvent;
 import io.schism.checkers.Guarantee;
+import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 import io.schism.explore.internal.schedule.StepKind;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -22,8 +21,8 @@ public final class SearchTotals {
 
     private final Map<String, Long> workloadCases = new TreeMap<>();
     private final Map<String, Long> successes = new TreeMap<>();
-private long installs;
-private long episodes;
+    private long installs;
+    private long episodes;
     private long elections;
     private long shutdowns;
     private long unsettled;
@@ -38,7 +37,7 @@ private long episodes;
         episodes++;
         sharedClockEpisodes += episode.shape().kind().sharedClock() ? 1 : 0;
         storeEpisodes += episode.shape().kind().store() ? 1 : 0;
-if (episode.shape().kind().workload() != EpisodeWorkload.LIST_APPEND) {
+        if (episode.shape().kind().workload() != EpisodeWorkload.LIST_APPEND) {
             episode.result().parts().stream()
                     .filter(part -> !part.checker().equals(ProtocolReport.NAME))
                     .flatMap(part -> part.allGuarantees().stream())
@@ -63,12 +62,14 @@ if (episode.shape().kind().workload() != EpisodeWorkload.LIST_APPEND) {
     }
 
     private void addApplication(Episode episode) {
-episode.successes().forEach((name, count) -> successes.merge(name, count, Long::sum));
+        episode.successes().forEach((name, count) -> successes.merge(name, count, Long::sum));
         for (Operation operation : episode.history().operations()) {
             if (operation.f().equals(ReplicaEvent.OBSERVE) && operation.type() == Operation.Type.OK) {
                 // An observation is no request of a client.
                 operations--;
-                installs += ReplicaEvent.fromJson(operation.value()).stream().filter(event -> event instanceof ReplicaEvent.Restored restored && restored.installed()).count();
+                installs += ReplicaEvent.fromJson(operation.value()).stream()
+                        .filter(event -> event instanceof ReplicaEvent.Restored restored && restored.installed())
+                        .count();
             }
         }
     }

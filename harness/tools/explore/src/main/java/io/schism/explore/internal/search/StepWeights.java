@@ -1,6 +1,6 @@
 package io.schism.explore.internal.search;
-import io.schism.explore.internal.schedule.EpisodeKind;
 
+import io.schism.explore.internal.schedule.EpisodeKind;
 import io.schism.explore.internal.schedule.StepKind;
 import java.util.EnumMap;
 import java.util.List;
@@ -52,11 +52,12 @@ final class StepWeights {
             Map.of(StepKind.WRITE_LARGE, 2.0));
 
     private static final List<Map<StepKind, Double>> APPLICATION_FEATURES = List.of(
- Map.of(StepKind.READ, 4.0, StepKind.READ_LOCAL, 2.0),
- Map.of(StepKind.TRANSFER, 1.0, StepKind.TIMEOUT, 1.0, StepKind.STEP_DOWN, 0.3),
- Map.of(StepKind.COMPACT, 1.0, StepKind.CRASH, 0.4, StepKind.RESTART, 0.3, StepKind.POWER, 0.4),
- Map.of(StepKind.COMPACT, 2.0, StepKind.TICK, 1.0, StepKind.HOLD_SYNC, 0.3));
-    private static final Map<StepKind, Double> APPLICATION_BASE = Map.of(StepKind.WRITE, 4.0, StepKind.READ, 1.0, StepKind.READ_LOCAL, 0.5, StepKind.TIMEOUT, 0.3);
+            Map.of(StepKind.READ, 4.0, StepKind.READ_LOCAL, 2.0),
+            Map.of(StepKind.TRANSFER, 1.0, StepKind.TIMEOUT, 1.0, StepKind.STEP_DOWN, 0.3),
+            Map.of(StepKind.COMPACT, 1.0, StepKind.CRASH, 0.4, StepKind.RESTART, 0.3, StepKind.POWER, 0.4),
+            Map.of(StepKind.COMPACT, 2.0, StepKind.TICK, 1.0, StepKind.HOLD_SYNC, 0.3));
+    private static final Map<StepKind, Double> APPLICATION_BASE =
+            Map.of(StepKind.WRITE, 4.0, StepKind.READ, 1.0, StepKind.READ_LOCAL, 0.5, StepKind.TIMEOUT, 0.3);
 
     private static final double[] TIMEOUTS = {0.3, 2, 4, 4, 8, 8};
     private static final double[] WRITES = {0.2, 1, 2};
@@ -73,10 +74,11 @@ final class StepWeights {
         weights.put(StepKind.TIMEOUT, TIMEOUTS[random.nextInt(TIMEOUTS.length)]);
         weights.put(StepKind.WRITE, WRITES[random.nextInt(WRITES.length)]);
         if (episode.application()) {
- weights.putAll(APPLICATION_BASE);
-}
-List<Map<StepKind, Double>> features = episode.application() ? APPLICATION_FEATURES : FEATURES;
-int focus = random.nextInt(features.size()); for (int i = 0; i < features.size(); i++) {
+            weights.putAll(APPLICATION_BASE);
+        }
+        List<Map<StepKind, Double>> features = episode.application() ? APPLICATION_FEATURES : FEATURES;
+        int focus = random.nextInt(features.size());
+        for (int i = 0; i < features.size(); i++) {
             double factor = i == focus ? 1 : SIDE_FEATURES[random.nextInt(SIDE_FEATURES.length)];
             features.get(i).forEach((kind, weight) -> weights.merge(kind, factor * weight, Double::sum));
         }

@@ -1,5 +1,4 @@
 package io.schism.explore.internal.search;
-import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
@@ -11,7 +10,7 @@ import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.StoreClients;
 import io.schism.explore.internal.engine.StoreHistory;
-import io.schism.explore.internal.schedule.EpisodeKind;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 import io.schism.explore.internal.schedule.RequestText;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;

@@ -48,7 +48,8 @@ class SteppedClientsTest {
     @Test
     void leavesAWriteIndeterminateAfterAnErrorOrACrash() {
         clients.complete(
-                clients.invoke(N1, clients.nextAppend(false), Optional.empty()), new Response(Optional.of("timed out"), List.of()));
+                clients.invoke(N1, clients.nextAppend(false), Optional.empty()),
+                new Response(Optional.of("timed out"), List.of()));
         var unused = clients.invoke(N1, clients.nextAppend(false), Optional.empty());
         clients.abandon(N1);
         succeed(N2, new Request.Read(false), 1L, 2L);
@@ -60,7 +61,8 @@ class SteppedClientsTest {
     }
 
     private void succeed(Node node, Request request, Long... elements) {
-        clients.complete(clients.invoke(node, request, Optional.empty()), new Response(Optional.empty(), List.of(elements)));
+        clients.complete(
+                clients.invoke(node, request, Optional.empty()), new Response(Optional.empty(), List.of(elements)));
     }
 
     private Verdict historyVerdict() {

@@ -1,5 +1,4 @@
 package io.schism.explore.internal.engine;
-import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +11,7 @@ import io.schism.checkers.Verdict;
 import io.schism.explore.ToyStore;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.EpisodeKind;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
@@ -130,7 +130,10 @@ class StoreEpisodeTest {
     void rejectsAStepThatItCannotPlay(boolean store, String step, String hint) {
         LockStep.Servers servers = new LeasedStore().lockStep(SystemOptions.local(Map.of(), Optional.empty()));
 
-        assertThatThrownBy(() -> StoreLimits.require(servers, new EpisodeKind(store ? EpisodeWorkload.STORE : EpisodeWorkload.LIST_APPEND, false), steps(step)))
+        assertThatThrownBy(() -> StoreLimits.require(
+                        servers,
+                        new EpisodeKind(store ? EpisodeWorkload.STORE : EpisodeWorkload.LIST_APPEND, false),
+                        steps(step)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(hint);
     }
@@ -148,7 +151,8 @@ class StoreEpisodeTest {
     private static Episode play(EpisodePool pool, String flaw, String steps) throws IOException {
         pool.open(Optional.empty());
         return pool.run(
-                        new ClusterShape(1, 0, false, Map.of("flaw", flaw), new EpisodeKind(EpisodeWorkload.STORE, true)),
+                        new ClusterShape(
+                                1, 0, false, Map.of("flaw", flaw), new EpisodeKind(EpisodeWorkload.STORE, true)),
                         Stepper.Script.of(steps(steps)),
                         () -> true)
                 .orElseThrow();

@@ -1,8 +1,7 @@
 package io.schism.explore.internal.process;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.explore.Programs;
 import java.io.IOException;

@@ -1,5 +1,4 @@
 package io.schism.explore.internal.search;
-import io.schism.explore.internal.schedule.EpisodeWorkload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +6,7 @@ import io.schism.explore.ToyStore;
 import io.schism.explore.internal.engine.LeasedStore;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.EpisodeKind;
+import io.schism.explore.internal.schedule.EpisodeWorkload;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import java.io.IOException;

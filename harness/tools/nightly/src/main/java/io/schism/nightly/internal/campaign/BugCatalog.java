@@ -1,30 +1,27 @@
 package io.schism.nightly.internal.campaign;
-import io.schism.results.Failure;
-import java.io.IOException;
-import io.schism.api.system.DatabaseProvider;
-import java.util.stream.Collectors;
-import io.schism.core.spi.verdict.CheckedRun;
-import io.schism.checkers.Evidence;
-import java.util.Set;
-import io.schism.checkers.Budget;
-import io.schism.checkers.CheckResult;
-import io.schism.core.spi.verdict.BugLookup;
-import io.schism.results.spi.store.RunDirectory;
-import io.schism.core.spi.verdict.StoredRun;
 
 import io.schism.api.bugs.KnownBugs;
+import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Settings;
-import io.schism.checkers.Anomaly;
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.BugLookup;
+import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.core.spi.verdict.StoredRun;
+import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
-import java.util.HashMap;
+import io.schism.results.spi.store.RunDirectory;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The known bugs of all systems. Immutable. */
 public final class BugCatalog {
@@ -33,7 +30,9 @@ public final class BugCatalog {
 
     private BugCatalog(Plugins plugins) {
         this.plugins = plugins;
-        this.all = plugins.systems().stream().filter(system -> KnownBugs.of(system).sharedList().isEmpty()).flatMap(system -> KnownBugs.listedBy(system).stream())
+        this.all = plugins.systems().stream()
+                .filter(system -> KnownBugs.of(system).sharedList().isEmpty())
+                .flatMap(system -> KnownBugs.listedBy(system).stream())
                 .toList();
     }
 
@@ -64,7 +63,7 @@ public final class BugCatalog {
         return all.stream().filter(bug -> !bug.matches().isEmpty()).toList();
     }
 
-/** Returns the ids of those bugs of one system that explain a failure of a stored run {@linkplain BugLookup#onlyInRelease only in a release}. */
+    /** Returns the ids of those bugs of one system that explain a failure of a stored run {@linkplain BugLookup#onlyInRelease only in a release}. */
     Set<String> onlyInRelease(List<KnownBug> bugs, Failure failure, RunDirectory run) {
         Optional<CheckResult> result = run.readVerdict();
         Optional<Evidence> evidence = result.flatMap(failure::evidenceIn);
@@ -74,9 +73,11 @@ public final class BugCatalog {
         }
         DatabaseProvider system = plugins.system(bugs.get(0).system());
         try {
-            CheckedRun stored = new StoredRun(run, info.get(), Optional.of(system)).with(result.orElseThrow(), List.of(), Budget.ofDefaults());
+            CheckedRun stored = new StoredRun(run, info.get(), Optional.of(system))
+                    .with(result.orElseThrow(), List.of(), Budget.ofDefaults());
             return BugLookup.onlyInRelease(bugs, system, stored.record(), stored.archive(), evidence.get()).stream()
-                    .map(KnownBug::id).collect(Collectors.toSet());
+                    .map(KnownBug::id)
+                    .collect(Collectors.toSet());
         } catch (IOException e) {
             // Without its history, no bug vouches for the failure, so only trials on the reference can make it old.
             return Set.of();

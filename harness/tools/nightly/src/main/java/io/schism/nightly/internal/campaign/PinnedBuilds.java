@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
-import io.schism.api.spi.application.ApplicationProvider;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.process.SearchPath;
 import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.Binaries;
@@ -113,7 +113,8 @@ record PinnedBuilds(
         if (system instanceof ApplicationProvider) {
             // Another build of the library would run the same application, whose failures would then all be old.
             if (named.isPresent() && !declined) {
-                throw new UsageException("--against compares builds of a library, but " + system.name() + " is an application; remove it");
+                throw new UsageException("--against compares builds of a library, but " + system.name()
+                        + " is an application; remove it");
             }
             return new PinnedBuilds(tested, Build.UNKNOWN, "", false, false, "");
         }

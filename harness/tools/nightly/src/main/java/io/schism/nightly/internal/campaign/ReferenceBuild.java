@@ -1,14 +1,11 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.checkers.Evidence;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.Harm;
-import io.schism.results.RunInfo;
-import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
@@ -18,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** What a campaign knows about the failures of the reference build of one target. Not thread-safe. */
 final class ReferenceBuild {

@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.api.spi.shrink.DeltaDebugging;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.api.spi.shrink.DeltaDebugging;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Options;
 import io.schism.core.spi.run.Replayer.Trial;

@@ -344,7 +344,7 @@ final class Triage {
     private Optional<ReferenceTrials> startTrials(CampaignRun run, Gate gate) {
         List<Decision> undecided = gate.decide(run).stream()
                 .filter(decision -> decision.status() == Status.UNDECIDED)
-.filter(decision -> decision.failure().comparison() instanceof ReferenceEvidence.Sampled)
+                .filter(decision -> decision.failure().comparison() instanceof ReferenceEvidence.Sampled)
                 .toList();
         if (undecided.isEmpty() || !time.allowsTrial()) {
             return Optional.empty();
