@@ -34,6 +34,6 @@ class BankTest {
 
     @Test
     void inRealTime() {
-        ClusterTest.of(BANK).faults("kill", "partition").verify();
+        ClusterTest.of(BANK).faults("kill", "partition").timeLimit(Duration.ofSeconds(20)).verify();
     }
 }

@@ -86,6 +86,12 @@ final class CommandWorkload implements SessionWorkload, StatefulWorkload {
         return 100;
     }
 
+    /** Allows for a restarted JVM, which loads the application's classes during its first requests. */
+    @Override
+    public Duration defaultCallTimeout() {
+        return Duration.ofSeconds(3);
+    }
+
     @Override
     public StatefulWorkload newRun() {
         return new CommandWorkload(application);
