@@ -1,4 +1,4 @@
-package io.schism.sofajraft;
+package io.schism.sofajraft.bank;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.schism.api.application.Application;
+import io.schism.sofajraft.SofaJraft;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.schism.sofajraft;
+package io.schism.sofajraft.bank;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -47,7 +47,7 @@ class SofaJraftIT {
 
     @Test
     void correctBankPassesInLockStep() {
-        inLockStep(correctBank()).explore();
+        inLockStep(correctBank()).timeLimit(Duration.ofSeconds(30)).explore();
     }
 
     @Test

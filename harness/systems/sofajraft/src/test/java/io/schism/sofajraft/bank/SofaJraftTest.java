@@ -1,4 +1,4 @@
-package io.schism.sofajraft;
+package io.schism.sofajraft.bank;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.rpc.impl.BoltRaftRpcFactory;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import io.schism.api.application.Application;
 import io.schism.checkers.UsageException;
+import io.schism.sofajraft.SofaJraft;
 import io.schism.sofajraft.binding.ClosureFactory;
 import java.io.IOException;
 import java.nio.file.Path;

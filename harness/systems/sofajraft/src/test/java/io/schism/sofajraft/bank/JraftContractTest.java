@@ -1,4 +1,4 @@
-package io.schism.sofajraft;
+package io.schism.sofajraft.bank;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
