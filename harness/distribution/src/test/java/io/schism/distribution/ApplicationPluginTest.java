@@ -1,4 +1,5 @@
 package io.schism.distribution;
+import io.schism.core.spi.options.RunConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,6 +43,7 @@ class ApplicationPluginTest {
         assertThat(plugins.userSystems()).containsExactly(plugins.defaultSystem());
         assertThat(loaderOf(((ApplicationProvider) plugins.defaultSystem()).application(), data))
                 .isSameAs(plugins.classLoader());
+        assertThat(RunConfiguration.builder().plugins(plugins).build().system()).isSameAs(plugins.defaultSystem());
         assertThat(plugins.system("ratis")).hasSameClassAs(Plugins.installed().system("ratis"));
     }
 

@@ -111,7 +111,6 @@ public final class RunOptions {
             return registry.systemForClientPrograms();
         }
         return test.find(TestKey.SYSTEM)
-                .or(() -> Plugins.installed().systemNames().stream().findFirst())
                 .map(registry::system)
                 .orElseGet(registry::defaultSystem);
     }
