@@ -16,7 +16,7 @@ class BankTest {
                 .named("bank")
                 .command("open", (any, bank) -> "open " + any.name())
                 .command("close", (any, bank) -> "close " + any.of(bank.accounts()))
-                .command("move", (any, bank) -> "move " + any.name() + " " + any.name() + " " + any.upTo(2))
+                .command("move", (any, bank) -> "move " + any.of(bank.accounts()) + " " + any.name() + " " + any.upTo(2))
                 .query("balance", (any, bank) -> any.name())
                 .rejectedIf((request, response) -> new String(response, UTF_8).startsWith("error"))
                 .invariant("the balances add up to zero", bank -> bank.total() == 0);
