@@ -64,7 +64,7 @@ class ArchitectureTest {
                 .doNotImplement("io.schism.api.system.EmbeddedNode")
                 .and()
                 // The standard error of a node is its log.
-                .doNotHaveFullyQualifiedName("io.schism.ratis.internal.node.NodeLog")
+                .doNotHaveFullyQualifiedName("io.schism.ratis.internal.node.NodeLogging")
                 .and()
                 // This check has no run directory in which to say what it left out.
                 .doNotHaveFullyQualifiedName("io.schism.api.application.StandaloneCheck")

@@ -97,8 +97,7 @@ class PackageLayoutTest {
                         "cli",
                         "junit",
                         "explore",
-                        "sofajraft",
-                        "docker");
+                        "ratis", "sofajraft", "docker");
     }
 
     @Test

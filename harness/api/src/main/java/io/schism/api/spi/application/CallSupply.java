@@ -22,7 +22,7 @@ final class CallSupply implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofMillis(20);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final LogFollower<?> follower;
+    private final TrailingReplica<?> follower;
     private final Map<Route, Queue<ApplicationCall>> ready = new EnumMap<>(Route.class);
     private final Thread thread = new Thread(this::run, "application-generator");
     private volatile long seed;
@@ -30,7 +30,7 @@ final class CallSupply implements AutoCloseable {
     private volatile @Nullable UsageException mistake;
 
     CallSupply(Application<?> application) {
-        follower = new LogFollower<>(application);
+        follower = new TrailingReplica<>(application);
         for (Route route : Route.values()) {
             ready.put(route, new ConcurrentLinkedQueue<>());
         }

@@ -134,7 +134,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
     @Override
     public void start(Context newContext) throws IOException {
         context = newContext;
-        NodeLog.installForLockStep();
+        NodeLogging.installForLockStep();
         System.setProperty("org.apache.ratis.thirdparty.io.netty.transport.noNative", "true");
         forgetCrashedServers();
         List<String> arguments =

@@ -39,7 +39,7 @@ public final class RatisNode implements Closeable {
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Thread.currentThread().setUncaughtExceptionHandler(RatisNode::exit);
-        NodeLog.install();
+        NodeLogging.install();
         NodeOptions options =
                 NodeOptions.read(arguments.length == 1 ? awaitArguments(Path.of(arguments[0])) : List.of(arguments));
         if (options.proxyPort().isPresent()) {

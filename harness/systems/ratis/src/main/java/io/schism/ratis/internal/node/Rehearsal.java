@@ -40,7 +40,7 @@ public final class Rehearsal {
 
     /** Rehearses in the directory of the only argument, and fails if a class or method is missing. Any other failure is left to a run. */
     public static void main(String[] arguments) {
-        NodeLog.install();
+        NodeLogging.install();
         Throwable failure = null;
         try {
             run(Path.of(arguments[0]), () -> false);

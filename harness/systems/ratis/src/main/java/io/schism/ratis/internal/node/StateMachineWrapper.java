@@ -244,7 +244,7 @@ final class StateMachineWrapper extends ForwardingStateMachine {
                             + " load the latest snapshot from the disk there");
         }
         restored(snapshot);
-        NodeLog.repeat(() -> "successfully install the entire snapshot-" + deliveredIndex);
+        NodeLogging.repeat(() -> "successfully install the entire snapshot-" + deliveredIndex);
     }
 
     @Override
@@ -392,7 +392,7 @@ final class StateMachineWrapper extends ForwardingStateMachine {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, @Nullable RaftPeerId leader) {
-        NodeLog.repeat(() -> member + ": change Leader from another to " + leader + " at term "
+        NodeLogging.repeat(() -> member + ": change Leader from another to " + leader + " at term "
                 + division().getInfo().getCurrentTerm());
         delegate.event().notifyLeaderChanged(member, leader);
     }

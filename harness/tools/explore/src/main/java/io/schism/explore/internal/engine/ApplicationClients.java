@@ -4,7 +4,7 @@ import io.schism.api.application.Application;
 import io.schism.api.spi.application.ApplicationCall;
 import io.schism.api.spi.application.ApplicationChecker;
 import io.schism.api.spi.application.ApplicationReply;
-import io.schism.api.spi.application.LogFollower;
+import io.schism.api.spi.application.TrailingReplica;
 import io.schism.api.spi.application.ReplicaEvent;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Response;
@@ -55,7 +55,7 @@ public final class ApplicationClients implements AutoCloseable {
 
     private final Application<?> application;
     private final EpisodeLog log;
-    private final LogFollower<?> follower;
+    private final TrailingReplica<?> follower;
     private final List<Operation> operations = new ArrayList<>();
     private final Map<Node, List<ReplicaEvent>> events = new TreeMap<>();
 
@@ -73,7 +73,7 @@ public final class ApplicationClients implements AutoCloseable {
     ApplicationClients(Application<?> application, EpisodeLog log) {
         this.application = application;
         this.log = log;
-        follower = new LogFollower<>(application);
+        follower = new TrailingReplica<>(application);
     }
 
     /** Sets the seed of the generators. */

@@ -3,7 +3,7 @@ package io.schism.explore.internal.engine;
 import io.schism.api.application.Application;
 import io.schism.api.application.ApplicationCodec;
 import io.schism.api.spi.application.ApplicationProvider;
-import io.schism.api.spi.application.LogFollower;
+import io.schism.api.spi.application.TrailingReplica;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.SystemOptions;
@@ -38,7 +38,7 @@ public final class SteppedApplication implements LockStep {
 
     /** Returns the packages of the state machine and of its superclasses outside the library. */
     private static List<String> packagesOf(Application<?> application) {
-        try (LogFollower<?> follower = new LogFollower<>(application)) {
+        try (TrailingReplica<?> follower = new TrailingReplica<>(application)) {
             return Stream.<Class<?>>iterate(
                             follower.stateMachineClass().orElse(Object.class),
                             type -> type != Object.class,

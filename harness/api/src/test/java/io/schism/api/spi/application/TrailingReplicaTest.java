@@ -12,7 +12,7 @@ import io.schism.statemachine.Route;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class LogFollowerTest {
+class TrailingReplicaTest {
     private static final Application<Adder> ADDER = AdderLibrary.application(directory -> new Adder());
 
     private static ReplicaEvent entry(long previous, long index, String number) {
@@ -22,7 +22,7 @@ class LogFollowerTest {
 
     @Test
     void generatesFromLongestPrefixWithoutGap() {
-        try (LogFollower<Adder> follower = new LogFollower<>(ADDER)) {
+        try (TrailingReplica<Adder> follower = new TrailingReplica<>(ADDER)) {
             follower.accept(entry(2, 4, "20"));
             assertThat(follower.generate(Route.WRITE, 1).orElseThrow().request().payload())
                     .hasToString("1");
@@ -37,7 +37,7 @@ class LogFollowerTest {
     void reportsGeneratorThatThrowsAsUsersMistake() {
         Application<Adder> broken = new Application<>(new AdderLibrary(), directory -> new Adder())
                 .command("divide", (any, adder) -> "" + 1 / adder.sum);
-        try (LogFollower<Adder> follower = new LogFollower<>(broken)) {
+        try (TrailingReplica<Adder> follower = new TrailingReplica<>(broken)) {
             assertThatThrownBy(() -> follower.generate(Route.WRITE, 1))
                     .isInstanceOf(UsageException.class)
                     .hasMessageContaining("the generator of divide threw");

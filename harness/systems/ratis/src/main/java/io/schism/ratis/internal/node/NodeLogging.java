@@ -21,7 +21,7 @@ import org.slf4j.helpers.NOP_FallbackServiceProvider;
  * Sends a node's SLF4J output to standard error, whichever binding and configuration its class path has. The harness reads
  * leader changes from that output, and an application's own configuration may discard it. Thread-safe.
  */
-final class NodeLog {
+final class NodeLogging {
     /** The value of {@code LoggerFactory.SUCCESSFUL_INITIALIZATION}. */
     private static final int INITIALIZED = 3;
 
@@ -31,7 +31,7 @@ final class NodeLog {
     private static volatile boolean lockStep;
     private static volatile boolean ownBinding;
 
-    private NodeLog() {}
+    private NodeLogging() {}
 
     /** Takes over the loggers that are created from now on. Call it before any class of Ratis is used. */
     static void install() {
@@ -59,7 +59,7 @@ final class NodeLog {
     /** Repeats a message of Ratis that the harness needs, if the application's own binding is still in use. */
     static void repeat(Supplier<String> message) {
         if (ownBinding) {
-            print("INFO", NodeLog.class.getName(), message.get(), null);
+            print("INFO", NodeLogging.class.getName(), message.get(), null);
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
  *
  * @param <S> the class of the state machine
  */
-public final class LogFollower<S> implements AutoCloseable {
+public final class TrailingReplica<S> implements AutoCloseable {
     private static final int ATTEMPTS = 20;
 
     private final Application<S> application;
@@ -23,7 +23,7 @@ public final class LogFollower<S> implements AutoCloseable {
     private boolean stopped;
 
     /** Creates a follower of an empty log. It creates the state machine on first use. */
-    public LogFollower(Application<S> application) {
+    public TrailingReplica(Application<S> application) {
         this.application = application;
         replica = new ReferenceReplica<>(application, ReferenceReplica.CALL_TIMEOUT);
     }
