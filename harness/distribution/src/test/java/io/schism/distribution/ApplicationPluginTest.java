@@ -1,11 +1,11 @@
 package io.schism.distribution;
-import io.schism.core.spi.options.RunConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.application.Application;
 import io.schism.api.application.StandaloneReplica;
 import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.Plugins;
 import java.io.File;
 import java.nio.file.Files;

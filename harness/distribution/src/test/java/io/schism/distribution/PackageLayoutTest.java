@@ -97,7 +97,9 @@ class PackageLayoutTest {
                         "cli",
                         "junit",
                         "explore",
-                        "ratis", "sofajraft", "docker");
+                        "ratis",
+                        "sofajraft",
+                        "docker");
     }
 
     @Test

@@ -49,7 +49,8 @@ final class ReplicaLoader extends ClassLoader {
             byte[] bytes = offsetClock(file.readAllBytes());
             return defineClass(name, bytes, 0, bytes.length);
         } catch (IOException | IllegalArgumentException e) {
-            throw new LinkageError("cannot rewrite " + name + ": " + e.getMessage() + "; is org.ow2.asm:asm too old?", e);
+            throw new LinkageError(
+                    "cannot rewrite " + name + ": " + e.getMessage() + "; is org.ow2.asm:asm too old?", e);
         }
     }
 

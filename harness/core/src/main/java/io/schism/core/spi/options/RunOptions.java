@@ -110,9 +110,7 @@ public final class RunOptions {
         if (test.has(TestKey.CLIENT)) {
             return registry.systemForClientPrograms();
         }
-        return test.find(TestKey.SYSTEM)
-                .map(registry::system)
-                .orElseGet(registry::defaultSystem);
+        return test.find(TestKey.SYSTEM).map(registry::system).orElseGet(registry::defaultSystem);
     }
 
     private SessionWorkload selectedWorkload(Plugins registry, DatabaseProvider type) {
