@@ -4,6 +4,7 @@ import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.EmbeddedLibrary;
 import io.schism.api.system.NodeIsolation;
 import io.schism.api.system.SettingSpace;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.Quorums;
 import java.time.Duration;
 import java.util.ArrayList;
