@@ -123,7 +123,7 @@ class ApplicationLockStepIT {
 
     /** Returns an explorer that searches a single episode. */
     private Explorer explorer(Application<?> application) {
-        return Explorer.of(application).seed(1).timeLimit(Duration.ZERO).runs(directory);
+        return Explorer.of(application).seed(7).timeLimit(Duration.ZERO).runs(directory);
     }
 
     private Path schedule(int voters, String steps) throws IOException {
