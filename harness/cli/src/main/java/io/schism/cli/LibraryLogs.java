@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * Limits what libraries log in the command line's own JVM to errors. It uses system properties, because a resource would
- * also apply to any node that has Schism on its class path.
+ * Limits what libraries log in the command line's own JVM to errors. It uses system properties, because a resource
+ * would also apply to any node that has Schism on its class path.
  */
 final class LibraryLogs {
     private static final List<String> SILENCED = List.of(

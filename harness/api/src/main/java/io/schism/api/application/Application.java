@@ -105,7 +105,9 @@ public final class Application<S> implements Serializable {
         T apply(String request, byte[] response) throws Exception;
     }
 
-    /** Creates an application without commands. Tests use a library's entry point, such as {@code Ratis.application}. */
+    /**
+     * Creates an application without commands. Tests use a library's entry point, such as {@code Ratis.application}.
+     */
     public Application(RaftLibrary<S> library, StateMachineFactory<S> factory) {
         this.library = Objects.requireNonNull(library, "library");
         this.factory = Objects.requireNonNull(factory, "factory");

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * One step of a test case without a cluster. Any sublist of a case is a case too: a request is generated again from its seed
- * and the state at that point, so shrinking never produces a request that its generator would not. Immutable.
+ * One step of a test case without a cluster. Any sublist of a case is a case too: a request is generated again from its
+ * seed and the state at that point, so shrinking never produces a request that its generator would not. Immutable.
  *
  * @param request the name of the command or query; empty for other kinds
  * @param choices what the generator drew when the step last ran
@@ -41,8 +41,8 @@ record CaseStep(Kind kind, String request, long seed, List<String> choices) {
     }
 
     /**
-     * Draws a case. Each one favors a random subset of the commands, so that those interact (Groce et al., "Swarm testing",
-     * ISSTA 2012), and ends with every kind of query.
+     * Draws a case. Each one favors a random subset of the commands, so that those interact (Groce et al., "Swarm
+     * testing", ISSTA 2012), and ends with every kind of query.
      */
     static List<CaseStep> drawCase(Application<?> application, RandomGenerator random) {
         List<String> commands = new ArrayList<>();

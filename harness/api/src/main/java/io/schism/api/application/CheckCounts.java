@@ -9,7 +9,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/** Counts what a check without a cluster has compared. Thread-safe, because a blocked check is read by another thread. */
+/**
+ * Counts what a check without a cluster has compared. Thread-safe, because a blocked check is read by another thread.
+ */
 final class CheckCounts {
     final AtomicLong cases = new AtomicLong();
     final AtomicLong responses = new AtomicLong();

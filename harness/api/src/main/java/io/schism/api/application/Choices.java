@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * The source of a generator's random values. Schism records them, shows them in counterexamples, and repeats them while it
- * shrinks, so a generator must use no other randomness. Valid during one call of a generator; not thread-safe.
+ * The source of a generator's random values. Schism records them, shows them in counterexamples, and repeats them while
+ * it shrinks, so a generator must use no other randomness. Valid during one call of a generator; not thread-safe.
  */
 public final class Choices {
     /** Few names, so that commands often concern the same object. */
@@ -67,7 +67,10 @@ public final class Choices {
         return between(0, max);
     }
 
-    /** Returns a number from {@code min} to {@code max}, inclusive, favoring the bounds. Skips the request if there is none. */
+    /**
+     * Returns a number from {@code min} to {@code max}, inclusive, favoring the bounds. Skips the request if there is
+     * none.
+     */
     public int between(int min, int max) {
         assume(min <= max);
         RandomGenerator draw = new SplittableRandom(random.nextLong());

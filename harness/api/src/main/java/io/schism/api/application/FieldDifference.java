@@ -6,7 +6,8 @@ import java.util.Optional;
  * A value that differs between two {@link StateFields}. Immutable.
  *
  * @param path where it is, such as {@code accounts[alice].balance}; empty for the root
- * @param field the field as {@link Application#ignore} takes it, such as {@code accounts.balance}; empty if there is none
+ * @param field the field as {@link Application#ignore} takes it, such as {@code accounts.balance}; empty if there is
+ *     none
  * @param expected the reference's value, abbreviated
  * @param actual the replica's value, abbreviated
  */

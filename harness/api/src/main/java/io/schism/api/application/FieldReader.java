@@ -65,8 +65,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an object graph into {@link StateFields} by reflection. The recursive comparisons of assertion libraries need both
- * objects in one JVM and at one time, which replicas are not. Not thread-safe.
+ * Reads an object graph into {@link StateFields} by reflection. The recursive comparisons of assertion libraries need
+ * both objects in one JVM and at one time, which replicas are not. Not thread-safe.
  */
 final class FieldReader {
     private static final StateFields NOT_COMPARED = leaf("not compared");
@@ -120,7 +120,8 @@ final class FieldReader {
      * How to read a class.
      *
      * @param fields the comparable fields, including inherited ones, under {@code Class.field}
-     * @param protobuf the method that returns the content of a protobuf message or byte string, whose fields hold caches
+     * @param protobuf the method that returns the content of a protobuf message or byte string, whose fields hold
+     *     caches
      */
     private record Layout(boolean infrastructure, Map<String, Field> fields, Optional<Method> protobuf) {
         static Layout of(Class<?> type) {
@@ -275,7 +276,10 @@ final class FieldReader {
         return object(value);
     }
 
-    /** Adds the fields that a subclass of a concrete JDK collection declares. Those of other collections are their layout. */
+    /**
+     * Adds the fields that a subclass of a concrete JDK collection declares. Those of other collections are their
+     * layout.
+     */
     private StateFields withOwnFields(Object value, StateFields content) throws ReflectiveOperationException {
         if (!(value instanceof Map || value instanceof Collection)
                 || value.getClass().getClassLoader() == null) {

@@ -182,8 +182,8 @@ final class FollowerRun implements AutoCloseable {
     }
 
     /**
-     * Starts again, and replays the log up to where the replica was. A persistent state machine may be ahead of the index that
-     * it reports, and skip what it already has, so only the outcome of the replay is compared.
+     * Starts again, and replays the log up to where the replica was. A persistent state machine may be ahead of the
+     * index that it reports, and skip what it already has, so only the outcome of the replay is compared.
      */
     private void recover() throws IOException {
         checker.after("a restart");
@@ -271,8 +271,8 @@ final class FollowerRun implements AutoCloseable {
     }
 
     /**
-     * Names the cause if a loaded snapshot is exactly the state of a later index. The state of an earlier index says less,
-     * because a snapshot that omits a field often equals one.
+     * Names the cause if a loaded snapshot is exactly the state of a later index. The state of an earlier index says
+     * less, because a snapshot that omits a field often equals one.
      */
     private void checkIndex(long reported, StateFields loaded) {
         log.indexOf(loaded, reported)

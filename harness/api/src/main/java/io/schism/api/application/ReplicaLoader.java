@@ -16,8 +16,9 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /**
- * Loads an application's classes anew, as another JVM would: with their own static fields, their own identity hash codes, and
- * a wall clock that is offset. The JDK, Schism's API, logging and RocksDB's native binding are shared. Thread-safe.
+ * Loads an application's classes anew, as another JVM would: with their own static fields, their own identity hash
+ * codes, and a wall clock that is offset. The JDK, Schism's API, logging and RocksDB's native binding are shared.
+ * Thread-safe.
  */
 final class ReplicaLoader extends ClassLoader {
     private static final Pattern SHARED = Pattern.compile("(io\\.schism\\.(api|checkers)|org\\.slf4j|ch\\.qos"

@@ -14,9 +14,10 @@ import java.util.SplittableRandom;
 /**
  * Checks an {@link Application} without a cluster, using only the JDK.
  *
- * <p>Each case generates a log on a leader, and applies it entry by entry to a fresh instance, the reference. The responses
- * and states of four replicas must equal those of the reference: the leader; a twin with other roles, batches and clock; a
- * follower that takes snapshots and restarts; and a used follower that installs snapshots. Failing cases are shrunk.
+ * <p>Each case generates a log on a leader, and applies it entry by entry to a fresh instance, the reference. The
+ * responses and states of four replicas must equal those of the reference: the leader; a twin with other roles, batches
+ * and clock; a follower that takes snapshots and restarts; and a used follower that installs snapshots. Failing cases
+ * are shrunk.
  *
  * <p>By default, it runs 500 cases or for 10 s, whichever ends first, with a random seed. Not thread-safe.
  */
@@ -70,8 +71,8 @@ public final class StandaloneCheck {
     }
 
     /**
-     * Sets how far the twin's wall clock is ahead. The default is about 400 days, since a log may be replayed at any time.
-     * With zero, the twin needs no class loader of its own, so the lambdas may capture any value.
+     * Sets how far the twin's wall clock is ahead. The default is about 400 days, since a log may be replayed at any
+     * time. With zero, the twin needs no class loader of its own, so the lambdas may capture any value.
      */
     public StandaloneCheck clockOffset(Duration offset) {
         clockOffset = offset;
@@ -79,8 +80,8 @@ public final class StandaloneCheck {
     }
 
     /**
-     * Gives every instance its own static fields, by loading its classes anew, which is much slower. Schism does so by itself
-     * if it notices that instances affect each other.
+     * Gives every instance its own static fields, by loading its classes anew, which is much slower. Schism does so by
+     * itself if it notices that instances affect each other.
      */
     public StandaloneCheck isolated() {
         isolated = true;

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One instance of a state machine without a server. It calls the state machine as its Raft library would, and checks the
- * library's contract. Not thread-safe, but successive calls may come from different threads.
+ * One instance of a state machine without a server. It calls the state machine as its Raft library would, and checks
+ * the library's contract. Not thread-safe, but successive calls may come from different threads.
  *
  * <p>Methods wait for asynchronous results without a timeout, until they are interrupted. They throw {@link
  * ContractViolation} for a broken rule, and {@link NeedsServerException} if the state machine uses a part of the server
@@ -30,7 +30,8 @@ public interface StandaloneReplica<S> {
     void enterTerm(long term, String leader) throws Exception;
 
     /**
-     * Turns a client's command into a log entry, as a leader does. Pass the entry to {@link #append} and {@link #apply}.
+     * Turns a client's command into a log entry, as a leader does. Pass the entry to {@link #append} and {@link
+     * #apply}.
      *
      * @throws NotAppliedException if the state machine rejects the command before it enters the log
      */

@@ -41,7 +41,9 @@ public final class StandaloneReport {
         }
     }
 
-    /** Returns invalid if there is a failure, and otherwise unknown if the check stopped or a request never succeeded. */
+    /**
+     * Returns invalid if there is a failure, and otherwise unknown if the check stopped or a request never succeeded.
+     */
     public Verdict verdict() {
         if (!failures.isEmpty()) {
             return Verdict.INVALID;

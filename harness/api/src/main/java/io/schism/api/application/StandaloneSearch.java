@@ -72,7 +72,9 @@ final class StandaloneSearch {
                 .toList();
     }
 
-    /** Runs cases until either limit is reached. The first case mostly loads classes, so the time counts from its end. */
+    /**
+     * Runs cases until either limit is reached. The first case mostly loads classes, so the time counts from its end.
+     */
     void search(long seed, int cases, Duration timeLimit) {
         RandomGenerator probes = new SplittableRandom(seed).split();
         for (int probe = 0; probe < STATIC_STATE_PROBES && !instances.isolated(); probe++) {
@@ -110,8 +112,8 @@ final class StandaloneSearch {
     }
 
     /**
-     * Two instances that draw IDs from one static counter differ, although two servers would not. If a failure always repeats
-     * with shared classes, and never with separate ones, all failing cases run again with separate ones.
+     * Two instances that draw IDs from one static counter differ, although two servers would not. If a failure always
+     * repeats with shared classes, and never with separate ones, all failing cases run again with separate ones.
      */
     private void isolateIfCausedByStaticFields(Counterexample suspect) {
         IntPredicate repeats = trial -> reproduces(suspect, suspect.steps());
@@ -183,7 +185,10 @@ final class StandaloneSearch {
         }
     }
 
-    /** Returns the log of the steps, unless the state machine failed. Adds the steps that were not skipped to {@code played}. */
+    /**
+     * Returns the log of the steps, unless the state machine failed. Adds the steps that were not skipped to {@code
+     * played}.
+     */
     private Optional<ReferenceLog> lead(List<CaseStep> steps, List<CaseStep> played, PathChecker checker, Path home)
             throws IOException {
         Deque<CaseStep> remaining = new ArrayDeque<>(steps);
@@ -212,8 +217,8 @@ final class StandaloneSearch {
     }
 
     /**
-     * Returns whether an instance that applies nothing changes while others apply a log. Its state is then in static fields,
-     * and replicas in one class loader would agree whatever their snapshots hold.
+     * Returns whether an instance that applies nothing changes while others apply a log. Its state is then in static
+     * fields, and replicas in one class loader would agree whatever their snapshots hold.
      */
     private boolean sharesState(List<CaseStep> steps, Path home) throws IOException {
         try (Instance<?> leader = instances.create(LeaderRun.NODE, home.resolve("leader"));

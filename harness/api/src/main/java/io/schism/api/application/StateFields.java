@@ -50,7 +50,9 @@ public record StateFields(String value, Map<String, StateFields> children) {
                 : of(value, Set.of(), type -> false).inline();
     }
 
-    /** Returns the first difference in each field, taking this state as the expected one. Empty if the states are equal. */
+    /**
+     * Returns the first difference in each field, taking this state as the expected one. Empty if the states are equal.
+     */
     public List<FieldDifference> differences(StateFields actual) {
         Map<String, FieldDifference> byField = new LinkedHashMap<>();
         compare(actual, "", List.of(), byField);
@@ -88,8 +90,8 @@ public record StateFields(String value, Map<String, StateFields> children) {
     }
 
     /**
-     * Returns the name that ignores the last of these nested fields and little else. That is its path, since its class may
-     * hold replicated state elsewhere, unless the path is one of many in a recursive structure.
+     * Returns the name that ignores the last of these nested fields and little else. That is its path, since its class
+     * may hold replicated state elsewhere, unless the path is one of many in a recursive structure.
      */
     private static String narrowestName(List<String> fields) {
         boolean recursive = Set.copyOf(fields).size() < fields.size();

@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of a {@link ModelWorkload}. An invocation records the seed of its argument, from which the client and the model
- * generate it again. Arguments thus keep their Java types, and nothing is deserialized from a history.
+ * One operation of a {@link ModelWorkload}. An invocation records the seed of its argument, from which the client and
+ * the model generate it again. Arguments thus keep their Java types, and nothing is deserialized from a history.
  *
  * @param next null if the operation is read-only
  * @param response null if the response is ignored

@@ -65,7 +65,9 @@ record ModelRun<C, S>(ClientSource<C> clients, FunctionalModel<C, S> model, bool
         return clients.requiredCapabilities();
     }
 
-    /** Returns two processes per node for each instance, because the cost of the check grows exponentially with them. */
+    /**
+     * Returns two processes per node for each instance, because the cost of the check grows exponentially with them.
+     */
     @Override
     public int defaultProcessesPerNode() {
         return independentKeys ? 4 : 2;

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Generators and model functions must be pure, because Schism calls them repeatedly and from several threads. States
- * are immutable, not null, and define {@code equals} and {@code hashCode}. Arguments and responses consist of null, Booleans,
- * numbers, strings, enums, records, arrays, collections, maps and optionals.
+ * are immutable, not null, and define {@code equals} and {@code hashCode}. Arguments and responses consist of null,
+ * Booleans, numbers, strings, enums, records, arrays, collections, maps and optionals.
  *
  * <p>Before a cluster starts, Schism tries the generators and the model, and throws a {@link UsageException} if they
  * fail. If they fail only later, or an operation never succeeds, the run cannot be valid.
@@ -53,7 +53,9 @@ public final class ModelWorkload<C, S> {
     /** Opens a client. */
     @FunctionalInterface
     public interface Connector<C> {
-        /** Returns a new client that talks only to this node and does not retry writes. May throw if the node is down. */
+        /**
+         * Returns a new client that talks only to this node and does not retry writes. May throw if the node is down.
+         */
         C connect(ClientContext node) throws Exception;
     }
 
@@ -63,7 +65,9 @@ public final class ModelWorkload<C, S> {
         @Nullable Object send(C client, String key) throws Exception;
     }
 
-    /** Performs an operation. If the call timeout passes first, a read fails, and any other operation is indeterminate. */
+    /**
+     * Performs an operation. If the call timeout passes first, a read fails, and any other operation is indeterminate.
+     */
     @FunctionalInterface
     public interface RequestWith<C, A> {
         /**
@@ -72,7 +76,8 @@ public final class ModelWorkload<C, S> {
          * @param key names the instance of the model; no other run uses the same key
          * @throws NotAppliedException if the operation definitely did not and will not take effect
          * @throws AssertionError if the client observed something that must not happen; the run is then invalid
-         * @throws Exception on any other error, which counts like a timeout unless it is {@linkplain ModelWorkload#expecting expected}
+         * @throws Exception on any other error, which counts like a timeout unless it is {@linkplain
+         *     ModelWorkload#expecting expected}
          */
         @Nullable Object send(C client, String key, A argument) throws Exception;
     }
@@ -84,8 +89,8 @@ public final class ModelWorkload<C, S> {
     }
 
     /**
-     * Creates a workload that uses your own client. Each process has one, which is replaced after a timeout or an unexpected error. An
-     * {@link AutoCloseable} client is closed by another thread, possibly during a call.
+     * Creates a workload that uses your own client. Each process has one, which is replaced after a timeout or an
+     * unexpected error. An {@link AutoCloseable} client is closed by another thread, possibly during a call.
      *
      * @param name the name for {@code --workload}: lowercase letters, digits and dashes
      * @param initial the state of the model before the first operation
@@ -180,9 +185,9 @@ public final class ModelWorkload<C, S> {
     }
 
     /**
-     * Treats exceptions of exactly this class as responses: the client must throw one if and only if the model does, and
-     * the state then stays the same. The client must not use this class for timeouts or lost connections,
-     * unless the cause of the exception shows them.
+     * Treats exceptions of exactly this class as responses: the client must throw one if and only if the model does,
+     * and the state then stays the same. The client must not use this class for timeouts or lost connections, unless
+     * the cause of the exception shows them.
      */
     public ModelWorkload<C, S> expecting(Class<? extends RuntimeException> error) {
         return new ModelWorkload<>(clients, model.expecting(error), independentKeys);

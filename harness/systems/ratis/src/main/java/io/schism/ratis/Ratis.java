@@ -14,8 +14,9 @@ public final class Ratis {
     private Ratis() {}
 
     /**
-     * Returns an application without commands. A command is sent as a write request, and a query as a read-only request.
-     * Their generators may also return a Ratis {@code Message}, or a {@code ByteString} or message of its shaded protobuf.
+     * Returns an application without commands. A command is sent as a write request, and a query as a read-only
+     * request. Their generators may also return a Ratis {@code Message}, or a {@code ByteString} or message of its
+     * shaded protobuf.
      */
     public static <S extends StateMachine> Application<S> application(Application.StateMachineFactory<S> factory) {
         return new Application<>(new RatisLibrary<>(), factory);

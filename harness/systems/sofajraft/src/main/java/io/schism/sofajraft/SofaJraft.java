@@ -60,8 +60,8 @@ public final class SofaJraft<S extends StateMachine> {
     }
 
     /**
-     * Passes the node to a state machine that needs it. Without a cluster, the node reports only its ID, group, options,
-     * peers and leader; any other call makes the verdict unknown.
+     * Passes the node to a state machine that needs it. Without a cluster, the node reports only its ID, group,
+     * options, peers and leader; any other call makes the verdict unknown.
      */
     public SofaJraft<S> node(NodeSetter<S> setter) {
         nodeSetter = Objects.requireNonNull(setter, "setter");

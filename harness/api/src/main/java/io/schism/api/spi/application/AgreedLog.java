@@ -26,8 +26,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Checks that the nodes applied the same log, and that it has the acknowledged commands, in real-time order. The result is
- * the prefix of the log against which states and responses can be checked. Not thread-safe.
+ * Checks that the nodes applied the same log, and that it has the acknowledged commands, in real-time order. The result
+ * is the prefix of the log against which states and responses can be checked. Not thread-safe.
  */
 final class AgreedLog {
     private final ApplicationHistory history;

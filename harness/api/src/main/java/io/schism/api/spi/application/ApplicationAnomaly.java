@@ -17,7 +17,10 @@ enum ApplicationAnomaly {
     /** The details of a violation. */
     record AtIndex(long logIndex) {}
 
-    /** Returns the anomaly of one field, invariant or rule, which a baseline tells from others. The subject may be empty. */
+    /**
+     * Returns the anomaly of one field, invariant or rule, which a baseline tells from others. The subject may be
+     * empty.
+     */
     Anomaly of(String subject) {
         return Anomaly.of(PREFIX
                 + name().toLowerCase(Locale.ROOT).replace('_', '-')

@@ -29,15 +29,18 @@ import java.util.WeakHashMap;
  * Checks that every way of reaching a log index gave the state and responses of a fresh instance that only applied the
  * log. The history consists of {@link ApplicationCall}s and the nodes' {@link ReplicaEvent}s.
  *
- * <p>Unlike other checkers, this one runs the user's state machine, in a temporary directory, and passes it the commands of
- * the history. If that instance fails or hangs, or the reported log has a gap, the verdict is at best unknown. It throws
- * {@link UsageException} if a function of the application does. Immutable.
+ * <p>Unlike other checkers, this one runs the user's state machine, in a temporary directory, and passes it the
+ * commands of the history. If that instance fails or hangs, or the reported log has a gap, the verdict is at best
+ * unknown. It throws {@link UsageException} if a function of the application does. Immutable.
  */
 public final class ApplicationChecker implements Checker {
     /** The name of the checker. */
     public static final String NAME = "application";
 
-    /** The applications for which loading the classes anew made no difference. Shrinking cannot afford it for each episode. */
+    /**
+     * The applications for which loading the classes anew made no difference. Shrinking cannot afford it for each
+     * episode.
+     */
     private static final Set<Application<?>> CONFIRMED =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 

@@ -3,7 +3,10 @@ package io.schism.api.spi.application;
 import io.schism.api.application.Application;
 import io.schism.api.system.EmbeddedNode;
 
-/** The context of an {@link EmbeddedNode} whose system is an {@link ApplicationProvider}. Use it only on the node's own threads. */
+/**
+ * The context of an {@link EmbeddedNode} whose system is an {@link ApplicationProvider}. Use it only on the node's own
+ * threads.
+ */
 public interface ApplicationContext extends EmbeddedNode.Context {
     /** Returns the application, with the classes of this node. */
     Application<?> application();

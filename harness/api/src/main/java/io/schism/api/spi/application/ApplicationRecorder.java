@@ -67,7 +67,8 @@ public final class ApplicationRecorder<S> {
     }
 
     /**
-     * Reports that the state machine has started or, on later calls, installed a snapshot. Call it on the applying thread.
+     * Reports that the state machine has started or, on later calls, installed a snapshot. Call it on the applying
+     * thread.
      *
      * @param index the index after which the library resumes applying; below 1 if it starts from the beginning
      */
@@ -97,7 +98,9 @@ public final class ApplicationRecorder<S> {
         delivered = entry.index();
     }
 
-    /** Like {@link #applying}, for a command of which this node no longer has all the data. Another node must report it. */
+    /**
+     * Like {@link #applying}, for a command of which this node no longer has all the data. Another node must report it.
+     */
     public synchronized void applyingPartial(long index) {
         inProgress.put(index, delivered);
         delivered = index;
@@ -113,7 +116,10 @@ public final class ApplicationRecorder<S> {
         response.ifPresent(returned -> sink.accept(new ReplicaEvent.Responded(index, returned)));
     }
 
-    /** Records the state if that is due and no command is in progress. Call it on the applying thread, around each batch. */
+    /**
+     * Records the state if that is due and no command is in progress. Call it on the applying thread, around each
+     * batch.
+     */
     public void betweenEntries() {
         capture(false);
     }
@@ -187,7 +193,10 @@ public final class ApplicationRecorder<S> {
         return response -> endQuery(route, response, from, restoresBefore);
     }
 
-    /** During an install, a state machine may refuse a query, but must not serve a linearizable one from a partial state. */
+    /**
+     * During an install, a state machine may refuse a query, but must not serve a linearizable one from a partial
+     * state.
+     */
     private synchronized byte[] endQuery(Route route, ApplicationResponse response, long from, int restoresBefore) {
         boolean installing = restoring || restores != restoresBefore;
         return installing && (route == Route.LOCAL || response.error())
@@ -200,7 +209,8 @@ public final class ApplicationRecorder<S> {
     }
 
     /**
-     * Serves a {@link Route#LOCAL} request, or a {@link Route#READ} that the library has confirmed, and returns the response for the client.
+     * Serves a {@link Route#LOCAL} request, or a {@link Route#READ} that the library has confirmed, and returns the
+     * response for the client.
      *
      * @param query runs a query on the state machine; may block
      */

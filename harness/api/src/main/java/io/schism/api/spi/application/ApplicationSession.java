@@ -12,7 +12,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** A session with one node that runs an application; also its only capability. Not thread-safe, except for {@link #close}. */
+/**
+ * A session with one node that runs an application; also its only capability. Not thread-safe, except for {@link
+ * #close}.
+ */
 public final class ApplicationSession implements Session {
     /** The capabilities of every session. */
     public static final Set<Class<?>> CAPABILITIES = Set.of(ApplicationSession.class);

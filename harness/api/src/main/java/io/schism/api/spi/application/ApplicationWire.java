@@ -7,7 +7,9 @@ import io.schism.workloads.client.StoreException;
 import java.util.Objects;
 import java.util.UUID;
 
-/** The requests and responses between an {@link ApplicationSession} and a node. {@link Route#of} accepts the requests. */
+/**
+ * The requests and responses between an {@link ApplicationSession} and a node. {@link Route#of} accepts the requests.
+ */
 public final class ApplicationWire {
     static final String CALL = "call";
 

@@ -16,7 +16,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Generates a few calls ahead on a thread of its own, because a {@link Generator} must not wait for user code. Thread-safe. */
+/**
+ * Generates a few calls ahead on a thread of its own, because a {@link Generator} must not wait for user code.
+ * Thread-safe.
+ */
 final class CallSupply implements AutoCloseable {
     private static final int CALLS_AHEAD = 4;
     private static final Duration RETRY_DELAY = Duration.ofMillis(20);

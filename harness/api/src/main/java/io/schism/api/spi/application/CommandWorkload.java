@@ -45,7 +45,9 @@ final class CommandWorkload implements SessionWorkload, StatefulWorkload {
 
     /** How far the events of one node have been fetched. */
     private static final class Polled {
-        /** The cursor of the last batch in the history. The engine may discard a late one, which is then fetched again. */
+        /**
+         * The cursor of the last batch in the history. The engine may discard a late one, which is then fetched again.
+         */
         volatile String recorded = "";
 
         /** By process, the cursor of a batch that is on its way into the history. */

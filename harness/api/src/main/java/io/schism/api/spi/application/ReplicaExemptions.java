@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Removes what a correct state machine may get wrong, and counts it. It may fail while a fault makes its own node's disk or
- * memory fail. After a restart, it may be ahead of the index that it reports, and skip the entries that it has persisted.
+ * Removes what a correct state machine may get wrong, and counts it. It may fail while a fault makes its own node's
+ * disk or memory fail. After a restart, it may be ahead of the index that it reports, and skip the entries that it has
+ * persisted.
  */
 final class ReplicaExemptions {
     static final String CONTRACT = "library-contract";

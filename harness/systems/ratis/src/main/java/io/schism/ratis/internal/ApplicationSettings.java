@@ -21,8 +21,8 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Applies the properties of a user's application to a cluster. Those that Schism must know become the defaults of its own
- * settings, a few are {@linkplain #deviations replaced}, and the rest reach the servers unchanged. Immutable.
+ * Applies the properties of a user's application to a cluster. Those that Schism must know become the defaults of its
+ * own settings, a few are {@linkplain #deviations replaced}, and the rest reach the servers unchanged. Immutable.
  */
 final class ApplicationSettings {
     /** The transport and the files belong to the environment, and a test needs snapshots and purges within seconds. */

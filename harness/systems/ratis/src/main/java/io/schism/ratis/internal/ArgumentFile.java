@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class ArgumentFile {
     private @Nullable Path file;
 
-    /** Returns the launch of a node whose application and properties are in a file. They must be the same for all nodes. */
+    /**
+     * Returns the launch of a node whose application and properties are in a file. They must be the same for all nodes.
+     */
     synchronized LaunchSpec launch(List<String> java, NodeOptions options, Map<String, String> environment) {
         List<String> command = new ArrayList<>(java);
         List<String> hidden = new ArrayList<>();

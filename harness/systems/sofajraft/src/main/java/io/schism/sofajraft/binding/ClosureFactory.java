@@ -15,8 +15,8 @@ public interface ClosureFactory<S> extends Serializable {
     /**
      * Returns a closure that calls {@link Reply#send} whenever it runs, with any status. May be called on any thread.
      *
-     * @param stateMachine the proposing node's instance, for a closure that uses it when it runs. Do not use it earlier,
-     *     because it may still be applying other commands.
+     * @param stateMachine the proposing node's instance, for a closure that uses it when it runs. Do not use it
+     *     earlier, because it may still be applying other commands.
      */
     Closure create(S stateMachine, byte[] command, Reply reply) throws Exception;
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface QueryHandler<S> extends Serializable {
     /**
-     * Returns a result of a type that {@link ClosureFactory.Reply#send} accepts. An exception is an error response. In a
-     * cluster, this method runs concurrently with {@code onApply}, {@code onSnapshotLoad} and other queries.
+     * Returns a result of a type that {@link ClosureFactory.Reply#send} accepts. An exception is an error response. In
+     * a cluster, this method runs concurrently with {@code onApply}, {@code onSnapshotLoad} and other queries.
      */
     @Nullable Object serve(S stateMachine, byte[] query) throws Exception;
 }

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Waits for callbacks that a state machine may run on any thread, at any later time. A timeout cannot distinguish a slow
- * callback from a forgotten one, but the garbage collector can: an unreachable callback never runs.
+ * Waits for callbacks that a state machine may run on any thread, at any later time. A timeout cannot distinguish a
+ * slow callback from a forgotten one, but the garbage collector can: an unreachable callback never runs.
  */
 final class Callbacks {
     private static final Duration FIRST_COLLECTION = Duration.ofMillis(100);
@@ -20,7 +20,8 @@ final class Callbacks {
     /**
      * Returns the result that a callback completes, or empty if the callback was collected before it ran.
      *
-     * @param callback must end with a {@link java.lang.ref.Reference#reachabilityFence}, or it can be collected while it runs
+     * @param callback must end with a {@link java.lang.ref.Reference#reachabilityFence}, or it can be collected while
+     *     it runs
      */
     static <T> Optional<T> await(CompletableFuture<T> result, WeakReference<?> callback) throws InterruptedException {
         for (Duration wait = FIRST_COLLECTION; ; wait = wait.multipliedBy(2)) {

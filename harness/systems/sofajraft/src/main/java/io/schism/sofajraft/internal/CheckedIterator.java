@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@link StateMachine#onApply}, checked against the {@linkplain JraftRule rules}. The state machine gets the
- * library's own buffers, so a violation has its real consequences. Not thread-safe.
+ * One call of {@link StateMachine#onApply}, checked against the {@linkplain JraftRule rules}. The state machine gets
+ * the library's own buffers, so a violation has its real consequences. Not thread-safe.
  */
 final class CheckedIterator implements Iterator {
     /** No loop that makes progress asks this often about one entry. */

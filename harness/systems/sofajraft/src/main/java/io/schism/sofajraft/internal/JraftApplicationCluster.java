@@ -92,7 +92,9 @@ final class JraftApplicationCluster extends JraftCluster implements ApplicationP
         return new LaunchSpec(spec.command(), spec.environment(), List.of(applicationFile()));
     }
 
-    /** Returns a file with the encoded application, whose captured values may be secret, or too long for an argument. */
+    /**
+     * Returns a file with the encoded application, whose captured values may be secret, or too long for an argument.
+     */
     private Path applicationFile() {
         Application<?> configured = configured(this::setting);
         return filesBySettings.computeIfAbsent(configured.settings(), settings -> write(configured));

@@ -9,7 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A correct state machine that accepts any command. Its state, and every response, is a hash of the commands so far. */
+/**
+ * A correct state machine that accepts any command. Its state, and every response, is a hash of the commands so far.
+ */
 final class JraftControl extends BuiltInMachine {
     private final AtomicLong hash = new AtomicLong();
 

@@ -15,7 +15,9 @@ import java.util.function.UnaryOperator;
 
 /** Schism's key-value state machine as an application of SOFAJRaft. */
 final class JraftKeyValue extends BuiltInMachine {
-    /** {@code index} (ReadIndex, the default of SOFAJRaft), {@code lease} or {@code copy} (local reads, a seeded bug). */
+    /**
+     * {@code index} (ReadIndex, the default of SOFAJRaft), {@code lease} or {@code copy} (local reads, a seeded bug).
+     */
     static final String READ = "read";
 
     static final String ELECTION_MS = "election-ms";

@@ -46,7 +46,9 @@ final class JraftMessages {
         return Optional.empty();
     }
 
-    /** A ReadIndex request has no ID, so this works only in lock-step, where the receiver gets the sender's description. */
+    /**
+     * A ReadIndex request has no ID, so this works only in lock-step, where the receiver gets the sender's description.
+     */
     static RaftMessage describeReadIndex(String from, String to, long id) {
         return RaftMessage.of(MessageType.READ_INDEX, from, to, 0).withRequest(id);
     }

@@ -24,7 +24,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A node in real time. {@link JraftCluster} configures it with system properties, and {@link JraftLauncher} starts it. */
+/**
+ * A node in real time. {@link JraftCluster} configures it with system properties, and {@link JraftLauncher} starts it.
+ */
 public final class JraftNode {
     /** The property with the file of a user's encoded application. Without it, the node runs {@link JraftKeyValue}. */
     static final String APPLICATION = "application";

@@ -53,8 +53,8 @@ final class JraftServer<S extends StateMachine> implements Replicator {
     /**
      * Creates the state machine and its node.
      *
-     * @param events receives what a user's state machine does. Empty for the key-value store, whose workloads have their own
-     *     models, and whose requests and responses need no envelope.
+     * @param events receives what a user's state machine does. Empty for the key-value store, whose workloads have
+     *     their own models, and whose requests and responses need no envelope.
      */
     @SuppressWarnings("unchecked") // only a JraftLibrary starts these nodes
     static JraftServer<?> create(

@@ -218,7 +218,9 @@ final class JraftSnapshots {
         }
     }
 
-    /** The closure of {@link StateMachine#onSnapshotSave}. It publishes at once, which is the earliest that a node can. */
+    /**
+     * The closure of {@link StateMachine#onSnapshotSave}. It publishes at once, which is the earliest that a node can.
+     */
     private final class Save implements Closure {
         final CompletableFuture<Status> result = new CompletableFuture<>();
         final Writer writer;

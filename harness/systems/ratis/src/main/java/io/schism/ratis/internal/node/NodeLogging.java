@@ -18,8 +18,8 @@ import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.helpers.NOP_FallbackServiceProvider;
 
 /**
- * Sends a node's SLF4J output to standard error, whichever binding and configuration its class path has. The harness reads
- * leader changes from that output, and an application's own configuration may discard it. Thread-safe.
+ * Sends a node's SLF4J output to standard error, whichever binding and configuration its class path has. The harness
+ * reads leader changes from that output, and an application's own configuration may discard it. Thread-safe.
  */
 final class NodeLogging {
     /** The value of {@code LoggerFactory.SUCCESSFUL_INITIALIZATION}. */

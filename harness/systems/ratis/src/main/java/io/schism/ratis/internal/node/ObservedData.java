@@ -12,7 +12,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Passes Ratis' calls for state machine data on, and shows them to a probe. Nodes serve no data streams. Thread-safe. */
+/**
+ * Passes Ratis' calls for state machine data on, and shows them to a probe. Nodes serve no data streams. Thread-safe.
+ */
 final class ObservedData implements StateMachine.DataApi {
     private final StateMachine stateMachine;
     private final StateMachineProbe probe;

@@ -75,7 +75,9 @@ interface StateMachineProbe {
     /** Called when the state machine breaks a rule of Ratis. */
     default void violated(String rule, String message) {}
 
-    /** Called when a method fails in a way that stops the server. Returns whether the node should stay up to report it. */
+    /**
+     * Called when a method fails in a way that stops the server. Returns whether the node should stay up to report it.
+     */
     default boolean failed(String method, Throwable failure) {
         return false;
     }

@@ -44,13 +44,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the Ratis server of every node runs. It passes each call to an application's unmodified state machine, shows it to a
- * {@link StateMachineProbe}, and works around known bugs in Ratis' storage. It adds no locking, which would hide the application's races. Thread-safe.
+ * What the Ratis server of every node runs. It passes each call to an application's unmodified state machine, shows it
+ * to a {@link StateMachineProbe}, and works around known bugs in Ratis' storage. It adds no locking, which would hide
+ * the application's races. Thread-safe.
  */
 final class StateMachineWrapper extends ForwardingStateMachine {
     /**
-     * A command that confirms leadership, because a stale leader cannot commit it. The application sees it as one of Ratis'
-     * own entries.
+     * A command that confirms leadership, because a stale leader cannot commit it. The application sees it as one of
+     * Ratis' own entries.
      */
     static final Message BARRIER = Message.valueOf("io.schism.ratis: barrier");
 
@@ -70,7 +71,10 @@ final class StateMachineWrapper extends ForwardingStateMachine {
     private final ClientId localClient = ClientId.randomId();
     private final Map<Long, TransactionContext> started = new ConcurrentHashMap<>();
 
-    /** The snapshots that have arrived since one was last loaded. With several, Ratis replaces files that are being read. */
+    /**
+     * The snapshots that have arrived since one was last loaded. With several, Ratis replaces files that are being
+     * read.
+     */
     private final AtomicInteger installations = new AtomicInteger();
 
     private volatile @Nullable RaftServer server;

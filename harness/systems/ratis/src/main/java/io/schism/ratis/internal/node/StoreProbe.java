@@ -7,7 +7,9 @@ import java.util.function.Function;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 
-/** Passes requests to the key-value store unchanged. Its responses and digests already carry log indexes. Thread-safe. */
+/**
+ * Passes requests to the key-value store unchanged. Its responses and digests already carry log indexes. Thread-safe.
+ */
 record StoreProbe(KeyValueStateMachine store) implements StateMachineProbe {
     @Override
     public Message command(byte[] request) {

@@ -10,7 +10,9 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between Schism's node names, such as {@code n1}, and the IDs that an application gives its peers. Immutable. */
+/**
+ * Converts between Schism's node names, such as {@code n1}, and the IDs that an application gives its peers. Immutable.
+ */
 public final class PeerIds {
     /** Uses the names as IDs. */
     public static final PeerIds NAMES = new PeerIds(number -> "n" + number);

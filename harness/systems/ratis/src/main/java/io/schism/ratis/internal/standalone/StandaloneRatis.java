@@ -35,8 +35,8 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * Calls a state machine in the order of Ratis' {@code RaftServerImpl}, without a server. The data of a {@link CommittedEntry}
- * is a {@code StateMachineLogEntryProto} with its state machine data. Not thread-safe.
+ * Calls a state machine in the order of Ratis' {@code RaftServerImpl}, without a server. The data of a {@link
+ * CommittedEntry} is a {@code StateMachineLogEntryProto} with its state machine data. Not thread-safe.
  */
 public final class StandaloneRatis<S extends StateMachine> implements StandaloneReplica<S> {
     private static final ClientId CLIENT = ClientId.valueOf(new UUID(0, 1));

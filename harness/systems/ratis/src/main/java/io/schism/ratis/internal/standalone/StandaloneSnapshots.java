@@ -20,8 +20,8 @@ import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 
 /**
- * Takes, sends and installs snapshots in the order of Ratis' {@code StateMachineUpdater} and {@code SnapshotManager}, and
- * checks what those classes require. Not thread-safe.
+ * Takes, sends and installs snapshots in the order of Ratis' {@code StateMachineUpdater} and {@code SnapshotManager},
+ * and checks what those classes require. Not thread-safe.
  */
 final class StandaloneSnapshots {
     private final StateMachine stateMachine;

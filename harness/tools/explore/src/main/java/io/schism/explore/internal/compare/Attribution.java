@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Divides the violations in an application's episode between the application and its library, after playing the same steps
- * on the {@linkplain Reference#controlOf control}. Any other violation, such as a stall that the control lacks, needs the
- * trials of a {@link BuildComparison}.
+ * Divides the violations in an application's episode between the application and its library, after playing the same
+ * steps on the {@linkplain Reference#controlOf control}. Any other violation, such as a stall that the control lacks,
+ * needs the trials of a {@link BuildComparison}.
  *
  * @param ofLibrary the library's violations, each with the evidence for that
  */

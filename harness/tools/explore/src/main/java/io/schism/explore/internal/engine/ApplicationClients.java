@@ -37,7 +37,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The history of an application's episode: its commands and queries, and what its nodes have recorded. Not thread-safe. */
+/**
+ * The history of an application's episode: its commands and queries, and what its nodes have recorded. Not thread-safe.
+ */
 public final class ApplicationClients implements AutoCloseable {
     /** The process that observes the nodes. Each call has one of its own after it. */
     private static final int OBSERVER = 0;
@@ -81,12 +83,16 @@ public final class ApplicationClients implements AutoCloseable {
         seeds = new SplittableRandom(seed);
     }
 
-    /** Rejects the commands that another state machine rejected before its log, so that both logs get the same entries. */
+    /**
+     * Rejects the commands that another state machine rejected before its log, so that both logs get the same entries.
+     */
     public void rejectAsIn(History history) {
         original.addAll(RecordedCall.of(history));
     }
 
-    /** Adds a generated request to a step that needs one and has none. Returns it unchanged if every generator skips. */
+    /**
+     * Adds a generated request to a step that needs one and has none. Returns it unchanged if every generator skips.
+     */
     ScheduleStep spellOut(ScheduleStep step) {
         Route route = ROUTES.get(step.kind());
         if (route == null || step.applicationRequest().isPresent()) {
@@ -116,7 +122,9 @@ public final class ApplicationClients implements AutoCloseable {
                 .map(request -> new ApplicationCall(Objects.requireNonNull(ROUTES.get(step.kind())), request));
     }
 
-    /** Sends a call. For the checks of progress, it succeeds if the state machine has responded, even with a rejection. */
+    /**
+     * Sends a call. For the checks of progress, it succeeds if the state machine has responded, even with a rejection.
+     */
     void send(EmbeddedDriver driver, Invocation invocation, Consumer<Response> client) {
         ApplicationCall call = invocation.applicationCall.orElseThrow();
         recordInvocation(invocation.process + 1, invocation.node, call.f(), call.json());

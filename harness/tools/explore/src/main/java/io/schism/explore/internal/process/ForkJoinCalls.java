@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The fork-join tasks and parallel streams of a {@link VirtualProcess}. A stream becomes sequential, and a forked task gets a
- * thread of its own. Public only because rewritten classes call it.
+ * The fork-join tasks and parallel streams of a {@link VirtualProcess}. A stream becomes sequential, and a forked task
+ * gets a thread of its own. Public only because rewritten classes call it.
  */
 public final class ForkJoinCalls {
     private ForkJoinCalls() {}

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Detects what lock-step cannot control, and stops the {@link VirtualProcess}. The episode is then inconclusive, instead of
- * ending with a crash or a stall that the node would not have in real time. Public only because rewritten classes call it.
+ * Detects what lock-step cannot control, and stops the {@link VirtualProcess}. The episode is then inconclusive,
+ * instead of ending with a crash or a stall that the node would not have in real time. Public only because rewritten
+ * classes call it.
  */
 public final class UncontrolledCalls {
     /** These threads release the objects of earlier episodes, which does not affect the current one. */
@@ -23,7 +24,10 @@ public final class UncontrolledCalls {
         throw reject("uses an AsynchronousFileChannel");
     }
 
-    /** Precedes the opening of RocksDB. Only a library's node can close it at a crash, so an application could not restart. */
+    /**
+     * Precedes the opening of RocksDB. Only a library's node can close it at a crash, so an application could not
+     * restart.
+     */
     public static void beforeNativeDatabase() {
         List<String> prefixes = Strand.require().process.applicationClasses;
         if (StackWalker.getInstance()

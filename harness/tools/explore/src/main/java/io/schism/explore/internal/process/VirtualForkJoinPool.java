@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Takes the place of every fork-join pool in a {@link VirtualProcess}, and hands its tasks to a {@link VirtualExecutor}. Public
- * only because rewritten classes create it.
+ * Takes the place of every fork-join pool in a {@link VirtualProcess}, and hands its tasks to a {@link
+ * VirtualExecutor}. Public only because rewritten classes create it.
  */
 public class VirtualForkJoinPool extends ForkJoinPool {
     private final VirtualExecutor executor;

@@ -16,7 +16,10 @@ public final class CommandText {
 
     private CommandText() {}
 
-    /** Returns the text of a request. It has neither an arrow nor consecutive spaces, which a schedule would not preserve. */
+    /**
+     * Returns the text of a request. It has neither an arrow nor consecutive spaces, which a schedule would not
+     * preserve.
+     */
     public static String format(ApplicationRequest request) {
         String choices = request.choices().replaceAll("[\\p{Z}\\p{Cc}]+", " ").replace("->", "=>");
         String payload = request.payload().toString().replace("->", "-%3e").replace("  ", " %20");

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Takes the replicas of an application along the different ways of reaching a log index: as a leader or a follower, through a
- * restart, and through a snapshot that replaces a used state. Commands and queries come in between.
+ * Takes the replicas of an application along the different ways of reaching a log index: as a leader or a follower,
+ * through a restart, and through a snapshot that replaces a used state. Commands and queries come in between.
  */
 final class ApplicationOperations extends WholeOperations {
     private static final int MAX_COMMANDS = 5;

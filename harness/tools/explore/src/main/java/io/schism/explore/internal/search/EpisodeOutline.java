@@ -32,8 +32,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * An application's episode without its order of messages: the committed commands, and the way in which the failing replica got
- * its state. All messages are delivered after each step, so any stage can be removed without breaking the others. Immutable.
+ * An application's episode without its order of messages: the committed commands, and the way in which the failing
+ * replica got its state. All messages are delivered after each step, so any stage can be removed without breaking the
+ * others. Immutable.
  *
  * @param stages groups of steps that make sense only together
  */
