@@ -25,7 +25,14 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Adds lock-step and real time. -->
+      <!-- Adds real time. -->
+      <groupId>io.schism</groupId>
+      <artifactId>schism-junit</artifactId>
+      <version>0.1.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Adds lock-step. -->
       <groupId>io.schism</groupId>
       <artifactId>schism-explore</artifactId>
       <version>0.1.0</version>

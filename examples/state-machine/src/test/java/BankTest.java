@@ -29,7 +29,7 @@ class BankTest {
 
     @Test
     void inLockStep() {
-        Explorer.of(BANK).timeLimit(Duration.ofSeconds(20)).explore();
+        Explorer.of(BANK).explore();
     }
 
     @Test
