@@ -108,7 +108,8 @@ record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses pro
     }
 
     private void awaitDeath(Node node, MemoryLimit limit) {
-        if (!within(KILL_TIMEOUT, node, () -> processes.state(node) == State.DEAD)) {
+        // An overlapping fault may start the node again between two polls.
+        if (!within(KILL_TIMEOUT, node, () -> processes.state(node) == State.DEAD || limit.kills() > 0)) {
             throw processes.stopped(node)
                     ? alreadyStopped(node)
                     : new FaultException(node + " was not OOM-killed within " + KILL_TIMEOUT.toSeconds()

@@ -44,6 +44,21 @@ class ExhaustMemoryTest {
     }
 
     @Test
+    void noticesOomKillAfterAnotherFaultRestartedTheNode() {
+        MemoryControl overlapped = new ScriptedMemory(node -> {
+            MemoryLimit limit = memory.limitBelowUsage(node);
+            holds.restore(node);
+            return limit;
+        });
+
+        try (ActiveFault activeFault = new ExhaustMemory(List.of(second), overlapped, holds).inject()) {
+            assertThat(activeFault.verify())
+                    .isEqualTo(new Verification(true, "n2 was OOM-killed 1 time", Map.of("n2", 1L)));
+        }
+        assertThat(cluster.healthy()).isTrue();
+    }
+
+    @Test
     void isSkippedWhenAnotherFaultStoppedATarget() {
         List<Function<Node, Hold>> others = List.of(holds::freeze, holds::pause, holds::kill);
         for (Function<Node, Hold> other : others) {
