@@ -38,8 +38,9 @@ public record ReferenceComparison(
      * @param software its name and version
      * @param sha256 its digest in hexadecimal; empty if the system reports none
      * @param unchanged whether it is the tested build with the same settings, so that the search is a survey
+     * @param program its path or version, as for {@code --against}; empty if it has neither
      */
-    public record Build(String software, String sha256, boolean unchanged) {
+    public record Build(String software, String sha256, boolean unchanged, String program) {
         private static final int SHORT_DIGEST = 12;
 
         /** Returns the name and the start of the digest, and says if it is the tested build. */

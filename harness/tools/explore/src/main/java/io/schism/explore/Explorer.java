@@ -16,6 +16,7 @@ import io.schism.explore.internal.run.ScheduleReplay;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.SearchFocus;
+import io.schism.results.spi.report.StepTimes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -213,7 +214,7 @@ public final class Explorer {
                 + outcome.record().info().workload() + " on "
                 + outcome.record().info().software() + suffix);
         lines.add(story.map(FailureStory::violation)
-                .orElseGet(() -> FailureStory.inSteps(outcome.verdict().reason())));
+                .orElseGet(() -> StepTimes.inSteps(outcome.verdict().reason())));
         story.ifPresent(found -> lines.add("story: " + String.join(" ", found.events())));
         schedule.ifPresent(file -> lines.add("schedule: " + file));
         lines.add("report: " + outcome.directory().resolve("report.html"));

@@ -3,6 +3,7 @@ package io.schism.results.spi.report;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.ReferenceComparison;
 import io.schism.results.RunInfo;
+import io.schism.results.RunVerdict;
 import io.schism.results.Status;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
@@ -10,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The two builds of a lock-step search, with the failures that are not new. */
-record ComparisonSection(String build, String reference, List<Row> rows) {
+/** What a lock-step search says about a change, with the failures that are not new. */
+record ComparisonSection(ChangeSummary change, List<Row> rows) {
     record Row(
             String status,
             String cause,
@@ -23,11 +24,10 @@ record ComparisonSection(String build, String reference, List<Row> rows) {
             String length) {}
 
     /** Reads the comparison of a run; empty if it had no reference. */
-    static Optional<ComparisonSection> read(RunInfo info, RunDirectory directory) {
+    static Optional<ComparisonSection> read(RunInfo info, RunVerdict verdict, RunDirectory directory) {
         return Json.readFile(directory.path().resolve(ReferenceComparison.FILE), ReferenceComparison.class)
                 .map(comparison -> new ComparisonSection(
-                        info.build(),
-                        comparison.reference().describe(),
+                        ChangeSummary.of(info, verdict, directory.path(), comparison),
                         Stream.concat(
                                         rows(Status.UNDECIDED, comparison.undecided()),
                                         rows(Status.OLD, comparison.old()))
@@ -45,6 +45,11 @@ record ComparisonSection(String build, String reference, List<Row> rows) {
                         finding.comparison().describe(),
                         finding.reproducer(),
                         Formats.count(finding.steps(), "step")));
+    }
+
+    /** Without a change, the old failures are the result of the search. */
+    boolean isSurvey() {
+        return change.answers().size() == 1;
     }
 
     boolean hasRows() {

@@ -363,7 +363,7 @@ public final class ConsoleSummary {
     }
 
     /** Removes control characters: text from a tested system must not move the cursor or change colours. */
-    private static String printable(String content) {
+    static String printable(String content) {
         return content.replaceAll("\\s+", " ").replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD");
     }
 

@@ -25,8 +25,6 @@ final class IssueText {
     /** Matches what would start markup, a mention or a reference to another issue. */
     private static final Pattern MARKUP = Pattern.compile("[\\\\`*_\\[\\]<>|@#&~]");
 
-    private static final Pattern BACKTICKS = Pattern.compile("`+");
-
     private final RunRecord run;
     private final RunInfo info;
     private final LeaseIds leaseIds;
@@ -174,16 +172,8 @@ final class IssueText {
         text.append(markdown).append("\n\n");
     }
 
-    /** Adds a code block whose fence is longer than any run of backticks in it. */
     private void code(String language, String content) {
-        int longest = BACKTICKS
-                .matcher(content)
-                .results()
-                .mapToInt(found -> found.group().length())
-                .max()
-                .orElse(0);
-        String fence = "`".repeat(Math.max(3, longest + 1));
-        paragraph(fence + language + "\n" + content + "\n" + fence);
+        paragraph(MarkdownText.block(language, content));
     }
 
     private String escape(String prose) {

@@ -1,5 +1,6 @@
 package io.schism.results.spi.report;
 
+import com.samskivert.mustache.Mustache;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.availability.AvailabilityMetrics;
@@ -78,7 +79,7 @@ public final class Report {
                 directory.readBugLabel(),
                 directory.readCards().stream().findFirst(),
                 directory.readSteps(),
-                ComparisonSection.read(run.info(), directory));
+                ComparisonSection.read(run.info(), verdict, directory));
         MergedLog logs = logs(run, directory, logFormat, MAX_LOG_BYTES);
         long violation =
                 run.result() == null ? -1 : run.result().firstViolationTime().orElse(-1);
@@ -392,6 +393,11 @@ public final class Report {
             String repeat,
             @Nullable String replayCommand,
             String checkAgain) {
+        /** Renders a part of the page, with steps in place of times if the run was in lock-step. */
+        Mustache.Lambda timed() {
+            return (part, out) -> out.write(lockStep ? StepTimes.inHtml(part.execute()) : part.execute());
+        }
+
         /** Returns the status of the failure on the card. */
         String cardStatus() {
             return decisions.stream()

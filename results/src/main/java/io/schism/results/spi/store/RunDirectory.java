@@ -273,6 +273,11 @@ public final class RunDirectory {
         AtomicFile.write(reportFile(), html);
     }
 
+    /** Writes or replaces {@code summary.md}. */
+    public void writeSummary(String markdown) {
+        AtomicFile.write(path.resolve("summary.md"), markdown);
+    }
+
     /** Writes or replaces {@code picture.svg}, a standalone diagram of the violation. */
     public void writePicture(String svg) {
         AtomicFile.write(path.resolve("picture.svg"), svg);

@@ -66,7 +66,7 @@ const page = (() => {
   }
 
   function formatTime(nanos) {
-    return (nanos / 1e9).toFixed(3) + ' s';
+    return data.recording?.lockStep ? 'step ' + Math.floor(nanos / 1e9) : (nanos / 1e9).toFixed(3) + ' s';
   }
 
   /** Returns a bottom axis for a time scale, labeled in seconds or, for a long range, in minutes or hours. */

@@ -22,6 +22,7 @@ import io.schism.results.RunRecord;
 import io.schism.results.RunVerdict;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.spec.KnownBug;
+import io.schism.results.spi.report.MarkdownSummary;
 import io.schism.results.spi.report.Report;
 import io.schism.results.spi.store.RunDirectory;
 import java.time.LocalDate;
@@ -194,6 +195,9 @@ public record CheckedRun(
             directory.writeReport(Report.html(
                     run, verdict, directory, system.map(LogFormat::of).orElse(LogFormat.TEXT)));
             Report.picture(run).ifPresent(directory::writePicture);
+            if (run.info().inLockStep()) {
+                directory.writeSummary(MarkdownSummary.of(run, verdict, directory.path()));
+            }
             return Optional.empty();
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             // The report contains arbitrary responses of the system; a rendering error must not lose the verdict.

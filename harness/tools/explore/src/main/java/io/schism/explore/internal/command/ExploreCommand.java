@@ -3,7 +3,6 @@ package io.schism.explore.internal.command;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.ProgressLine;
@@ -15,14 +14,10 @@ import io.schism.explore.internal.run.Investigation;
 import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.run.SavedSchedule;
 import io.schism.explore.internal.schedule.ClusterShape;
-import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.ExtraSteps;
 import io.schism.explore.internal.search.SearchFocus;
-import io.schism.explore.internal.search.SearchTotals;
 import io.schism.results.Decision;
 import io.schism.results.ReferenceComparison;
-import io.schism.results.ReferenceEvidence;
-import io.schism.results.Status;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.Json;
@@ -32,12 +27,10 @@ import java.io.Writer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -57,8 +50,6 @@ import picocli.CommandLine.Spec;
         footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
 @HelpPosition(group = HelpPosition.Group.START, value = 15)
 public final class ExploreCommand extends LockStepCommand {
-
-    private static final int MAX_INCONCLUSIVE_SHOWN = 3;
 
     private static final int SEED_BOUND = 1_000_000;
 
@@ -143,212 +134,10 @@ public final class ExploreCommand extends LockStepCommand {
         if (json) {
             out().println(Json.line(JsonOutput.of(result)));
         } else {
-            print(test, result, target.application().isPresent());
+            new ExploreOutput(out())
+                    .print(result, target.application().isPresent(), schedule -> replayCommand(test, schedule));
         }
         return result.outcome();
-    }
-
-    private void print(TestSpec test, Exploration.Result result, boolean isApplication) {
-        RunOutcome outcome = result.outcome();
-        printHeadline(
-                outcome,
-                ", seed " + outcome.record().info().seed(),
-                result.found().map(found -> found.reproducer().story()));
-        result.found().ifPresent(this::printFailure);
-        if (isApplication) {
-            result.comparison().ifPresent(comparison -> printLibrary(comparison, result));
-        } else {
-            result.comparison().ifPresent(comparison -> printComparison(comparison, result));
-        }
-        SearchTotals totals = result.totals();
-        row(
-                "search",
-                String.join(
-                                ", ",
-                                Formats.count(totals.episodes(), "episode"),
-                                Formats.count(totals.steps(), "step"),
-                                Formats.count(totals.elections(), "election"),
-                                Formats.count(totals.steps(StepKind.CRASH, StepKind.POWER), "restart"),
-                                Formats.count(totals.operations(), "operation"))
-                        + " in " + Formats.duration(result.searchTime().toNanos()));
-        if (result.found().isEmpty() && totals.episodes() > 0) {
-            printThoroughness(result, isApplication);
-        }
-        if (result.unconfirmed() > 0) {
-            row("unknown", Formats.count(result.unconfirmed(), "failure") + " could not be confirmed");
-        }
-
-        printInconclusive(result.inconclusive());
-        printCounts("accepted", result.accepted(), "episode");
-        for (Decision decision : outcome.verdict().rejected()) {
-            row("id", decision.id() + "  " + decision.failure().name());
-        }
-        command("report", outcome.directory().resolve("report.html").toString());
-        result.found()
-                .ifPresent(found ->
-                        command("replay", replayCommand(test, found.reproducer().file())));
-    }
-
-    private void printFailure(Investigation found) {
-        SavedSchedule reproducer = found.reproducer();
-        row(
-                "steps",
-                Formats.count(reproducer.steps(), "step") + ", shrunk from " + found.originalSteps()
-                        + (found.replays().isEmpty()
-                                ? "; not replayed"
-                                : "; " + found.confirmed() + " of "
-                                        + found.replays().size() + " replays were the same"));
-        new LockStepOutput(out()).steps(reproducer.lines());
-        if (found.harm().isPresent()) {
-            SavedSchedule harm = found.harm().get();
-            row("harm", harm.story().violation());
-            command("", Formats.count(harm.steps(), "step") + " in " + harm.file());
-        } else if (reproducer.story().rule().isPresent()) {
-            row("harm", "no continuation was found that harms a client; a longer --shrink-limit tries more");
-        }
-    }
-
-    private void printComparison(ReferenceComparison comparison, Exploration.Result result) {
-        String finding = result.found()
-                .map(found -> switch (found.status()) {
-                    case OLD, ACCEPTED -> "; the failure is old, and --against would accept it";
-                    case NEW -> "; the failure is new: " + found.comparison().describe();
-                    case UNDECIDED -> "; the failure could be old or new";
-                })
-                .orElse("");
-        row("build", result.outcome().record().info().build());
-        row("against", comparison.reference().describe() + finding);
-        if (result.found().filter(found -> found.status() == Status.NEW).isEmpty()) {
-            comparison
-                    .undecided()
-                    .forEach(undecided -> row(
-                            "unknown",
-                            describe(undecided) + "; " + undecided.comparison().describe()));
-            comparison.old().forEach(old -> row("old", describe(old)));
-        } else {
-            printEpisodes("unknown", "undecided failures", comparison.undecidedEpisodes());
-            printEpisodes("old", "failures", comparison.oldEpisodes());
-        }
-        if (comparison.slipped() > 0) {
-            row(
-                    "",
-                    "The reference did not reproduce " + comparison.slipped() + " of "
-                            + Formats.count(comparison.oldEpisodes(), "old episode")
-                            + " step for step; their failure rates were compared.");
-        }
-    }
-
-    private void printLibrary(ReferenceComparison comparison, Exploration.Result result) {
-        result.found()
-                .map(Investigation::comparison)
-                .filter(ReferenceEvidence.Sampled.class::isInstance)
-                .ifPresent(trials -> row("against", comparison.reference().describe() + ": " + trials.describe()));
-        comparison
-                .undecided()
-                .forEach(undecided -> row(
-                        "unknown",
-                        describe(undecided) + "; " + undecided.comparison().describe()));
-        if (!comparison.old().isEmpty()) {
-            row("library", "These failures are the library's own, and do not fail the run:");
-            comparison.old().forEach(old -> row("", describe(old)));
-        }
-    }
-
-    private void printEpisodes(String label, String failures, long episodes) {
-        if (episodes > 0) {
-            row(label, failures + " in " + Formats.count(episodes, "episode") + "; see " + ReferenceComparison.FILE);
-        }
-    }
-
-    private static String describe(ReferenceComparison.Finding finding) {
-        return finding.describeCause() + ": " + finding.describeAnomalies() + " ("
-                + Formats.count(finding.episodes(), "episode") + ", " + finding.reproducer() + ")";
-    }
-
-    /** Prints what was checked of an application, and returns what was not. */
-    private List<String> printApplicationChecks(SearchTotals totals) {
-        row("ok", describeCounts(totals.successes()));
-        row("checked", describeCounts(totals.workloadCases()));
-        row("", "crashes and progress, with " + Formats.count(totals.installs(), "installed snapshot"));
-        return List.of("membership changes");
-    }
-
-    private static String describeCounts(Map<String, Long> counts) {
-        return counts.entrySet().stream()
-                .map(count -> count.getKey() + " (" + Formats.count(count.getValue()) + ")")
-                .collect(Collectors.joining(", "));
-    }
-
-    /** Prints what was checked of a system, and returns what was not. */
-    private List<String> printSystemChecks(Exploration.Result result) {
-        SearchTotals totals = result.totals();
-        List<String> unused = totals.cases().entrySet().stream()
-                .filter(rule -> rule.getValue() == 0)
-                .map(Map.Entry::getKey)
-                .toList();
-        row(
-                "checked",
-                "linearizability, replicas, crashes, progress, and "
-                        + (totals.cases().size() - unused.size()) + " of "
-                        + totals.cases().size() + " Raft rules");
-        List<String> missed = new ArrayList<>();
-        if (totals.storeEpisodes() == 0) {
-            missed.add("the store workload");
-        } else {
-            row(
-                    "store",
-                    Formats.count(totals.storeEpisodes(), "episode") + " checked "
-                            + describeCounts(totals.workloadCases()));
-            missed.add(String.join(", ", result.missingFeatures()) + ", which this system lacks in lock-step");
-        }
-        if (totals.sharedClockEpisodes() == 0) {
-            missed.add("TTLs and leader leases, since no episode had one clock");
-        }
-        if (!unused.isEmpty()) {
-            missed.add("no case of " + String.join(", ", unused));
-        }
-        return missed;
-    }
-
-    private void printThoroughness(Exploration.Result result, boolean isApplication) {
-        SearchTotals totals = result.totals();
-        List<String> missed =
-                new ArrayList<>(isApplication ? printApplicationChecks(totals) : printSystemChecks(result));
-        result.disksUnsupportedReason().ifPresent(reason -> missed.add("syncs and power failures: " + reason));
-        missed.addAll(result.skipped());
-        totals.firstGap()
-                .ifPresent(gap -> missed.add("the rules in " + Formats.count(totals.partlyChecked(), "episode") + " ("
-                        + gap.replaceFirst("^after [^,]*, ", "") + ")"));
-        if (totals.unsettled() > 0) {
-            missed.add(Formats.count(totals.unsettled(), "check")
-                    + " of progress or lease expiry, for lack of a stable leader");
-        }
-        if (totals.shutdowns() > 0) {
-            missed.add(
-                    Formats.count(totals.shutdowns(), "shutdown") + " of added nodes, which did not count as crashes");
-        }
-        row("skipped", String.join("; ", missed));
-    }
-
-    private void printInconclusive(InconclusiveEpisodes.Summary inconclusive) {
-        if (!inconclusive.saved().isEmpty()) {
-            row(
-                    "partial",
-                    Formats.count(inconclusive.episodes(), "episode") + " and "
-                            + Formats.count(inconclusive.replays() + inconclusive.onReference(), "replay")
-                            + " could not be checked to the end");
-            inconclusive.saved().stream().limit(MAX_INCONCLUSIVE_SHOWN).forEach(saved -> row("", saved.describe()));
-        }
-    }
-
-    private void printCounts(String label, Map<String, Long> counts, String noun) {
-        if (!counts.isEmpty()) {
-            row(
-                    label,
-                    counts.entrySet().stream()
-                            .map(count -> count.getKey() + " (" + Formats.count(count.getValue(), noun) + ")")
-                            .collect(Collectors.joining(", ")));
-        }
     }
 
     @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -10,7 +10,6 @@ import io.schism.cli.spi.console.TestOptions;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.explore.internal.run.FailureStory;
 import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -19,10 +18,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options and the output that {@code explore} and {@code replay} share. */
+/** The options and the target of a command in lock-step. */
 abstract class LockStepCommand extends Subcommand {
 
     @Option(
@@ -84,17 +82,5 @@ abstract class LockStepCommand extends Subcommand {
     /** Returns the command that replays a schedule on the same build. */
     final String replayCommand(TestSpec test, Path schedule) {
         return CommandLine.replay(plugins().path(), test, schedule.toString());
-    }
-
-    final void printHeadline(RunOutcome outcome, String suffix, Optional<FailureStory> story) {
-        new LockStepOutput(out()).headline(outcome, suffix, story);
-    }
-
-    final void row(String label, String text) {
-        new LockStepOutput(out()).row(label, text);
-    }
-
-    final void command(String label, String text) {
-        new LockStepOutput(out()).command(label, text);
     }
 }

@@ -4,6 +4,7 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.FailureStory;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.results.RunInfo;
+import io.schism.results.spi.report.StepTimes;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +17,7 @@ record LockStepOutput(PrintWriter out) {
     /** The words that fit into a line of 80 columns after a label, or one word that does not. */
     private static final Pattern LINE = Pattern.compile("\\S.{0,71}(?= |$)|\\S+");
 
+    private static final Pattern ITEM_LINE = Pattern.compile("\\S.{0,69}(?= |$)|\\S+");
     private static final int MAX_STEPS = 30;
 
     /** Prints the verdict, and the story of the failure or else the reason. */
@@ -31,7 +33,7 @@ record LockStepOutput(PrintWriter out) {
             out.println();
             row("story", String.join(" ", story.get().events()));
         } else {
-            row("", FailureStory.inSteps(outcome.verdict().reason()));
+            row("", StepTimes.inSteps(outcome.verdict().reason()));
             out.println();
         }
     }
@@ -53,11 +55,19 @@ record LockStepOutput(PrintWriter out) {
                 .orElse(line);
     }
 
-    /** Prints a label and a text, which is wrapped. */
+    /** Prints a label and a text, which is wrapped. Prints nothing if the text is empty. */
     void row(String label, String text) {
         Matcher line = LINE.matcher(text);
         for (String prefix = label; line.find(); prefix = "") {
             command(prefix, line.group());
+        }
+    }
+
+    /** Prints an item of a list below a row. */
+    void item(String text) {
+        Matcher line = ITEM_LINE.matcher(text);
+        for (String bullet = "- "; line.find(); bullet = "  ") {
+            command("", bullet + line.group());
         }
     }
 

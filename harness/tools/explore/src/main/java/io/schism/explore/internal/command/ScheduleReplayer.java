@@ -29,6 +29,7 @@ import io.schism.results.RunVerdict;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.report.StepTimes;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -228,7 +229,7 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
                 result.bug().ifPresent(bug -> output.row("known", bug.id() + ": " + bug.reason()));
             } else if (result.episode().isPresent()) {
                 CheckResult protocol = result.episode().get().result().parts().get(0);
-                output.row("rules", FailureStory.inSteps(protocol.reason()));
+                output.row("rules", StepTimes.inSteps(protocol.reason()));
             }
             result.divergence().ifPresent(divergence -> output.row("differs", divergence.description()));
             output.command(

@@ -99,8 +99,9 @@ public final class Reference implements AutoCloseable {
                 + description.getOrDefault("version", "");
         build = pool.application()
                 .map(control -> new ReferenceComparison.Build(
-                        control.library().name() + " with a minimal state machine", "", false))
-                .orElseGet(() -> new ReferenceComparison.Build(software.strip(), digest, unchanged));
+                        control.library().name() + " with a minimal state machine", "", false, ""))
+                .orElseGet(
+                        () -> new ReferenceComparison.Build(software.strip(), digest, unchanged, program.orElse("")));
     }
 
     /** Returns whether this is the {@linkplain #controlOf control} of an application. */

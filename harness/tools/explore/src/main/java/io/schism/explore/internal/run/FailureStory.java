@@ -11,10 +11,10 @@ import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.results.Failure;
+import io.schism.results.spi.report.StepTimes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -26,9 +26,6 @@ import java.util.stream.Stream;
  */
 public record FailureStory(String violation, Optional<String> rule, List<String> events) {
     private static final int MAX_EVENTS = 8;
-
-    /** Checkers state times, whose whole seconds are steps here. */
-    private static final Pattern TIME = Pattern.compile("at ([\\d,]+)\\.\\d+ s");
 
     static FailureStory of(Hit hit) {
         Episode episode = hit.episode();
@@ -48,7 +45,7 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
         before.subList(Math.max(0, before.size() - MAX_EVENTS), before.size())
                 .forEach(milestone -> events.add("In step " + milestone.step() + ", " + milestone.clause() + "."));
         return new FailureStory(
-                staleRead(episode, failure).orElseGet(() -> inSteps(failure.message())),
+                staleRead(episode, failure).orElseGet(() -> StepTimes.inSteps(failure.message())),
                 Stream.of(RaftRule.values())
                         .filter(rule -> rule.id().equals(failure.anomaly().id()))
                         .map(RaftRule::describe)
@@ -85,10 +82,5 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
             }
         }
         return Optional.empty();
-    }
-
-    /** Replaces the times in a checker's message with the numbers of their steps. */
-    public static String inSteps(String message) {
-        return TIME.matcher(message).replaceAll("in step $1");
     }
 }

@@ -38,7 +38,8 @@ import java.util.stream.Collectors;
 
 /** One run of {@code replay}: plays a schedule once, and compares the episode with the recording. */
 public final class ScheduleReplay {
-    static final String TIME_NOTE = "The cluster ran in lock-step: a time in seconds is the number of a step.";
+    static final String TIME_NOTE =
+            "The cluster ran in lock-step: in its files, a time in seconds is the number of a step.";
 
     /** A value that can name no file and no flag. */
     private static final Pattern PLAIN_VALUE = Pattern.compile("[A-Za-z0-9][\\w.-]*");

@@ -35,7 +35,7 @@ class ReferenceBuildTest {
         CampaignRun search = SampleRuns.run(1, "")
                 .at(LOCK_STEP, "")
                 .withSearch(new ReferenceComparison(
-                        new ReferenceComparison.Build("ratis", "", false), 1, 1, 0, 0, List.of(old), List.of()));
+                        new ReferenceComparison.Build("ratis", "", false, ""), 1, 1, 0, 0, List.of(old), List.of()));
 
         assertThat(new ReferenceBuild(target, BugCatalog.of(Plugins.installed()))
                         .isKnownToHave(new ReferenceBuild.Sought("id", failure, Set.of()), List.of(search)))

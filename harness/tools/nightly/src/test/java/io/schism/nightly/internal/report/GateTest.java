@@ -364,8 +364,8 @@ class GateTest {
 
     private void search(
             int number, List<ReferenceComparison.Finding> old, List<ReferenceComparison.Finding> undecided) {
-        ReferenceComparison comparison =
-                new ReferenceComparison(new ReferenceComparison.Build("etcd", "", true), 50, 0, 0, 0, old, undecided);
+        ReferenceComparison comparison = new ReferenceComparison(
+                new ReferenceComparison.Build("etcd", "", true, ""), 50, 0, 0, 0, old, undecided);
         campaign.add(new CampaignRun(
                         Purposes.of(number),
                         "etcd 3.7.5, lock-step",

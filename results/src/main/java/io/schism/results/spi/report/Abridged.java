@@ -1,0 +1,31 @@
+package io.schism.results.spi.report;
+
+import io.schism.checkers.spi.Formats;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Shortens what a tested system has produced, and marks every omission. */
+final class Abridged {
+    private static final int MAX_CHARACTERS = 400;
+
+    private Abridged() {}
+
+    /** Returns one printable line of limited length. */
+    static String line(String text) {
+        String line = ConsoleSummary.printable(text);
+        return line.codePointCount(0, line.length()) <= MAX_CHARACTERS
+                ? line
+                : line.substring(0, line.offsetByCodePoints(0, MAX_CHARACTERS)) + "…";
+    }
+
+    /** Returns the first and the last items, each as a {@link #line}, with a count of those in between. */
+    static List<String> list(List<String> items, int first, int last) {
+        List<String> shown = new ArrayList<>(items);
+        int omitted = items.size() - first - last;
+        if (omitted > 1) {
+            shown.subList(first, first + omitted).clear();
+            shown.add(first, "… " + Formats.count(omitted) + " more");
+        }
+        return shown.stream().map(Abridged::line).toList();
+    }
+}

@@ -1,0 +1,155 @@
+package io.schism.results.spi.report;
+
+import io.schism.checkers.spi.Formats;
+import io.schism.results.ChangeCoverage;
+import io.schism.results.ChangeReport;
+import io.schism.results.Failure;
+import io.schism.results.ReferenceComparison;
+import io.schism.results.ReferenceEvidence;
+import io.schism.results.RunVerdict;
+import io.schism.results.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * One of the four answers about a change, in the words that every output uses. Its text has no control characters.
+ * Immutable.
+ *
+ * @param label names the question on the console, in at most 7 characters
+ * @param title names the question in a table
+ * @param items the first details, each on one line, followed by a count of the others
+ */
+public record ChangeAnswer(String label, String title, String text, List<String> items) {
+    private static final int MAX_ITEMS = 6;
+    private static final int MAX_RANGES = 12;
+
+    public ChangeAnswer {
+        text = Abridged.line(text);
+        items = Abridged.list(items, MAX_ITEMS, 0);
+    }
+
+    /** Says which of the changed lines ran. */
+    public static ChangeAnswer reached(ChangeCoverage coverage) {
+        List<String> missed = coverage.missed().stream()
+                .map(file -> "never ran: " + file.file() + ":" + ranges(file.lines()))
+                .toList();
+        return new ChangeAnswer("reached", "Reached", describeCoverage(coverage), missed);
+    }
+
+    private static String describeCoverage(ChangeCoverage coverage) {
+        Integer lines = coverage.lines();
+        Integer reached = coverage.reached();
+        if (lines == null || reached == null) {
+            return "not measured: " + coverage.note();
+        }
+        String counts = lines == 0
+                ? "no executable line was added or modified"
+                : Formats.count(reached) + " of " + Formats.count(lines, "changed line") + " ran";
+        return counts + (coverage.note().isEmpty() ? "" : "; " + coverage.note());
+    }
+
+    /** Joins ascending numbers, as in {@code 3-5, 9}. */
+    private static String ranges(List<Integer> lines) {
+        List<String> ranges = new ArrayList<>();
+        int start = 0;
+        for (int i = 0; i < lines.size(); i++) {
+            if (i + 1 == lines.size() || lines.get(i + 1) != lines.get(i) + 1) {
+                ranges.add(lines.get(start) + (i == start ? "" : "-" + lines.get(i)));
+                start = i + 1;
+            }
+        }
+        return String.join(", ", Abridged.list(ranges, MAX_RANGES, 0));
+    }
+
+    /** Says whether the tested build has a failure that the reference lacks. */
+    static ChangeAnswer newFailures(RunVerdict verdict, ReferenceComparison comparison) {
+        Optional<Failure> found = newFailure(verdict, comparison);
+        List<String> undecided = comparison.undecided().stream()
+                .map(finding -> "undecided: " + finding.describeAnomalies() + " (" + finding.reproducer() + "); "
+                        + finding.comparison().describe())
+                .toList();
+        String episodes = Formats.count(comparison.episodes(), "episode");
+        String text;
+        if (found.isPresent()) {
+            text = found.get().name() + ": " + found.get().comparison().describe();
+        } else if (!undecided.isEmpty()) {
+            text = "unknown: " + Formats.count(undecided.size(), "failure") + " could be old or new";
+        } else {
+            text = switch (verdict.verdict()) {
+                case VALID -> "no new failure in " + episodes;
+                case UNKNOWN -> "unknown: the search of " + episodes + " was inconclusive";
+                case INVALID -> "none shown in " + episodes + "; the failure is old, and --against would accept it";
+            };
+        }
+        return new ChangeAnswer("new", "New", text, undecided);
+    }
+
+    /** Without {@code --against}, a run also rejects the failures that the comparison lists. Those are not new. */
+    static Optional<Failure> newFailure(RunVerdict verdict, ReferenceComparison comparison) {
+        List<Failure> rejected = verdict.decisions().stream()
+                .filter(decision -> decision.status() == Status.NEW)
+                .flatMap(decision -> decision.failures().stream())
+                .toList();
+        boolean listed = Stream.concat(comparison.old().stream(), comparison.undecided().stream())
+                .flatMap(finding -> finding.anomalies().stream())
+                .anyMatch(anomaly -> rejected.stream().map(Failure::anomaly).anyMatch(anomaly::equals));
+        return rejected.stream()
+                .filter(failure -> !(failure.comparison() instanceof ReferenceEvidence.NoReference))
+                .findFirst()
+                .or(() -> listed ? Optional.empty() : rejected.stream().findFirst());
+    }
+
+    /** Lists the failures of the reference that the tested build no longer has. */
+    public static ChangeAnswer fixed(ChangeReport report) {
+        String text;
+        if (!report.fixed().isEmpty()) {
+            text = Formats.count(report.fixed().size(), "failure") + " of the reference";
+        } else if (report.comparedEpisodes() == 0) {
+            text = "unknown: no episode was compared";
+        } else {
+            text = "no fix seen";
+        }
+        if (report.unplayedSchedules() > 0) {
+            text += "; not played: " + Formats.count(report.unplayedSchedules(), "schedule") + " of known bugs";
+        }
+        return new ChangeAnswer(
+                "fixed",
+                "Fixed",
+                text,
+                report.fixed().stream().map(ChangeAnswer::describe).toList());
+    }
+
+    /** Lists the confirmed differences in behavior. */
+    public static ChangeAnswer differences(ChangeReport report) {
+        String episodes = Formats.count(report.comparedEpisodes(), "compared episode");
+        String text;
+        if (!report.differences().isEmpty()) {
+            text = Formats.count(report.differences().size(), "difference") + " in " + episodes;
+        } else if (report.comparedEpisodes() == 0) {
+            text = "unknown: no episode was compared";
+        } else {
+            text = "no " + (report.unconfirmed() > 0 ? "confirmed " : "") + "difference in " + episodes;
+        }
+        if (report.unconfirmed() > 0) {
+            text += "; " + Formats.count(report.unconfirmed(), "episode") + " had an unconfirmed one";
+        }
+        return new ChangeAnswer(
+                "differs",
+                "Behaves differently",
+                text,
+                report.differences().stream().map(ChangeAnswer::describe).toList());
+    }
+
+    private static String describe(ChangeReport.Fix fix) {
+        return (fix.bug().isEmpty() ? "" : fix.bug() + ": ") + fix.anomaly() + " (" + fix.reproducer()
+                + "); the reference had it in " + fix.reference().describe() + " replays, and this build in "
+                + fix.build().describe();
+    }
+
+    private static String describe(ChangeReport.Difference difference) {
+        return difference.kind() + " (" + Formats.count(difference.episodes(), "episode") + ", "
+                + difference.reproducer() + ")";
+    }
+}

@@ -1,0 +1,172 @@
+package io.schism.results.spi.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
+import io.schism.results.ChangeCoverage;
+import io.schism.results.ChangeReport;
+import io.schism.results.Decision;
+import io.schism.results.Failure;
+import io.schism.results.ReferenceComparison;
+import io.schism.results.ReferenceEvidence;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
+import io.schism.results.RunVerdict;
+import io.schism.results.SampleRuns;
+import io.schism.results.SideBySide;
+import io.schism.results.Status;
+import io.schism.results.Trials;
+import io.schism.results.logs.LogFormat;
+import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ChangeSummaryTest {
+    private static final String HOSTILE = "<img src=x>|\n# [a](b)\u001b[2J";
+    private static final Anomaly LOST = Anomaly.of("lost-write");
+    private static final ReferenceComparison.Finding LISTED = new ReferenceComparison.Finding(
+            LOST, 1, "lost", "1.schedule", 3, List.of(), "", ReferenceEvidence.Sampled.PENDING);
+    private static final RunVerdict VALID = RunVerdict.of(CheckResult.valid("search", "no violation"));
+    private static final RunInfo INFO = new RunInfo(
+            "explore",
+            "etcd",
+            RunInfo.LOCK_STEP,
+            SampleRuns.info().nodes(),
+            0,
+            1,
+            Instant.EPOCH,
+            null,
+            Instant.EPOCH,
+            List.of("./schism", "explore"),
+            Map.of("binary", "head/etcd"),
+            Map.of());
+
+    @TempDir
+    Path runs;
+
+    @Test
+    void listsTheLinesThatNeverRan() {
+        ChangeAnswer answer = ChangeAnswer.reached(new ChangeCoverage(
+                6, 2, List.of(new ChangeCoverage.SourceLines("a/B.java", List.of(300, 301, 302, 309))), ""));
+
+        assertThat(answer.text()).isEqualTo("2 of 6 changed lines ran");
+        assertThat(answer.items()).containsExactly("never ran: a/B.java:300-302, 309");
+    }
+
+    @Test
+    void claimsNothingThatWasNotChecked() throws IOException {
+        ChangeReport report =
+                new ChangeReport(ChangeCoverage.notMeasured("no counters"), 0, 0, List.of(), List.of(), 2, null);
+        RunVerdict stopped = RunVerdict.of(CheckResult.unknown("search", "stopped"));
+
+        assertThat(ChangeSummary.read(INFO, stopped, store(report).path())
+                        .orElseThrow()
+                        .answers())
+                .extracting(ChangeAnswer::text)
+                .containsExactly(
+                        "not measured: no counters",
+                        "unknown: the search of 9 episodes was inconclusive",
+                        "unknown: no episode was compared; not played: 2 schedules of known bugs",
+                        "unknown: no episode was compared");
+    }
+
+    @Test
+    void callsARejectedFailureNewOnlyIfTheComparisonDoes() {
+        RunVerdict notExcused = rejecting(new ReferenceEvidence.NoReference());
+        RunVerdict moreFrequent = rejecting(new ReferenceEvidence.Sampled(new Trials(8, 8), new Trials(0, 8), true, 1));
+        ReferenceComparison old = comparison(List.of(LISTED), List.of());
+
+        assertThat(ChangeAnswer.newFailures(VALID, old).text()).isEqualTo("no new failure in 9 episodes");
+        assertThat(ChangeAnswer.newFailures(notExcused, old).text()).contains("the failure is old");
+        assertThat(ChangeAnswer.newFailures(notExcused, comparison(List.of(), List.of(LISTED)))
+                        .text())
+                .startsWith("unknown");
+        assertThat(ChangeAnswer.newFailures(moreFrequent, old).text()).contains("lost-write", "8 of 8");
+    }
+
+    @Test
+    void namesBothBuildsAndEscapesTheirTextInEveryFormat() throws IOException {
+        SideBySide builds = new SideBySide(
+                HOSTILE,
+                Map.of(HOSTILE, HOSTILE),
+                List.of(HOSTILE),
+                List.of(new SideBySide.StepRow(1, HOSTILE, List.of(HOSTILE.repeat(1000)), List.of(HOSTILE))));
+        ChangeReport.Difference difference =
+                new ChangeReport.Difference(HOSTILE, 2, "difference-1.schedule", 1, 0, builds);
+        RunDirectory directory = store(new ChangeReport(
+                ChangeCoverage.notMeasured(HOSTILE), 9, 0, Collections.nCopies(50, difference), List.of(), 0, null));
+        RunRecord run = inLockStep(SampleRuns.valid(100));
+
+        String markdown = MarkdownSummary.of(run, VALID, directory.path());
+        String html = Report.html(run, VALID, directory, LogFormat.TEXT);
+
+        assertThat(List.of(markdown, html))
+                .allSatisfy(text -> assertThat(text)
+                        .contains(
+                                "head/etcd, etcd",
+                                "base/etcd, etcd",
+                                "50 differences in 9 compared episodes",
+                                "… 44 more")
+                        .contains("difference-1.schedule --binary head/etcd --against base/etcd")
+                        .doesNotContain("<img src=x", "\u001b", "\n# [a]"));
+        assertThat(markdown).hasSizeLessThan(20_000).contains("&gt;\\| \\# \\[a\\](b)");
+        assertThat(SideBySideCard.of(builds).lines()).noneMatch(line -> line.contains("\u001b") || line.contains("\n"));
+    }
+
+    @Test
+    void countsStepsInsteadOfSecondsOnlyInLockStep() {
+        RunRecord run = SampleRuns.invalid(300);
+        String time = "(at |>)\\d+\\.\\d{3} s";
+
+        assertThat(body(run)).containsPattern(time);
+        assertThat(body(inLockStep(run))).doesNotContainPattern(time).contains("in step ");
+        assertThat(StepTimes.inSteps("expired 1.50 s early at 6.000 s")).isEqualTo("expired 1.50 s early in step 6");
+    }
+
+    private static String body(RunRecord run) {
+        String html = Report.html(run, "runs/x");
+        return html.substring(html.indexOf("<body>"), html.indexOf("</main>"));
+    }
+
+    private static RunRecord inLockStep(RunRecord run) {
+        return new RunRecord(INFO, run.history(), List.of(), run.result(), List.of(), List.of());
+    }
+
+    private static RunVerdict rejecting(ReferenceEvidence evidence) {
+        Failure failure = new Failure("store", LOST, null, "", 1, "lost", List.of(), null, false, evidence);
+        return RunVerdict.of(
+                SampleRuns.invalid(300).result(),
+                List.of(new Decision("id", Status.NEW, "", List.of(failure), false)),
+                false);
+    }
+
+    private static ReferenceComparison comparison(
+            List<ReferenceComparison.Finding> old, List<ReferenceComparison.Finding> undecided) {
+        return new ReferenceComparison(
+                new ReferenceComparison.Build("etcd", "", false, "base/etcd"),
+                9,
+                old.size(),
+                0,
+                undecided.size(),
+                old,
+                undecided);
+    }
+
+    private RunDirectory store(ChangeReport report) throws IOException {
+        RunDirectory directory = RunStore.at(runs).create(INFO);
+        Files.writeString(
+                directory.path().resolve(ReferenceComparison.FILE), Json.line(comparison(List.of(LISTED), List.of())));
+        Files.writeString(directory.path().resolve(ChangeReport.FILE), Json.line(report));
+        return directory;
+    }
+}
