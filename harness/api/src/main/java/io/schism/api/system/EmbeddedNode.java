@@ -1,4 +1,5 @@
 package io.schism.api.system;
+import java.util.Map;
 
 import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.UsageException;
@@ -58,6 +59,13 @@ public interface EmbeddedNode extends Replicator {
 
     /** Returns the names of all members, including learners, in this member's configuration. */
     Collection<String> members() throws Exception;
+
+    /**
+     * Returns the state that two builds of the library should agree on, such as the term and the commit index, by name and
+     * in a fixed order. It is empty by default, so that only messages, responses and files are compared. Schism calls this
+     * after each input from outside the node's threads, while those are idle; it must neither block nor change anything.
+     */
+    default Map<String, String> state() { return Map.of(); }
 
     /**
      * Changes the membership, transfers the leadership or compacts the log. An exception leaves the outcome open.
@@ -127,7 +135,10 @@ public interface EmbeddedNode extends Replicator {
          */
         void configured(long applied, List<String> voters, List<String> oldVoters);
 
-        /** Closes a resource of native code, such as a database connection, at the crash. It must not flush. */
+        /** Reports an error or a delay that the node injects on its own, so that a failure's report can mention it. */
+void injected(String description);
+
+/** Closes a resource of native code, such as a database connection, at the crash. It must not flush. */
         void closeOnCrash(AutoCloseable resource);
     }
 

@@ -1,4 +1,5 @@
 package io.schism.explore;
+import io.schism.explore.internal.run.ReferenceOptions;
 
 import io.schism.api.application.Application;
 import io.schism.api.system.DatabaseProvider;
@@ -162,8 +163,7 @@ public final class Explorer {
                                     shrinkLimit,
                                     seed,
                                     focus,
-                                    against,
-                                    against.isPresent(),
+                                    ReferenceOptions.of(against, against.isPresent()),
                                     Optional.empty()),
                             line -> {})
                     .execute();

@@ -239,7 +239,10 @@ public final class EmbeddedRatis implements EmbeddedNode {
         return members;
     }
 
-    private List<RaftPeer> peers(RaftPeerRole role) {
+    @Override
+public Map<String, String> state() { return DivisionState.of(division); }
+
+private List<RaftPeer> peers(RaftPeerRole role) {
         return new ArrayList<>(division.getRaftConf().getCurrentPeers(role));
     }
 

@@ -95,7 +95,9 @@ final class VariedStore extends ReplicatedStore {
     }
 
     private boolean rejects(String stage, RaftClientRequest request) {
-        return rejections && oneIn(10, stage, request.getMessage().getContent().hashCode());
+        boolean rejects = rejections && oneIn(10, stage, request.getMessage().getContent().hashCode());
+if (rejects) { context.injected("a rejected command"); }
+return rejects;
     }
 
     @Override
@@ -138,7 +140,8 @@ final class VariedStore extends ReplicatedStore {
                 && Math.abs(number) > 2
                 && oneIn(3, "stall", number)
                 && stalls.incrementAndGet() <= MAX_FAULTS) {
-            stall = new CompletableFuture<Boolean>().completeOnTimeout(true, STALL.toMillis(), TimeUnit.MILLISECONDS);
+            context.injected("a stall of the state machine");
+stall = new CompletableFuture<Boolean>().completeOnTimeout(true, STALL.toMillis(), TimeUnit.MILLISECONDS);
             stall.join();
         }
     }
@@ -184,8 +187,8 @@ final class VariedStore extends ReplicatedStore {
                 && failedReads.size() < MAX_FAULTS
                 && oneIn(2, "read", entry.getIndex())
                 && failedReads.add(entry.getIndex());
-        return fails
-                ? CompletableFuture.failedFuture(new IOException("the state machine data is temporarily unavailable"))
+        if (fails) { context.injected("a failed read of state machine data"); }
+return fails ? CompletableFuture.failedFuture(new IOException("the state machine data is temporarily unavailable"))
                 : CompletableFuture.completedFuture(
                         dataOf(entry.getStateMachineLogEntry().getLogData()));
     }

@@ -1,4 +1,8 @@
 package io.schism.explore.internal.command;
+import io.schism.explore.internal.run.ReferenceOptions;
+import io.schism.results.ChangeReport;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.UsageException;
@@ -83,8 +87,8 @@ public final class ExploreCommand extends LockStepCommand {
         TestOptions.add(
                 command, TestKey.TIME_LIMIT, "Duration of the search, such as 60 (seconds) or 5m (default: 60s).");
         TestOptions.add(command, TestKey.WORKLOAD, "Run only store or only list-append (default: both).");
-        TestOptions.add(command, TestKey.SET, "A setting of the system, for every episode; repeatable.");
-        Stream.of(TestKey.BINARY, TestKey.AGAINST, TestKey.SEED, TestKey.TARGET_NAME, TestKey.RUNS)
+        TestOptions.add(command, TestKey.SET, "A setting of the tested build, for every episode; repeatable.");
+        Stream.of(TestKey.BINARY, TestKey.AGAINST, TestKey.SET_BOTH, TestKey.EXPECT_SAME, TestKey.SEED, TestKey.TARGET_NAME, TestKey.RUNS)
                 .forEach(key -> TestOptions.add(command, key));
     }
 
@@ -97,8 +101,8 @@ public final class ExploreCommand extends LockStepCommand {
                         key + " has no effect in lock-step; remove it from the file, or use schism test");
             }
         }
-        return test;
-    }
+        if (test.find(TestKey.EXPECT_SAME).orElse(false) && !test.has(TestKey.AGAINST)) { throw new UsageException("--expect-same needs a build to compare with; name it with --against"); }
+return test; }
 
     @Override
     RunOutcome run() throws IOException {
@@ -120,8 +124,7 @@ public final class ExploreCommand extends LockStepCommand {
                 shrinkLimit,
                 drawnSeed,
                 SearchFocus.of(test.find(TestKey.WORKLOAD)),
-                test.find(TestKey.AGAINST),
-                test.has(TestKey.AGAINST) || acceptsKnownBugs(),
+                new ReferenceOptions(test.find(TestKey.AGAINST), test.has(TestKey.AGAINST) || acceptsKnownBugs(), test.get(TestKey.SET_BOTH), test.find(TestKey.EXPECT_SAME).orElse(false)),
                 extraSteps.map(ExtraSteps::parse));
         Exploration.Result result;
         try (ProgressLine line = ProgressLine.onErr(json ? new PrintWriter(Writer.nullWriter()) : err())) {
@@ -167,7 +170,7 @@ public final class ExploreCommand extends LockStepCommand {
             @Nullable Integer confirmedReplays,
             @Nullable String harm,
             String status,
-            @Nullable ReferenceComparison comparison) {
+            @Nullable ReferenceComparison comparison, @JsonUnwrapped @Nullable ChangeReport answers) {
         static JsonOutput of(Exploration.Result result) {
             RunOutcome outcome = result.outcome();
             Optional<SavedSchedule> saved = result.found().map(Investigation::reproducer);
@@ -200,7 +203,7 @@ public final class ExploreCommand extends LockStepCommand {
                             .map(harm -> harm.file().toString())
                             .orElse(null),
                     outcome.verdict().status(),
-                    result.comparison().orElse(null));
+                    result.comparison().orElse(null), result.change().orElse(null));
         }
     }
 }

@@ -1,4 +1,6 @@
 package io.schism.explore.internal.command;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
@@ -64,10 +66,11 @@ abstract class LockStepCommand extends Subcommand {
         command.addAll(drawn);
         Baseline baseline = BaselineReader.load(plugins(), baselines, json ? line -> {} : err()::println)
                 .orElse(Baseline.EMPTY);
-        return new LockStepTarget(
+        Map<String, String> settings = new LinkedHashMap<>(test.get(TestKey.SET_BOTH)); settings.putAll(test.get(TestKey.SET));
+return new LockStepTarget(
                 system,
                 test.find(TestKey.BINARY),
-                test.get(TestKey.SET),
+                settings,
                 test.find(TestKey.TARGET_NAME),
                 baseline,
                 Path.of(test.get(TestKey.RUNS)),

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.compare;
+import java.util.function.Consumer;
 
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.engine.Episode;
@@ -62,7 +63,8 @@ public final class BuildComparison {
     /** A failure of an application that needs no trials, until it is taken. */
     private Optional<Hit> ofApplication = Optional.empty();
 
-    private int nextIndex;
+    private Consumer<Hit> mismatchListener = hit -> {};
+private int nextIndex;
     private int ordinals;
     private boolean previousMismatched;
 
@@ -119,15 +121,16 @@ public final class BuildComparison {
      * earlier episode. Call this for every episode in order, including those that pass.
      *
      * @param violations those of its violations that no baseline accepts, in order
+     * @param guided whether it was chosen for what the tested build did, which would bias a comparison of failure rates
      */
-    public Optional<NewFailure> add(Episode episode, List<Occurrence> violations) throws IOException {
+public Optional<NewFailure> add(Episode episode, List<Occurrence> violations, boolean guided) throws IOException {
         int index = nextIndex++;
         if (reference.build().unchanged()) {
             countReproduced(index, episode, violations, new ReferenceEvidence.SameBuild());
             return Optional.empty();
         }
         // Whether an episode is a trial must not depend on its own result.
-        if (previousMismatched || any(Suspect::needsEpisodes)) {
+        if (!guided && (previousMismatched || any(Suspect::needsEpisodes))) {
             compareEpisode(index, episode, limits.evidence());
         }
         previousMismatched = false;
@@ -149,7 +152,10 @@ public final class BuildComparison {
         return takeNew(false);
     }
 
-    /** Gathers evidence after the search until no failure is undecided or the budget is spent, and returns a new one. */
+    /** Sets the receiver of each violation that the reference lacks in the same steps, before its schedule is shrunk. */
+public void onMismatch(Consumer<Hit> listener) { mismatchListener = listener; }
+
+/** Gathers evidence after the search until no failure is undecided or the budget is spent, and returns a new one. */
     public Optional<NewFailure> finish() throws IOException {
         for (int i = 0; i < GUARANTEED_EPISODES && !foundNew() && any(Suspect::needsEpisodes); i++) {
             compareFurtherEpisode(limits.running());
@@ -209,7 +215,8 @@ public final class BuildComparison {
                     mismatch.getKey(), symptom -> new Suspect(symptom, hit, ++ordinals, onReference));
             suspect.addMismatch(index, hit);
             if (outcome.followed(hit) && suspect.hasScheduleToCompare() && !foundNew()) {
-                compareSchedule(suspect, outcome, limits.perShrink());
+                mismatchListener.accept(hit);
+compareSchedule(suspect, outcome, limits.perShrink());
             }
         }
     }

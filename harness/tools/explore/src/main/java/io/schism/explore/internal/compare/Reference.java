@@ -1,4 +1,7 @@
 package io.schism.explore.internal.compare;
+import java.util.concurrent.Future;
+import java.util.IdentityHashMap;
+import java.util.Collections;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.LockStep;
@@ -28,7 +31,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** The build that the tested one is compared with. It runs without the user's settings. Not thread-safe. */
+/** The build that the tested one is compared with. Only {@link #prefetch} is thread-safe. */
 public final class Reference implements AutoCloseable {
     private final EpisodePool pool;
 
@@ -38,6 +41,11 @@ public final class Reference implements AutoCloseable {
     private Consumer<Episode> observer = episode -> {};
     private Optional<EpisodePool> tested = Optional.empty();
     private Optional<SiteAlignment> alignment = Optional.empty();
+private final Map<Episode, Prefetch> prefetched = Collections.synchronizedMap(new IdentityHashMap<>());
+
+
+
+private record Prefetch(ReplayScript script, Future<Optional<Episode>> episode) {}
 
     /**
      * What the reference did with the steps of an episode.
@@ -82,8 +90,8 @@ public final class Reference implements AutoCloseable {
         return new Reference(application.control(), Optional.empty(), Map.of(), Map.of());
     }
 
-    private Reference(
-            EpisodePool pool, Optional<String> program, Map<String, String> defaults, Map<String, String> tested) {
+    /** Like {@link #Reference(LockStep, Optional, Map, Map)}, on a new pool that it closes. */
+public Reference(EpisodePool pool, Optional<String> program, Map<String, String> defaults, Map<String, String> tested) {
         this.pool = pool;
         this.defaults = defaults;
         try {
@@ -167,7 +175,7 @@ public final class Reference implements AutoCloseable {
     }
 
     /** Names the build whose episodes this one replays, so that their {@code park} steps can be translated. */
-    void compareWith(EpisodePool testedBuild) {
+    public void compareWith(EpisodePool testedBuild) {
         tested = Optional.of(testedBuild);
         alignment = isControl()
                 ? Optional.empty()
@@ -179,10 +187,11 @@ public final class Reference implements AutoCloseable {
         pool.onStuck(listener);
     }
 
-    /** Sets the receiver of every later episode. */
-    void observe(Consumer<Episode> receiver) {
-        observer = receiver;
-    }
+/** Adds a receiver of every later episode. */
+void observe(Consumer<Episode> receiver) { observer = observer.andThen(receiver); }
+
+/** Returns the tested build as a reference that replays the episodes of this one. It is open, and must not be closed. */
+Reference reversed() { Reference reversed = new Reference(tested.orElseThrow(), Optional.empty(), defaults, Map.of()); reversed.compareWith(pool); return reversed; }
 
     String version() {
         return description.getOrDefault("version", "");
@@ -193,19 +202,28 @@ public final class Reference implements AutoCloseable {
         return pool.servers(settings).description();
     }
 
-    /** Returns whether this build and this machine have the settings, requests and disks that a schedule needs. */
-    boolean supports(ScheduleFile schedule) {
-        ClusterShape shape = schedule.shape();
-        try {
-            StoreLimits.require(pool.servers(shape.settings()), shape.kind(), schedule.steps());
-        } catch (UsageException unsupported) {
-            return false;
-        }
-        return !shape.disks() || pool.disksUnsupportedReason().isEmpty();
-    }
+/** Returns the pool that runs this build. */
+public EpisodePool pool() { return pool; }
 
-    Outcome replay(Episode episode) throws IOException {
-        Outcome outcome = play(episode, ReplayScript.exact(episode.steps(), 0));
+    /** Starts the replay of an episode in the background, so that a later call of {@link #replay} need not wait for it. */
+public void prefetch(Episode episode, BooleanSupplier proceed) {
+ReplayScript script = ReplayScript.exact(episode.steps(), 0);
+prefetched.put(episode, new Prefetch(script, pool.submit(episode.shape(), translate(episode, script), proceed)));
+}
+
+/** Frees the replay of an episode that was {@linkplain #prefetch prefetched}. */
+public void release(Episode episode) { prefetched.remove(episode); }
+
+private Outcome playExactly(Episode episode) throws IOException {
+Prefetch started = prefetched.get(episode);
+if (started != null) {
+Optional<Episode> played = observed(() -> EpisodePool.await(started.episode()));
+if (played.isPresent()) { return new Outcome(played.get(), started.script(), started.script().violationsOf(played.get())); }
+}
+return play(episode, ReplayScript.exact(episode.steps(), 0));
+}
+
+Outcome replay(Episode episode) throws IOException { Outcome outcome = playExactly(episode);
         boolean agrees = episode.conclusive() && outcome.violations().containsAll(episode.violations());
         boolean skipsUnseen = episode.parks().stream()
                 .anyMatch(park -> park.stop().skipped().size() < park.stop().skip());
@@ -229,9 +247,11 @@ public final class Reference implements AutoCloseable {
     }
 
     Optional<Episode> run(Episode original, Stepper.Script script, BooleanSupplier proceed) throws IOException {
-        Stepper.Script translated =
-                alignment.isPresent() ? new ParkTranslation(alignment.get(), original, script) : script;
-        return run(original.shape(), isControl() ? new WithRejections(original, script) : translated, proceed);
+        return run(original.shape(), translate(original, script), proceed); }
+
+private Stepper.Script translate(Episode original, Stepper.Script script) {
+if (isControl()) { return new WithRejections(original, script); }
+return alignment.isPresent() ? new ParkTranslation(alignment.get(), original, script) : script;
     }
 
     /** Keeps the commands out of the control's log that the application kept out of its own. */

@@ -54,7 +54,7 @@ final class ReferenceFailures {
     void playKnownSchedules(Symptom symptom, BooleanSupplier proceed) throws IOException {
         for (String bug : symptom.explained() ? List.of(symptom.bug()) : List.copyOf(unplayed.keySet())) {
             ScheduleFile schedule = hasShown(symptom) ? null : unplayed.remove(bug);
-            if (schedule != null && reference.supports(schedule) && passes(schedule, proceed)) {
+            if (schedule != null && reference.pool().supports(schedule) && passes(schedule, proceed)) {
                 listed.remove(bug);
             }
         }

@@ -138,7 +138,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         if (mistake.isPresent()) {
             throw new NodeClassException(servers.nodeClass(), mistake.get());
         }
-        Optional.ofNullable(members.get(cluster.reacting())).ifPresent(Member::pollWatches);
+        Optional.ofNullable(members.get(cluster.reacting())).ifPresent(Member::poll);
         return false;
     }
 
@@ -312,10 +312,11 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         }
 
         /** Runs on the thread of the episode, while the node is idle. */
-        void pollWatches() {
+        void poll() {
             EmbeddedNode server = started;
             if (server != null && process.exitStatus().isEmpty()) {
                 streams.forEach(stream -> stream.poll(name(), server::readLocal));
+cluster.log.observed(Observation.Aspect.STATE, node + " has", server.state());
             }
         }
 
@@ -430,7 +431,10 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         }
 
         @Override
-        public void closeOnCrash(AutoCloseable resource) {
+        public void injected(String description) { cluster.log.observed(Observation.Aspect.INJECTED, description + " on " + node, Map.of()); }
+
+@Override
+public void closeOnCrash(AutoCloseable resource) {
             process.own(resource);
         }
     }

@@ -46,6 +46,7 @@ import java.util.stream.LongStream;
  * @param shutdowns how often an added node shut itself down although its removal was not requested, which is no crash
  * @param unsettled how many checks of progress or lease expiry reached no verdict, for lack of a stable leader
  * @param milestones the events that tell its story
+ * @param observations what is compared with another build
  * @param powerFailures what each power failure discarded, in the form that known bugs are matched against
  * @param checker has checked the history
  * @param output what each node logged
@@ -61,7 +62,7 @@ public record Episode(
         int elections,
         int shutdowns,
         int unsettled,
-        List<Milestone> milestones,
+        List<Milestone> milestones, List<Observation> observations,
         List<FaultPeriod> powerFailures,
         History history,
         Checker checker,
@@ -279,7 +280,8 @@ public record Episode(
                 .orElseGet(() -> evidence.time().stream());
     }
 
-    private int stepOfEvent(long time) {
+    /** Returns the number of the step in which an event occurred, given its time in nanoseconds. */
+public int stepOfEvent(long time) {
         return EpisodeLog.stepOf(time, lines);
     }
 }

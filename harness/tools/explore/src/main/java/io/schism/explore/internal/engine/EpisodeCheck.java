@@ -65,7 +65,7 @@ final class EpisodeCheck {
                 log.elections(),
                 log.shutdowns,
                 log.unsettled,
-                log.milestones,
+                log.milestones, log.observations,
                 log.powerFailures,
                 history,
                 checker,

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+import java.util.LinkedHashMap;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.LockStep.Message;
@@ -39,7 +40,8 @@ final class EpisodeLog {
     final List<RaftEvent> trace = new ArrayList<>();
     final List<RoleChange> roles = new ArrayList<>();
     final List<Episode.Milestone> milestones = new ArrayList<>();
-    final List<FaultPeriod> powerFailures = new ArrayList<>();
+    final List<Observation> observations = new ArrayList<>();
+final List<FaultPeriod> powerFailures = new ArrayList<>();
 
     /** See {@link Episode#shutdowns}. */
     int shutdowns;
@@ -108,9 +110,15 @@ final class EpisodeLog {
     }
 
     /** Adds to the recording of the current step. */
-    void reacted(String reaction) {
-        reactions.add(reaction);
-    }
+    void reacted(String reaction) { reacted(reaction, Observation.Aspect.OUTPUT, Map.of()); }
+
+/** Adds to the recording, with details that only the comparison with another build sees. */
+void reacted(String reaction, Observation.Aspect aspect, Map<String, String> details) {
+reactions.add(reaction); observed(aspect, reaction, details); }
+
+/** Records an observation, which is not a part of the recording. */
+void observed(Observation.Aspect aspect, String subject, Map<String, String> fields) {
+observations.add(new Observation(time, aspect, subject, fields)); }
 
     /** Returns whether the rules of Raft apply to a type of message. */
     boolean traces(MessageType type) {
@@ -154,8 +162,10 @@ final class EpisodeLog {
     /** Records a message, and returns the time at which it was sent. */
     long sent(Message message) {
         long sentTime = now();
-        reacted(message.kind() + " to " + message.to()
-                + message.raft().map(EpisodeLog::describe).orElse(""));
+        String subject = message.kind() + " to " + message.to();
+Map<String, String> fields = message.raft().map(EpisodeLog::fieldsOf).orElse(Map.of());
+reactions.add(subject + Observation.describe(fields));
+observed(Observation.Aspect.OUTPUT, message.from() + " sends " + subject, fields);
         message.raft().filter(raft -> traces(raft.type())).ifPresent(raft -> {
             trace.add(new RaftEvent.Sent(sentTime, raft, 0));
             boolean leads = raft.type() == MessageType.APPEND || raft.type() == MessageType.HEARTBEAT;
@@ -167,22 +177,21 @@ final class EpisodeLog {
         return sentTime;
     }
 
-    private static String describe(RaftMessage message) {
-        List<String> fields = new ArrayList<>();
+    private static Map<String, String> fieldsOf(RaftMessage message) { Map<String, String> fields = new LinkedHashMap<>();
         addField(fields, "term", message.term());
         addField(fields, "index", message.index());
         addField(fields, "log-term", message.logTerm());
         addField(fields, "entries", message.entries().size());
         addField(fields, "commit", message.commit());
         if (message.rejected()) {
-            fields.add("rejected");
+            fields.put("rejected", "");
         }
-        return fields.isEmpty() ? "" : " (" + String.join(" ", fields) + ")";
+        return fields;
     }
 
-    private static void addField(List<String> fields, String name, long value) {
+    private static void addField(Map<String, String> fields, String name, long value) {
         if (value != 0) {
-            fields.add(name + "=" + value);
+            fields.put(name, Long.toString(value));
         }
     }
 

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+import java.util.Map;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
@@ -110,7 +111,7 @@ final class NodeThreads {
                     translation == null ? Optional.of(stop) : translation.originalOf(node.name(), stop);
             recorded.ifPresent(cluster.log::parked);
             // The recording has no line number, so that it holds for another build.
-            cluster.log.reacted("parks at " + stop.name());
+            cluster.log.reacted("parks at " + stop.name(), Observation.Aspect.PARK, Map.of());
             cluster.log.milestone("a thread of " + node.name() + " was parked at "
                     + stop.arrival().site() + source);
         }

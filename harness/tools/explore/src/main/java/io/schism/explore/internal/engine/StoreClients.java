@@ -265,7 +265,7 @@ public final class StoreClients {
             cluster.log.reacted(call.request.f()
                     + (response instanceof LeaseResponse leased
                             ? " returns TTL=" + leased.seconds()
-                            : " returns revision " + response.revision()));
+                            : " returns revision " + response.revision()), Observation.Aspect.OUTPUT, Map.of("response", OperationJson.text(response.json())));
             if (!call.request.readOnly()) {
                 cluster.log.milestone(attempt.node() + " acknowledged " + call.request);
             }

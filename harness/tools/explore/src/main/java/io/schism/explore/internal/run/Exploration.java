@@ -1,4 +1,6 @@
 package io.schism.explore.internal.run;
+import io.schism.results.ChangeReport;
+import io.schism.checkers.Evidence;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.Binaries;
@@ -56,8 +58,6 @@ public final class Exploration {
      * @param voters the number of voters, or empty to draw the shape of each cluster
      * @param timeLimit the time for the search
      * @param shrinkLimit the further time for comparing and shrinking failures, and for extending one to harm
-     * @param against the reference build; by default, the release that the tested build derives from, if it is available
-     * @param acceptsOld whether the run passes if the reference has all of its failures too
      * @param extraSteps the groups of steps that the user asked for; empty for all that are supported
      */
     public record Options(
@@ -66,11 +66,10 @@ public final class Exploration {
             Duration shrinkLimit,
             long seed,
             SearchFocus focus,
-            Optional<String> against,
-            boolean acceptsOld,
+            ReferenceOptions reference,
             Optional<Set<ExtraSteps>> extraSteps) {
         private Options acceptingOld() {
-            return new Options(voters, timeLimit, shrinkLimit, seed, focus, against, true, extraSteps);
+            return new Options(voters, timeLimit, shrinkLimit, seed, focus, reference.acceptingOld(), extraSteps);
         }
     }
 
@@ -78,6 +77,7 @@ public final class Exploration {
      * The result of a search.
      *
      * @param comparison the old and the undecided failures; empty without a reference
+     * @param change empty unless there is a reference that differs from the tested build
      * @param accepted in how many episodes the baseline accepted a failure, by its id
      * @param unconfirmed how many failures did not recur with fresh classes
      * @param missingFeatures what the system lacks of the {@code store} workload in lock-step
@@ -89,7 +89,7 @@ public final class Exploration {
             SearchTotals totals,
             Duration searchTime,
             Optional<Investigation> found,
-            Optional<ReferenceComparison> comparison,
+            Optional<ReferenceComparison> comparison, Optional<ChangeReport> change,
             Map<String, Long> accepted,
             int unconfirmed,
             InconclusiveEpisodes.Summary inconclusive,
@@ -176,12 +176,13 @@ public final class Exploration {
                 throw mistake;
             }
         }
-        return new Result(
+        Optional<ChangeReport> change = failures.change().isPresent() ? Optional.of(failures.change().get().store()) : Optional.empty();
+return new Result(
                 conclude(run, failures, problem),
                 progress.totals(),
                 failures.searchTime(),
                 failures.found(),
-                failures.listing().map(FailureListing::comparison),
+                failures.listing().map(FailureListing::comparison), change,
                 failures.accepted(),
                 failures.unconfirmed().size(),
                 inconclusive.summary(),
@@ -219,7 +220,7 @@ public final class Exploration {
     /** Returns the reference that the user named, or else the release that the build derives from; null if there is none. */
     private @Nullable Reference selectReference(EpisodePool pool, Map<String, String> settings) {
         if (target.application().isPresent()) {
-            if (options.against().isPresent()) {
+            if (options.reference().against().isPresent()) {
                 throw new UsageException(
                         "an application is compared with a minimal state machine, not with another build; remove --against, and accept known failures with --baseline");
             }
@@ -227,9 +228,9 @@ public final class Exploration {
         }
         Map<String, String> tested = pool.describe(settings);
         Function<Optional<String>, Reference> select = program -> new Reference(
-                target.lockStep(), program, settings, target.settings().isEmpty() ? tested : Map.of());
-        if (options.against().isPresent()) {
-            return select.apply(options.against());
+                new EpisodePool(target.lockStep(), program, options.reference().sharedSettings(), (pool.size() + 1) / 2), program, settings, options.reference().unshared(target.settings()).isEmpty() ? tested : Map.of());
+        if (options.reference().against().isPresent()) {
+            return select.apply(options.reference().against());
         }
         try {
             return Binaries.of(target.system())
@@ -238,7 +239,7 @@ public final class Exploration {
                     .orElse(null);
         } catch (UsageException missing) {
             progress.log("every failure counts as new, because " + missing.getMessage());
-            if (options.acceptsOld()) {
+            if (options.reference().acceptsOld()) {
                 missingReference = Optional.ofNullable(missing.getMessage());
             }
             return null;
@@ -255,9 +256,11 @@ public final class Exploration {
             return found.get().conclude(notes);
         }
         Optional<FailureListing> withOld = failures.listing()
-                .filter(listing -> options.acceptsOld() && listing.firstOld().isPresent());
+                .filter(listing -> options.reference().acceptsOld() && listing.firstOld().isPresent());
         CheckResult search = resultOfAllEpisodes(failures, problem, withOld.isPresent());
-        if (withOld.isPresent()) {
+        Optional<RandomSearch.Hit> unexpected = failures.change().flatMap(ChangeAnalysis::unexpectedDifference);
+if (unexpected.isPresent()) { return concludeWithDifference(run, unexpected.get(), search, notes); }
+if (withOld.isPresent()) {
             notes.add("The files show only the first old failure; " + ReferenceComparison.FILE + " lists all.");
             return withOld.get().concludeWithOld(run, search, notes);
         }
@@ -269,13 +272,20 @@ public final class Exploration {
                 Failure::comparison);
     }
 
-    private CheckResult resultOfAllEpisodes(FailureSearch failures, Optional<String> problem, boolean hasOld) {
+    private static RunOutcome concludeWithDifference(LockStepRun run, RandomSearch.Hit hit, CheckResult search, List<String> notes) throws IOException {
+Failure failure = hit.failure();
+Evidence evidence = new Evidence(failure.anomaly(), failure.message(), "With --expect-same, both builds must send the same messages and responses, and reach the same state.", List.of(), Map.of(), null);
+CheckResult difference = CheckResult.invalid(failure.checker(), failure.message(), Map.of(), List.of(evidence));
+return run.conclude(Optional.of(hit.episode()), CheckResult.compose("explore", List.of(search, difference)), notes, Failure::comparison);
+}
+
+private CheckResult resultOfAllEpisodes(FailureSearch failures, Optional<String> problem, boolean hasOld) {
         SearchTotals totals = progress.totals();
         Map<String, Long> accepted = failures.accepted();
         Optional<String> doubt = problem.or(() -> missingReference)
                 .or(() -> failures.unconfirmed().stream().findFirst())
                 .or(() -> failures.listing().flatMap(FailureListing::doubt))
-                .or(failures.inconclusive()::doubt)
+                .or(failures.inconclusive()::doubt).or(() -> failures.change().flatMap(ChangeAnalysis::doubt))
                 .or(this::neverSucceeded)
                 .or(() -> sought.map(
                         guarantee -> "the search looked only for violations of " + guarantee + ", and found none"))

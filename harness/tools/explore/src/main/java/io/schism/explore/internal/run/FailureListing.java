@@ -52,7 +52,7 @@ record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
                 summary.undecidedEpisodes(),
                 old,
                 undecided);
-        run.store(comparison);
+        run.store(ReferenceComparison.FILE, comparison);
         return new FailureListing(comparison, firstOld);
     }
 

@@ -1,4 +1,6 @@
 package io.schism.explore.internal.run;
+import io.schism.explore.internal.search.EpisodeSource;
+import io.schism.explore.internal.compare.Fixes;
 
 import io.schism.api.system.SettingSpace;
 import io.schism.checkers.Verdict;
@@ -52,7 +54,8 @@ final class FailureSearch {
     private Optional<NewFailure> newFailure = Optional.empty();
     private Optional<Investigation> found = Optional.empty();
     private Optional<FailureListing> listing = Optional.empty();
-    private Duration searchTime = Duration.ZERO;
+    private Optional<ChangeAnalysis> change = Optional.empty();
+private Duration searchTime = Duration.ZERO;
 
     /**
      * Creates a search.
@@ -80,39 +83,44 @@ final class FailureSearch {
 
     /** Searches until the first failure that the baseline does not accept. */
     void searchAlone(RandomSearch search, SettingSpace variants) throws IOException {
-        Optional<Hit> first = search(search, variants, episode -> {
-            Optional<Hit> hit = count(episode).stream().findFirst().map(violation -> Hit.of(episode, violation));
+        Optional<Hit> first = search(search, variants, (episode, origin) -> { Optional<Hit> hit = count(episode).stream().findFirst().map(violation -> Hit.of(episode, violation));
             return hit.isPresent() && confirm(hit.get()) ? hit : Optional.empty();
         });
         if (first.isPresent()) {
-            Hit hit = first.get();
-            progress.log("found " + hit.failure().anomaly() + " after "
-                    + Formats.count(progress.totals().episodes(), "episode") + "; shrinking "
-                    + Formats.count(hit.episode().lines().size(), "step"));
+            Hit hit = first.get(); announce(hit);
             shrinkAndInvestigate(
                     hit, hit::in, new ReferenceEvidence.NoReference(), running.within(shrinkShare(3)), search);
         }
     }
 
-    /** Searches for a new failure. An old one must not hide it, so it ends no search. */
+    private void announce(Hit hit) { progress.log("found " + hit.failure().anomaly() + " after "
+                    + Formats.count(progress.totals().episodes(), "episode") + "; shrinking "
+                    + Formats.count(hit.episode().lines().size(), "step")); }
+
+/** Searches for a new failure. An old one must not hide it, so it ends no search. */
     void searchAgainst(Reference reference, RandomSearch search, SettingSpace variants) throws IOException {
         reference.open(options.voters().orElse(3));
-        if (options.acceptsOld() && !reference.build().unchanged() && !reference.isControl()) {
+        if (options.reference().acceptsOld() && !reference.build().unchanged() && !reference.isControl()) {
             // Some servers log such errors routinely, so only a difference between two builds counts.
             search.checkLogs();
         }
         Deadline budget = running.within(options.timeLimit().plus(options.shrinkLimit()));
         Deadline shrinking = running.within(options.timeLimit().plus(shrinkShare(3)));
         Catalog catalog = new Catalog(target.system(), pool, reference);
-        BuildComparison comparison = new BuildComparison(
+        EpisodeSource source = search.episodes(options.voters(), variants);
+BuildComparison comparison = new BuildComparison(
                 pool,
                 reference,
                 catalog,
-                search.episodes(options.voters(), variants),
+                source,
                 new BuildComparison.Limits(running, budget, shrinking, shrinkShare(3)),
                 episode -> episode.result().verdict() == Verdict.INVALID ? rejectedIn(episode) : List.of());
-        try {
-            if (search(search, variants, episode -> compare(episode, comparison))
+        comparison.onMismatch(this::announce);
+if (!reference.build().unchanged() && !reference.isControl() && sought.isEmpty()) {
+change = Optional.of(new ChangeAnalysis(target, pool, reference, new Fixes(reference, catalog, source), run, progress, options.reference().expectsSame()));
+change.get().attachTo(search);
+}
+try { if (search(search, variants, (episode, origin) -> compare(episode, origin, comparison, reference))
                     .isEmpty()) {
                 progress.enter("comparing");
                 keepIfConfirmed(comparison.finish());
@@ -120,8 +128,18 @@ final class FailureSearch {
         } finally {
             list(reference, comparison.summary(), FailureGroup::example);
         }
-        if (newFailure.isPresent()) {
-            NewFailure failure = newFailure.get();
+        if (newFailure.isEmpty() && change.isPresent()) { change.get().finish(budget, followUpLimit()); }
+if (newFailure.isPresent()) { reportNew(newFailure.get(), reference, catalog, search);
+        } else if (!reference.intact()) {
+            throw new IOException("the reference was replaced during the search; run it again");
+        } else if (options.reference().acceptsOld()) {
+            shrinkUnexplained(reference, comparison.summary(), catalog, budget);
+        } else {
+            reportMostUrgent(comparison.summary(), catalog, search);
+        }
+    }
+
+    private void reportNew(NewFailure failure, Reference reference, Catalog catalog, RandomSearch search) throws IOException {
             // Kept first, so that the failure stands even if the reference breaks now.
             found = Optional.of(
                     new Investigation(run, failure.hit(), failure.originalSteps(), failure.comparison(), List.of()));
@@ -132,16 +150,9 @@ final class FailureSearch {
                             .keySet())
                     : reference.violationsIn(episode);
             investigate(failure.hit(), failure.originalSteps(), failure.comparison(), old, search);
-        } else if (!reference.intact()) {
-            throw new IOException("the reference was replaced during the search; run it again");
-        } else if (options.acceptsOld()) {
-            shrinkUnexplained(reference, comparison.summary(), catalog, budget);
-        } else {
-            reportMostUrgent(comparison.summary(), catalog, search);
-        }
-    }
+}
 
-    private Optional<Hit> search(RandomSearch search, SettingSpace variants, RandomSearch.Examiner examiner)
+private Optional<Hit> search(RandomSearch search, SettingSpace variants, RandomSearch.Examiner examiner)
             throws IOException {
         progress.enter("searching");
         long start = System.nanoTime();
@@ -181,20 +192,19 @@ final class FailureSearch {
         return verdict.rejected().isEmpty() ? List.of() : violations;
     }
 
-    private Optional<Hit> compare(Episode episode, BuildComparison comparison) throws IOException {
-        List<Occurrence> violations = count(episode);
-        if (violations.isEmpty()) {
-            keepIfConfirmed(comparison.add(episode, violations));
-        } else {
-            progress.enter("comparing");
-            // Comparing can take as long as shrinking, and the episode must survive whatever happens to this process.
-            Path file = run.save("unclassified", Hit.of(episode, violations.get(0)), List.of())
-                    .file();
-            keepIfConfirmed(comparison.add(episode, violations));
-            Files.delete(file);
-            progress.enter("searching");
-        }
-        return newFailure.map(NewFailure::hit);
+    private Optional<Hit> compare(Episode episode, RandomSearch.Origin origin, BuildComparison comparison, Reference reference) throws IOException {
+List<Occurrence> violations = count(episode);
+Optional<Path> unclassified = Optional.empty();
+if (!violations.isEmpty()) {
+progress.enter("comparing");
+// Comparing can take as long as shrinking, and the episode must survive whatever happens to this process.
+unclassified = Optional.of(run.save("unclassified", Hit.of(episode, violations.get(0)), List.of()).file());
+}
+if (change.isPresent()) { change.get().add(episode, origin); }
+keepIfConfirmed(comparison.add(episode, violations, origin.proposal().isPresent()));
+reference.release(episode);
+if (unclassified.isPresent()) { Files.delete(unclassified.get()); progress.enter("searching"); }
+return newFailure.map(NewFailure::hit);
     }
 
     private void keepIfConfirmed(Optional<NewFailure> failure) throws IOException {
@@ -219,16 +229,15 @@ final class FailureSearch {
     /** Shrinks the old failures that no report explains. They do not fail the run, so they get little of its time. */
     private void shrinkUnexplained(
             Reference reference, BuildComparison.Summary summary, Catalog catalog, Deadline budget) throws IOException {
-        Duration limit =
-                Collections.min(List.of(shrinkShare(2), options.timeLimit().dividedBy(4)));
+        Duration limit = followUpLimit().dividedBy(2);
+ShrunkFailures shrunk = new ShrunkFailures(target, pool);
         Deadline deadline = budget.within(limit);
         list(reference, summary, group -> {
             Hit example = group.example();
             progress.enter("shrinking " + example.failure().anomaly());
             return group.explained()
                     ? example
-                    : ScheduleShrinker.shrink(
-                            pool, example, catalog.sameSymptomAs(example), deadline.within(limit.dividedBy(2)));
+                    : shrunk.shrink(example, catalog.sameSymptomAs(example), deadline.within(limit.dividedBy(2)));
         });
     }
 
@@ -271,7 +280,8 @@ final class FailureSearch {
         Deadline deadline = running.within(shrinkShare(1));
         Investigation investigation = new Investigation(run, shrunk, originalSteps, comparison, old);
         found = Optional.of(investigation);
-        investigation.replay(pool, deadline);
+        if (change.isPresent()) { change.get().show(shrunk); }
+investigation.replay(pool, deadline);
         if (shrunk.failure().checker().equals(ProtocolReport.NAME)) {
             progress.enter("looking for harm");
             Optional<Hit> harm = search.extend(
@@ -282,7 +292,10 @@ final class FailureSearch {
         }
     }
 
-    private Duration shrinkShare(int quarters) {
+    /** Returns the time for each kind of result that does not fail the run. */
+private Duration followUpLimit() { return Collections.min(List.of(shrinkShare(2), options.timeLimit().dividedBy(4))); }
+
+private Duration shrinkShare(int quarters) {
         return options.shrinkLimit().multipliedBy(quarters).dividedBy(4);
     }
 
@@ -296,7 +309,10 @@ final class FailureSearch {
         return listing;
     }
 
-    Optional<Episode> lastPassed() {
+    /** Returns the analysis of the change; empty unless there is a reference that differs from the tested build. */
+Optional<ChangeAnalysis> change() { return change; }
+
+Optional<Episode> lastPassed() {
         return lastPassed;
     }
 

@@ -72,8 +72,7 @@ public final class GuidedSearch {
                         limit,
                         run.seed(),
                         focus(clues),
-                        Optional.empty(),
-                        true,
+                        ReferenceOptions.of(Optional.empty(), true),
                         Optional.empty()),
                 line -> {});
         exploration.seek(clues.guarantee(), clues.known());

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.run;
+import io.schism.explore.internal.compare.Reference;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -102,13 +103,15 @@ final class LockStepRun {
 
     /** Stores the test that repeats a search. */
     void storeTest(Exploration.Options search) {
-        directory.writeTest(info.test()
+        ReferenceOptions reference = search.reference();
+directory.writeTest(info.test()
+.with(TestKey.SET, reference.unshared(target.settings())).withOptional(TestKey.SET_BOTH, Optional.of(reference.sharedSettings()).filter(shared -> !shared.isEmpty())).withOptional(TestKey.EXPECT_SAME, Optional.of(reference.expectsSame()).filter(Boolean::booleanValue))
                 .with(TestKey.SYSTEM, info.system())
                 .withOptional(TestKey.NODES, search.voters().stream().boxed().findFirst())
                 .with(TestKey.TIME_LIMIT, search.timeLimit())
                 .with(TestKey.SEED, search.seed())
                 .withOptional(TestKey.WORKLOAD, search.focus().workload().map(EpisodeWorkload::id))
-                .withOptional(TestKey.AGAINST, search.against())
+                .withOptional(TestKey.AGAINST, reference.against())
                 .resolvedAgainst(Path.of("")));
     }
 
@@ -139,10 +142,7 @@ final class LockStepRun {
                 episode.lines(),
                 old,
                 shows);
-        Path file = directory.path().resolve(name + ".schedule");
-        Path partial = directory.path().resolve(name + ".partial");
-        Files.writeString(partial, reproducer.format(List.of("Recorded on " + info.software() + ".", failure)));
-        return Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+        return write(directory.path().resolve(name + ".schedule"), reproducer.format(List.of("Recorded on " + info.software() + ".", failure)));
     }
 
     /** Returns the violations that the baseline accepts. */
@@ -158,14 +158,19 @@ final class LockStepRun {
         return episode.violations().stream().filter(violation -> accepted.contains(violation.anomaly()));
     }
 
-    /** Stores the comparison with the reference. */
-    void store(ReferenceComparison comparison) throws IOException {
-        try {
-            AtomicFile.write(directory.path().resolve(ReferenceComparison.FILE), Json.indented(comparison));
-        } catch (RunStoreException e) {
-            throw new IOException(e.getMessage(), e);
-        }
-    }
+/** Writes the schedule of a failure of the reference, and returns its path. */
+Path saveOfReference(String name, Hit hit, Reference reference) throws IOException {
+Episode episode = hit.episode();
+ScheduleFile schedule = new ScheduleFile(info.system(), episode.shape().withSettings(reference.pool().overridden(episode.shape().settings())), episode.lines(), List.of(), Optional.of(hit.occurrence()));
+return write(directory.path().resolve(name + ".schedule"), schedule.format(List.of("Recorded on the reference, " + reference.build().describe() + ".", FailureStory.of(hit).violation())));
+}
+
+/** Stores a value as a JSON file of the run. */
+void store(String file, Record value) throws IOException { var unused = write(directory.path().resolve(file), Json.indented(value)); }
+
+/** Replaces a file atomically, and returns it. */
+static Path write(Path file, String text) throws IOException {
+try { AtomicFile.write(file, text); return file; } catch (RunStoreException e) { throw new IOException(e.getMessage(), e); } }
 
     /** Returns comparisons in which the reference has each anomaly whose violations are all among the given ones. */
     static Function<Failure, ReferenceEvidence> reproduced(Optional<Episode> episode, List<Occurrence> old) {

@@ -1,4 +1,6 @@
 package io.schism.explore.internal.search;
+import io.schism.explore.internal.engine.StoreLimits;
+import io.schism.explore.internal.schedule.ScheduleFile;
 
 import io.schism.api.application.Application;
 import io.schism.api.spi.process.Sha256;
@@ -102,9 +104,8 @@ public final class EpisodePool implements AutoCloseable {
             servers.clear();
         }
         return servers.computeIfAbsent(settings, first -> {
-            Map<String, String> all = new HashMap<>(settings);
-            all.putAll(overrides);
-            LockStep.Servers selected = system.lockStep(SystemOptions.local(all, program));
+            
+            LockStep.Servers selected = system.lockStep(SystemOptions.local(overridden(settings), program));
             Optional<String> unsupported = SteppedProcess.unsupportedReason();
             if (unsupported.isPresent() && !(selected instanceof EmbeddedServers)) {
                 throw new UsageException(unsupported.get() + "; use schism test here");
@@ -147,7 +148,21 @@ public final class EpisodePool implements AutoCloseable {
         }
     }
 
-    /** Returns why episodes cannot run on disks, or empty if they can. */
+    /** Returns other settings, overridden by the user's. */
+public Map<String, String> overridden(Map<String, String> settings) { Map<String, String> merged = new HashMap<>(settings); merged.putAll(overrides); return merged; }
+
+/** Returns whether this build and this machine have the settings, requests and disks that a schedule needs. */
+public boolean supports(ScheduleFile schedule) {
+        ClusterShape shape = schedule.shape();
+        try {
+            StoreLimits.require(servers(shape.settings()), shape.kind(), schedule.steps());
+        } catch (UsageException unsupported) {
+            return false;
+        }
+        return !shape.disks() || disksUnsupportedReason.isEmpty();
+}
+
+/** Returns why episodes cannot run on disks, or empty if they can. */
     public Optional<String> disksUnsupportedReason() {
         return disksUnsupportedReason;
     }
@@ -175,7 +190,8 @@ public final class EpisodePool implements AutoCloseable {
                 .findFirst();
     }
 
-    int size() {
+    /** Returns how many episodes run at once. */
+public int size() {
         return size;
     }
 
@@ -205,9 +221,12 @@ public final class EpisodePool implements AutoCloseable {
      *
      * @param proceed is asked before each step, on another thread; the result is empty once it returns false
      */
-    Future<Optional<Episode>> submit(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed) {
-        return threads.submit(() -> play(shape, script, loading, proceed));
-    }
+    public Future<Optional<Episode>> submit(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed) {
+return submit(shape, script, proceed, episode -> {}); }
+
+/** Queues an episode, and passes it to a listener on its own thread before the result is available. */
+Future<Optional<Episode>> submit(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed, Consumer<Episode> listener) {
+return threads.submit(() -> { Optional<Episode> episode = play(shape, script, loading, proceed); episode.ifPresent(listener); return episode; }); }
 
     /** Runs an episode, and returns empty if {@code proceed} abandons it. See {@link Stepper#run}. */
     public Optional<Episode> run(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed)
@@ -258,7 +277,7 @@ public final class EpisodePool implements AutoCloseable {
     }
 
     /** Waits for a task. Exhausted memory is an {@link IOException}, like any other failure of the machine. */
-    static <T> T await(Future<T> result) throws IOException {
+    public static <T> T await(Future<T> result) throws IOException {
         try {
             return result.get();
         } catch (InterruptedException e) {

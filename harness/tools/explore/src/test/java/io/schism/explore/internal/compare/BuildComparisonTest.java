@@ -111,7 +111,7 @@ class BuildComparisonTest {
             found = Optional.empty();
             for (int i = 0; i < episodes.length && found.isEmpty(); i++) {
                 Episode episode = revealing.runFresh(SHAPE, script(episodes[i]));
-                found = comparison.add(episode, episode.violations());
+                found = comparison.add(episode, episode.violations(), false);
             }
             if (found.isEmpty()) {
                 found = comparison.finish();

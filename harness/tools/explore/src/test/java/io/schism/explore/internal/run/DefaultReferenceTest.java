@@ -31,8 +31,7 @@ class DefaultReferenceTest {
                 Duration.ZERO,
                 1,
                 SearchFocus.of(Optional.empty()),
-                Optional.empty(),
-                acceptsOld,
+                ReferenceOptions.of(Optional.empty(), acceptsOld),
                 Optional.empty());
 
         Exploration.Result result = new Exploration(target, oneEpisode, line -> {}).execute();

@@ -28,8 +28,7 @@ class RandomSearchTest {
                     .explore(
                             OptionalInt.of(1),
                             SettingSpace.EMPTY.always("flaw", flaw),
-                            episode -> {
-                                episodes.add(episode);
+                            (episode, origin) -> { episodes.add(episode);
                                 return episode.failures().stream()
                                         .findFirst()
                                         .map(failure -> new Hit(episode, failure));

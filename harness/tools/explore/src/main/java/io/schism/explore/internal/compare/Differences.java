@@ -1,0 +1,201 @@
+package io.schism.explore.internal.compare;
+import java.util.random.RandomGenerator;
+import io.schism.explore.internal.schedule.ClusterShape;
+
+import io.schism.explore.internal.engine.Episode;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Map;
+import io.schism.api.system.EmbeddedServers;
+import io.schism.explore.internal.search.ScheduleShrinker;
+import io.schism.results.Failure;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.SearchGuide;
+import io.schism.explore.internal.engine.Stepper;
+import java.util.function.BooleanSupplier;
+import java.util.List;
+import java.util.function.Supplier;
+import io.schism.checkers.Anomaly;
+import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.io.IOException;
+
+import io.schism.explore.internal.search.RandomSearch.Hit;
+/**
+ * Finds, confirms and groups the differences in behavior between two builds, and continues from them in search of harm.
+ * This is differential testing (McKeeman, 1998). Only the first difference of an episode counts, because the others may
+ * follow from it. Not thread-safe.
+ */
+public final class Differences implements SearchGuide {
+    /** The name of the check that fails if the user expects equal behavior. */
+    public static final String CHECKER = "reference";
+
+    private static final Anomaly ANOMALY = Anomaly.of("behavior-differs");
+
+    /** How many replays on both builds must show a difference. Java nodes run one thread at a time. */
+    private static final int JAVA_REPLAYS = 2;
+
+    /** The threads of a native server race. If its odds are equal on both builds, a race passes with at most 4^-8. */
+    private static final int NATIVE_REPLAYS = 8;
+
+    /** One in this many episodes continues from a difference. */
+    private static final int CONTINUED = 3;
+
+    /** How many occurrences of each kind are kept to continue from. */
+    private static final int MAX_STARTS = 16;
+
+    private final EpisodePool tested;
+    private final Reference reference;
+    private final Map<String, Group> groups = new LinkedHashMap<>();
+    private long compared;
+    private long unconfirmed;
+
+    /** The episodes whose first difference is of one kind. */
+    public static final class Group {
+        private final String kind;
+        private final List<Proposal> starts = new ArrayList<>();
+        private Example example;
+
+        /** The earliest occurrence, which is the cheapest to shrink but has not been confirmed itself. */
+        private Hit earliest;
+
+        private long episodes;
+        private long continuations;
+
+        private Group(Example confirmed) {
+            kind = confirmed.kind();
+            example = confirmed;
+            earliest = confirmed.hit();
+        }
+
+        /** Returns its shortest confirmed schedule. */
+        public Example example() {
+            return example;
+        }
+
+        /** Returns the number of episodes that had it, not counting its continuations. */
+        public long episodes() {
+            return episodes;
+        }
+
+        /** Returns the number of episodes that went on from it. */
+        public long continuations() {
+            return continuations;
+        }
+    }
+
+    /**
+     * The first difference of an episode.
+     *
+     * @param step its step, which is 0 for the setup
+     */
+    public record Example(Episode episode, int step, String kind, EpisodeComparison builds) {
+        /** Returns the difference as the failure that it is if the user expects equal behavior. */
+        public Hit hit() {
+            String place = step == 0 ? "while the cluster forms" : "in step " + step;
+            return new Hit(episode, new Failure(CHECKER, ANOMALY, "", 1, "Behavior differs " + place + ": " + kind + "."), step);
+        }
+    }
+
+    /** Creates an empty collection for two open builds. */
+    public Differences(EpisodePool tested, Reference reference) {
+        this.tested = tested;
+        this.reference = reference;
+    }
+
+    /**
+     * Compares an episode of the search, and returns the kind of its difference if that is new and confirmed.
+     *
+     * @param proceed whether to go on confirming; must be thread-safe
+     */
+    public Optional<String> add(Episode episode, BooleanSupplier proceed) throws IOException {
+        Optional<Example> found = find(episode);
+        compared++;
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        String kind = found.get().kind();
+        Hit hit = found.get().hit();
+        Group group = groups.get(kind);
+        if (group == null) {
+            Optional<Example> confirmed = confirm(hit, kind, proceed);
+            if (confirmed.isEmpty()) {
+                unconfirmed++;
+                return Optional.empty();
+            }
+            group = new Group(confirmed.get());
+            groups.put(kind, group);
+        }
+        
+        group.episodes++;
+        group.earliest = hit.step() < group.earliest.step() ? hit : group.earliest;
+        // Every random episode continues from a difference in the setup.
+        if (found.get().step() > 0 && group.starts.size() < MAX_STARTS) {
+            group.starts.add(new Proposal(episode.shape(), hit.steps()));
+        }
+        return group.episodes == 1 ? Optional.of(kind) : Optional.empty();
+    }
+
+    private Optional<Example> find(Episode episode) throws IOException {
+        EpisodeComparison builds = EpisodeComparison.of(episode, reference);
+        return builds.firstDifference().map(step -> new Example(episode, step.number(), step.kind(), builds));
+    }
+
+    private Optional<Example> find(Episode episode, String kind) throws IOException {
+        return find(episode).filter(found -> found.kind().equals(kind));
+    }
+
+    /** Replays the steps up to a difference on both builds, and returns the last replay if all of them show it. */
+    private Optional<Example> confirm(Hit hit, String kind, BooleanSupplier proceed) throws IOException {
+        ClusterShape shape = hit.episode().shape();
+        int replays = tested.servers(shape.settings()) instanceof EmbeddedServers ? JAVA_REPLAYS : NATIVE_REPLAYS;
+        Optional<Example> same;
+        do {
+            Optional<Episode> replay = tested.run(shape, Stepper.Script.of(hit.steps()), proceed);
+            same = replay.isEmpty() ? Optional.empty() : find(replay.get(), kind).filter(found -> found.hit().step() == hit.step());
+        } while (same.isPresent() && --replays > 0);
+        return same;
+    }
+
+    /** Shrinks the example of a group. The result replaces it only if it is confirmed too. */
+    public void shrink(Group group, BooleanSupplier shrinkTime, BooleanSupplier running) throws IOException {
+        Hit shrunk = ScheduleShrinker.shrink(tested, group.earliest, trial -> find(trial, group.kind).map(Example::hit), shrinkTime);
+        group.example = confirm(shrunk, group.kind, running).orElse(group.example);
+    }
+
+    @Override
+    public void observe(Episode episode) {}
+
+    /** Gives each kind the same share, so that a rare difference is followed up as often as a frequent one. */
+    @Override
+    public Optional<Proposal> propose(ClusterShape drawn, Supplier<ClusterShape> others, RandomGenerator random) {
+        List<Group> open = groups.values().stream().filter(group -> !group.starts.isEmpty()).toList();
+        if (open.isEmpty() || random.nextInt(CONTINUED) > 0) {
+            return Optional.empty();
+        }
+        List<Proposal> starts = open.get(random.nextInt(open.size())).starts;
+        return Optional.of(starts.get(random.nextInt(starts.size())));
+    }
+
+    /** Counts an episode that has started with a proposal, and returns whether it continued from a difference. */
+    public boolean countContinuation(Proposal start) {
+        Optional<Group> origin = groups.values().stream().filter(group -> group.starts.contains(start)).findFirst();
+        origin.ifPresent(group -> group.continuations++);
+        return origin.isPresent();
+    }
+
+    /** Returns the confirmed differences, the most frequent first. */
+    public List<Group> groups() {
+        return groups.values().stream().sorted(Comparator.comparing(Group::episodes).reversed()).toList();
+    }
+
+    /** Returns the number of episodes that were compared. */
+    public long compared() {
+        return compared;
+    }
+
+    /** Returns the number of episodes whose difference did not recur. */
+    public long unconfirmed() {
+        return unconfirmed;
+    }
+}

@@ -1,0 +1,169 @@
+package io.schism.explore.internal.run;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.results.ChangeReport;
+import io.schism.explore.internal.engine.Episode;
+import java.time.Duration;
+import java.util.List;
+import io.schism.results.SideBySide;
+import io.schism.results.ChangeCoverage;
+import java.nio.file.Path;
+import java.util.Optional;
+import io.schism.checkers.spi.Formats;
+import io.schism.explore.internal.compare.Differences;
+import java.util.ArrayList;
+import io.schism.explore.internal.compare.Reference;
+import java.io.IOException;
+import java.util.HashMap;
+import io.schism.explore.internal.search.RandomSearch;
+import java.util.Map;
+import io.schism.explore.internal.compare.Fixes;
+import io.schism.explore.internal.compare.EpisodeComparison;
+import io.schism.explore.internal.search.Deadline;
+import io.schism.checkers.Verdict;
+
+import io.schism.explore.internal.search.RandomSearch.Hit;
+/** Gathers the {@link ChangeReport} of a search whose builds differ. Not thread-safe. */
+final class ChangeAnalysis {
+    /** How many episodes are all compared. Most differences show in them, and a replay costs about one episode. */
+    private static final int FIRST_EPISODES = 100;
+
+    /** After those, one in this many passing episodes is compared, unless the user expects equal behavior. */
+    private static final int SAMPLED = 4;
+
+    private final LockStepTarget target;
+    private final EpisodePool pool;
+    private final Reference reference;
+    private final LockStepRun run;
+    private final SearchProgress progress;
+    private final boolean expectsSame;
+    private final Deadline running;
+    private final Differences differences;
+    private final Fixes fixes;
+    private Optional<SideBySide> failure = Optional.empty();
+
+    ChangeAnalysis(
+            LockStepTarget target,
+            EpisodePool pool,
+            Reference reference,
+            Fixes fixes,
+            LockStepRun run,
+            SearchProgress progress,
+            boolean expectsSame) {
+        this.target = target;
+        this.pool = pool;
+        this.reference = reference;
+        this.fixes = fixes;
+        this.run = run;
+        this.progress = progress;
+        this.expectsSame = expectsSame;
+        running = new Deadline(() -> !progress.stopped());
+        differences = new Differences(pool, reference);
+    }
+
+    /** Lets a search continue from differences, and the reference replay its episodes as soon as they end. */
+    void attachTo(RandomSearch search) {
+        search.guideBy(differences);
+        search.onCompletion((episode, origin, searching) -> {
+            if (isCompared(episode, origin)) {
+                reference.prefetch(episode, searching);
+            }
+        });
+    }
+
+    private boolean isCompared(Episode episode, RandomSearch.Origin origin) {
+        return expectsSame
+                || episode.result().verdict() == Verdict.INVALID
+                || origin.index() < FIRST_EPISODES
+                || origin.index() % SAMPLED == 0;
+    }
+
+    /** Takes the next episode of the search. */
+    void add(Episode episode, RandomSearch.Origin origin) throws IOException {
+        fixes.addOfBuild(episode);
+        boolean continued = origin.proposal().filter(differences::countContinuation).isPresent();
+        if (!isCompared(episode, origin)) {
+            return;
+        }
+        if (continued) {
+            // Its difference is known, but the reference may fail after it.
+            var unused = reference.violationsIn(episode);
+        } else {
+            differences.add(episode, running).ifPresent(kind -> progress.log(
+                    "confirmed a difference after " + Formats.count(origin.index() + 1, "episode") + ": " + kind));
+        }
+    }
+
+    /** Looks for fixes and shrinks the differences, each within a time limit. */
+    void finish(Deadline budget, Duration limit) throws IOException {
+        progress.enter("looking for fixes");
+        fixes.playKnownSchedules(budget);
+        fixes.verify(budget.within(limit), limit.dividedBy(3));
+        progress.enter("shrinking differences");
+        Deadline deadline = budget.within(limit);
+        List<Differences.Group> groups = differences.groups();
+        for (Differences.Group group : groups) {
+            if (deadline.getAsBoolean()) {
+                differences.shrink(group, deadline.within(limit.dividedBy(Math.min(3, groups.size()))), running);
+            }
+        }
+    }
+
+    /** Plays the failure of the run on the reference, to show both builds. */
+    void show(Hit hit) throws IOException {
+        failure = Optional.of(
+                EpisodeComparison.of(hit.episode(), reference).sideBySide(hit.step(), unusualSettings(hit.episode())));
+    }
+
+    private Map<String, String> unusualSettings(Episode episode) {
+        Map<String, String> settings = new HashMap<>(episode.shape().settings());
+        settings.entrySet().removeAll(pool.settingSpace().usual().entrySet());
+        return target.over(settings);
+    }
+
+    /** Returns the difference that fails the run because the user expects none. */
+    Optional<Hit> unexpectedDifference() {
+        return differences.groups().stream().filter(group -> expectsSame).findFirst().map(group -> group.example().hit());
+    }
+
+    /** Returns why the search cannot claim equal behavior although it has confirmed no difference. */
+    Optional<String> doubt() {
+        return expectsSame && 2 * differences.unconfirmed() >= differences.compared()
+                ? Optional.of(Formats.count(differences.unconfirmed()) + " of " + Formats.count(differences.compared(), "episode")
+                        + " differed from the reference, but not in every replay; search for longer, or remove --expect-same")
+                : Optional.empty();
+    }
+
+    /** Writes {@value ChangeReport#FILE} and its schedules. Plays nothing. */
+    ChangeReport store() throws IOException {
+        List<ChangeReport.Difference> listed = new ArrayList<>();
+        for (Differences.Group group : differences.groups()) {
+            Differences.Example example = group.example();
+            Path file = run.save(
+                    "difference-" + (listed.size() + 1), example.episode(), example.hit().failure().message(), List.of(), Optional.empty());
+            listed.add(new ChangeReport.Difference(
+                    example.kind(),
+                    group.episodes(),
+                    file.getFileName().toString(),
+                    example.episode().lines().size(),
+                    group.continuations(),
+                    example.builds().sideBySide(example.step(), unusualSettings(example.episode()))));
+        }
+        List<ChangeReport.Fix> fixed = new ArrayList<>();
+        for (Fixes.Verified fix : fixes.verified()) {
+            String message = FailureStory.of(fix.hit()).violation();
+            Path file = run.saveOfReference("fixed-" + (fixed.size() + 1), fix.hit(), reference);
+            fixed.add(new ChangeReport.Fix(
+                    fix.hit().failure().anomaly().id(), fix.bug(), message, file.getFileName().toString(), fix.reference(), fix.build()));
+        }
+        ChangeReport report = new ChangeReport(
+                ChangeCoverage.notMeasured("the system reports no coverage"),
+                differences.compared(),
+                differences.unconfirmed(),
+                listed,
+                fixed,
+                fixes.unplayed(),
+                failure.orElse(null));
+        run.store(ChangeReport.FILE, report);
+        return report;
+    }
+}

@@ -1,0 +1,32 @@
+package io.schism.explore.internal.search;
+import java.util.random.RandomGenerator;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.engine.Episode;
+import java.util.List;
+import io.schism.explore.internal.schedule.ClusterShape;
+import java.util.function.Supplier;
+import java.util.Optional;
+
+/**
+ * Proposes episodes in place of random ones, based on the earlier episodes of a search. The search calls it on one thread,
+ * and in an order that depends only on the seed.
+ */
+public interface SearchGuide {
+    /**
+     * The start of an episode, which continues at random. Immutable.
+     *
+     * @param prefix its first steps; if there are none, the episode has the usual length
+     */
+    record Proposal(ClusterShape shape, List<ScheduleStep> prefix) {}
+
+    /** Receives the next episode of the search. */
+    void observe(Episode episode);
+
+    /**
+     * Returns an episode to run instead of a random one, if any.
+     *
+     * @param drawn the cluster of the random episode
+     * @param others draws further clusters
+     */
+    Optional<Proposal> propose(ClusterShape drawn, Supplier<ClusterShape> others, RandomGenerator random);
+}
