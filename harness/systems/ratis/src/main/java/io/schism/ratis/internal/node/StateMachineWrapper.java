@@ -81,6 +81,9 @@ final class StateMachineWrapper extends ForwardingStateMachine {
     private volatile long deliveredIndex = RaftLog.INVALID_LOG_INDEX;
     private volatile long lastCommandIndex;
 
+    /** The index of the snapshot that the current installation replaces. */
+    private volatile long replacedIndex = RaftLog.INVALID_LOG_INDEX;
+
     /** Completes once all commands so far have. Only the thread that applies entries uses it. */
     private CompletableFuture<?> commands = CompletableFuture.completedFuture(true);
 
@@ -222,6 +225,8 @@ final class StateMachineWrapper extends ForwardingStateMachine {
 
         probe.restoring();
         run("pause", delegate::pause);
+        SnapshotInfo replaced = delegate.getLatestSnapshot();
+        replacedIndex = replaced == null ? RaftLog.INVALID_LOG_INDEX : replaced.getIndex();
         if (first && delegate.getLifeCycleState() != LifeCycle.State.PAUSED) {
             probe.violated(
                     "not-paused",
@@ -241,7 +246,9 @@ final class StateMachineWrapper extends ForwardingStateMachine {
         }
         run("reinitialize", delegate::reinitialize);
         SnapshotInfo snapshot = delegate.getLatestSnapshot();
-        if (installations.getAndSet(0) == 1 && (snapshot == null || snapshot.getIndex() <= deliveredIndex)) {
+        // Ratis keeps delivering entries until it reloads, so only an unchanged index shows that nothing was loaded.
+        boolean stale = snapshot == null || snapshot.getIndex() <= Math.min(replacedIndex, deliveredIndex);
+        if (installations.getAndSet(0) == 1 && stale) {
             probe.violated(
                     "unreported-snapshot",
                     "getLatestSnapshot() does not return the installed snapshot after reinitialize();"

@@ -13,6 +13,7 @@ import io.schism.statemachine.WireFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -22,13 +23,18 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs a scripted state machine on one real server in this JVM. */
 @Timeout(120)
@@ -39,6 +45,7 @@ class StateMachineWrapperIT {
     private final CompletableFuture<Message> late = new CompletableFuture<>();
     private final Semaphore elections = new Semaphore(0);
     private volatile ByteString stored = DATA;
+    private volatile SnapshotInfo snapshot;
     private RaftServer server;
     private StateMachineWrapper wrapper;
     private LocalServer local;
@@ -75,6 +82,11 @@ class StateMachineWrapperIT {
         @Override
         public CompletableFuture<ByteString> read(LogEntryProto entry) {
             return CompletableFuture.completedFuture(stored);
+        }
+
+        @Override
+        public SnapshotInfo getLatestSnapshot() {
+            return snapshot;
         }
 
         @Override
@@ -173,6 +185,22 @@ class StateMachineWrapperIT {
         wrapper.data().read(entry, null).get();
 
         assertThat(next(ReplicaEvent.ContractBroken.class).rule()).isEqualTo("state-machine-data");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "1, false"})
+    void reportsASnapshotThatAnInstallationLeftUnchanged(long loaded, boolean reported) throws Exception {
+        start();
+        write("null").get();
+        snapshot = new FileListSnapshotInfo(List.of(), TermIndex.valueOf(1, 0));
+        wrapper.pause();
+        events.clear();
+
+        snapshot = new FileListSnapshotInfo(List.of(), TermIndex.valueOf(1, loaded));
+        wrapper.reinitialize();
+
+        assertThat(events.stream().anyMatch(ReplicaEvent.ContractBroken.class::isInstance))
+                .isEqualTo(reported);
     }
 
     @Test
