@@ -28,6 +28,13 @@ import org.jspecify.annotations.Nullable;
  * disk.
  */
 public final class RatisNode implements Closeable {
+    /**
+     * The recent changes in each snapshot of the store. Without them, a restart of all nodes discards changes that no
+     * watch has delivered yet, and the rest of the run cannot be checked in full.
+     */
+    private static final int SNAPSHOT_HISTORY_BYTES = 16 * 1024;
+
+    private final StateMachineWrapper stateMachine;
     private final RaftServer server;
     private final ExecutorService clientThreads = Executors.newFixedThreadPool(8);
     /** Null if Ratis has opened the client port, and the customizer has added the service to it. */
@@ -71,7 +78,7 @@ public final class RatisNode implements Closeable {
 
     /** Starts a server. */
     RatisNode(NodeOptions options, RaftProperties properties) throws IOException {
-        StateMachineWrapper stateMachine = stateMachine(options);
+        stateMachine = stateMachine(options);
         // The server opens its port during construction, so early requests must wait for the router.
         CompletableFuture<RequestRouter> routerReady = new CompletableFuture<>();
         NodeService service = new NodeService(request -> routerReady.thenCompose(router -> router.handle(request)));
@@ -91,14 +98,19 @@ public final class RatisNode implements Closeable {
                         .start();
     }
 
-    private static StateMachineWrapper stateMachine(NodeOptions options) throws IOException {
+    static StateMachineWrapper stateMachine(NodeOptions options) throws IOException {
         if (options.application().isPresent()) {
             Application<?> application =
                     ApplicationCodec.decode(options.application().get(), RatisNode.class.getClassLoader());
             return StateMachineWrapper.recording(application, options, new EventJournal(options.data()));
         }
         return StateMachineWrapper.ofStore(
-                new ReplicatedStore(options.data(), options.log().snapshotFiles(), options.commonBootstrap()), options);
+                new ReplicatedStore(
+                        options.data(),
+                        options.log().snapshotFiles(),
+                        options.commonBootstrap(),
+                        SNAPSHOT_HISTORY_BYTES),
+                options);
     }
 
     int peerPort() {

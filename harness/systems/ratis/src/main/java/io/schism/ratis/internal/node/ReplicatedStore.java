@@ -44,19 +44,26 @@ public class ReplicatedStore extends BaseStateMachine {
 
     private final NodeOptions.SnapshotFiles snapshotFiles;
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
-    /** Snapshots carry no change history, so a node that installs one reports older revisions as compacted. */
-    private final KeyValueStateMachine store = new KeyValueStateMachine(0);
+    private final KeyValueStateMachine store;
 
     private final boolean commonBootstrap;
     private final Path restoreFile;
+
+    /** Creates a state machine whose snapshots carry no change history. */
+    ReplicatedStore(Path directory, NodeOptions.SnapshotFiles snapshotFiles, boolean commonBootstrap) {
+        this(directory, snapshotFiles, commonBootstrap, 0);
+    }
 
     /**
      * Creates the state machine.
      *
      * @param directory where a backup to restore may be
      * @param commonBootstrap whether an empty node starts from an empty snapshot at index 0
+     * @param historyBytes the size of the recent changes in a snapshot; a node that loads it reports older ones as compacted
      */
-    ReplicatedStore(Path directory, NodeOptions.SnapshotFiles snapshotFiles, boolean commonBootstrap) {
+    ReplicatedStore(
+            Path directory, NodeOptions.SnapshotFiles snapshotFiles, boolean commonBootstrap, int historyBytes) {
+        store = new KeyValueStateMachine(historyBytes);
         this.snapshotFiles = snapshotFiles;
         this.commonBootstrap = commonBootstrap;
         restoreFile = directory.resolve(NodeOptions.RESTORE_FILE);

@@ -2,8 +2,19 @@ package io.schism.ratis.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Part;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.ratis.internal.RatisLibrary;
 import io.schism.ratis.internal.node.NodeOptions.SnapshotFiles;
+import io.schism.statemachine.KeyValueStateMachine;
+import io.schism.statemachine.StateMachineClient;
+import io.schism.workloads.client.RevisionedStore;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -59,6 +70,25 @@ class ReplicatedStoreTest {
 
             assertThat(store.getLastAppliedTermIndex()).isEqualTo(TermIndex.valueOf(1, 0));
         }
+    }
+
+    @Test
+    void realTimeNodeKeepsRecentRevisionsInItsSnapshots(@TempDir Path directory) throws IOException {
+        KeyValueStateMachine store =
+                ((ReplicatedStore) RatisNode.stateMachine(unguarded(directory)).delegate()).store();
+        RevisionedStore client = new StateMachineClient("n1", request -> store.apply(store.appliedIndex() + 1, request))
+                .require(RevisionedStore.class);
+        client.execute(new Put("k", "a"));
+        Get earlier = new Get(KeyRange.one("k"), store.appliedIndex(), 0, null, Part.ENTRIES, false);
+        client.execute(new Put("k", "b"));
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+
+        store.save(snapshot);
+        store.load(new ByteArrayInputStream(snapshot.toByteArray()));
+
+        assertThat(((GetResult) client.execute(earlier)).entries())
+                .extracting(Entry::value)
+                .containsExactly("a");
     }
 
     private static RaftStorage storageIn(Path directory) throws IOException {
