@@ -26,7 +26,7 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
     /** Finds an error in the program's own logic: a runtime error of Go, or its uncaught counterpart on the JVM. */
     private static final Pattern PROGRAMMING_ERROR = Pattern.compile("^panic: (runtime error|interface conversion): "
             + "|^fatal error: concurrent map "
-            + "|^Exception in thread .* java\\.lang\\.(AssertionError|"
+            + "|^(Exception in thread .*|Terminating due to) java\\.lang\\.(AssertionError|"
             + "(NullPointer|\\w*IndexOutOfBounds|ClassCast|Arithmetic)Exception)");
 
     private static final Pattern PORT_TAKEN = Pattern.compile("(?i)address (already )?in use|EADDRINUSE");

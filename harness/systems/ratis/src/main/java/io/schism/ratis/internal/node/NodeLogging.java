@@ -7,7 +7,9 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,13 @@ final class NodeLogging {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS ", Locale.ROOT);
 
+    /** The message with which Ratis begins to close a group. */
+    private static final String SHUTDOWN = "{}: shutdown";
+
+    /** The exception of a thread's latest message, if that was an error. */
+    private static final ThreadLocal<Optional<Throwable>> LAST_ERROR = ThreadLocal.withInitial(Optional::empty);
+
+    private static volatile Optional<Throwable> shutdownCause = Optional.empty();
     private static volatile boolean lockStep;
     private static volatile boolean ownBinding;
 
@@ -61,6 +70,26 @@ final class NodeLogging {
         if (ownBinding) {
             print("INFO", NodeLogging.class.getName(), message.get(), null);
         }
+    }
+
+    /** Returns whether the messages of Ratis pass through this class, which {@link #shutdownCause} requires. */
+    static boolean seesErrors() {
+        return !ownBinding;
+    }
+
+    /**
+     * Returns the error that a thread logged just before it closed the group of a real-time node. Ratis passes that
+     * error to no callback.
+     */
+    static Optional<Throwable> shutdownCause() {
+        return shutdownCause;
+    }
+
+    private static void trackShutdown(Level level, String logger, String pattern, @Nullable Throwable failure) {
+        if (SHUTDOWN.equals(pattern) && logger.equals(RaftServer.Division.class.getName())) {
+            shutdownCause = LAST_ERROR.get();
+        }
+        LAST_ERROR.set(level == Level.ERROR ? Optional.ofNullable(failure) : Optional.empty());
     }
 
     private static void print(String level, String logger, String message, @Nullable Throwable failure) {
@@ -128,6 +157,9 @@ final class NodeLogging {
                 Object @Nullable [] arguments,
                 @Nullable Throwable failure) {
             print(level.name(), name, MessageFormatter.basicArrayFormat(pattern, arguments), failure);
+            if (!lockStep) {
+                trackShutdown(level, name, pattern, failure);
+            }
         }
     }
 }

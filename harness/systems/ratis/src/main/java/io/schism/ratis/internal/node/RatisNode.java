@@ -54,7 +54,8 @@ public final class RatisNode implements Closeable {
                     .register(ProxyTunnelResolverProvider.create(
                             options.proxyPort().getAsInt()));
         }
-        var unused = new RatisNode(options, RatisConfiguration.properties(options));
+        RatisNode node = new RatisNode(options, RatisConfiguration.properties(options));
+        ShutdownWatch.await(node.server, node.stateMachine.probe());
         Thread.currentThread().join();
     }
 

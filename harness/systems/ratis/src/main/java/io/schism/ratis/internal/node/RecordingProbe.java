@@ -48,6 +48,7 @@ final class RecordingProbe implements StateMachineProbe {
     private volatile TermIndex delivered = TermIndex.valueOf(0, -1);
     private volatile long snapshotIndex;
     private volatile boolean closed;
+    private volatile boolean hasViolation;
 
     /** Whether Ratis has delivered entries out of order, which a state machine may reject. */
     private volatile boolean misdelivered;
@@ -225,6 +226,12 @@ final class RecordingProbe implements StateMachineProbe {
     @Override
     public void violated(String rule, String message) {
         recorder.violated(new ContractViolation(rule, message));
+        hasViolation = true;
+    }
+
+    @Override
+    public boolean hasViolation() {
+        return hasViolation;
     }
 
     @Override

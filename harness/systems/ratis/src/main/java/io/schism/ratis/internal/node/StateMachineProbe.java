@@ -75,6 +75,11 @@ interface StateMachineProbe {
     /** Called when the state machine breaks a rule of Ratis. */
     default void violated(String rule, String message) {}
 
+    /** Returns whether a broken rule has been recorded since the node started. */
+    default boolean hasViolation() {
+        return false;
+    }
+
     /**
      * Called when a method fails in a way that stops the server. Returns whether the node should stay up to report it.
      */

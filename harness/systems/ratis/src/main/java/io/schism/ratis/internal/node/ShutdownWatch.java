@@ -1,0 +1,80 @@
+package io.schism.ratis.internal.node;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
+
+/**
+ * Ends a real-time node whose server has closed itself after an error. Ratis leaves the process running, so the failure
+ * would look like any other stall, and the next restart would hide it. As for every exit, the harness decides whether
+ * an injected fault excuses it.
+ */
+final class ShutdownWatch {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final int MAX_CAUSES = 20;
+
+    private ShutdownWatch() {}
+
+    /** Blocks until a started server closes its group. Halts the JVM if that is a crash, and returns otherwise. */
+    static void await(RaftServer server, StateMachineProbe probe) throws IOException, InterruptedException {
+        if (!NodeLogging.seesErrors()) {
+            return; // without the cause, an injected error could not be told from a bug
+        }
+        RaftServer.Division division = server.getDivision(RatisConfiguration.GROUP);
+        while (!hasStopped(division)) {
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+        if (probe.hasViolation()) {
+            return; // the harness must still fetch the violation, which names the cause
+        }
+        Optional<Throwable> cause = NodeLogging.shutdownCause();
+        if (cause.isPresent()) {
+            exit(describe(cause.get()));
+        } else if (server.getLifeCycleState() == LifeCycle.State.RUNNING && !mayBeRemoved(division)) {
+            exit("a member that closed itself as "
+                    + division.getInfo().getCurrentRole().name().toLowerCase(Locale.ROOT));
+        }
+    }
+
+    /** After an error, the shutdown itself may never complete. */
+    private static boolean hasStopped(RaftServer.Division division) {
+        LifeCycle.State state = division.getInfo().getLifeCycleState();
+        return state == LifeCycle.State.CLOSED
+                || (state == LifeCycle.State.CLOSING
+                        && NodeLogging.shutdownCause().isPresent());
+    }
+
+    /** A candidate can learn of its removal from a vote response, while its own configuration still lists it. */
+    private static boolean mayBeRemoved(RaftServer.Division division) {
+        return division.getInfo().isCandidate()
+                || division.getRaftConf().getPeer(division.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                        == null;
+    }
+
+    /** Returns the root cause with its stack trace. Further lines of its message can hold a whole log entry. */
+    private static String describe(Throwable failure) {
+        Throwable root = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .reduce(failure, (outer, inner) -> inner);
+        return root.toString().lines().findFirst().orElse("")
+                + Arrays.stream(root.getStackTrace())
+                        .map(frame -> "\n\tat " + frame)
+                        .collect(Collectors.joining());
+    }
+
+    /** Uses the JVM's wording for a fatal error, which the harness prefers to the errors of rejected requests. */
+    private static void exit(String reason) {
+        System.err.println("Terminating due to " + reason);
+        // Keep other threads from appending their own stack traces to this one.
+        System.err.close();
+        Runtime.getRuntime().halt(1);
+    }
+}
