@@ -252,6 +252,16 @@
       after: {fault: any, within: 5m, measured: {lostFiles: "*/sm/snapshot.*"}}
   workaround: give the group an empty member in place of that server
 
+- id: ratis-log-worker-assertion
+  reason: A follower closes itself after an assertion in its log worker fails
+  description: The nodes do not work around it. See [the report](../found/ratis-stuck-after-snapshot.md).
+  versions: [3.3.0]
+  match:
+    # A change can make the same assertion fail more often, so a custom build needs trials.
+    - anomaly: crash (*lastWrittenIndex == *.SegmentedRaftLogWorker$WriteLog.execute)
+      settings: {build: release}
+      logged: {event: snapshot-installed, within: 3m}
+
 - id: ratis-stuck-after-snapshot
   reason: A follower installs a snapshot and never applies another entry
   description: The nodes work around it by default.
@@ -261,6 +271,9 @@
     - anomaly: no-progress*
       settings: {build: release}
       evidence: {lastSnapshot: "*", appliedIndex: "*"}
+      logged: {event: snapshot-installed, within: 3m}
+    - anomaly: crash (*IllegalStateException*.SegmentedRaftLogWorker$*)
+      settings: {build: release}
       logged: {event: snapshot-installed, within: 3m}
   workaround: give raft.server.log.purge.upto.snapshot.index its default value, false
 

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
@@ -20,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,10 +68,15 @@ final class SimulatedCampaign {
     final List<String> lines = new ArrayList<>();
     Duration budget = Duration.ofHours(8);
     int plannedRuns = 1;
+    String system = "etcd";
+    String version = "3.7.5";
     String referenceVersion = "3.7.0";
     Map<String, String> settings = Map.of();
     Baseline baseline = Baseline.EMPTY;
     Optional<Path> regressions = Optional.empty();
+
+    /** The log of n1 in every run, whose clock starts at the epoch. If it is set, each failure has evidence on n1. */
+    Optional<String> nodeLog = Optional.empty();
 
     private final Path runs;
     private final AtomicLong clock = new AtomicLong();
@@ -81,15 +88,16 @@ final class SimulatedCampaign {
     /** Runs or resumes the campaign. {@code behavior} returns the failures of each run. */
     CampaignReport run(Function<Call, List<Failure>> behavior) {
         CampaignTarget target = new CampaignTarget(
-                TARGET,
-                TestSpec.parse("--system etcd --env local --binary /new/etcd").withSettings(settings),
+                system + " " + version + " custom, local",
+                TestSpec.parse("--system " + system + " --env local --binary /new/" + system)
+                        .withSettings(settings),
                 List.of("register"),
                 List.of("kill@one"),
                 1,
                 Map.of(),
                 "",
                 new PinnedBuilds(
-                        new PinnedBuilds.Build("new", "3.7.5", ""),
+                        new PinnedBuilds.Build("new", version, ""),
                         new PinnedBuilds.Build("old", referenceVersion, ""),
                         REFERENCE,
                         false,
@@ -149,15 +157,24 @@ final class SimulatedCampaign {
                     behavior.apply(call));
         }
 
+        private List<Evidence> evidenceOf(Failure failure) {
+            return nodeLog.stream()
+                    .map(log -> new Evidence(failure.anomaly(), failure.message(), log, List.of(), Map.of(), null)
+                            .withNodes(List.of("n1"))
+                            .withTime(0))
+                    .toList();
+        }
+
         private Outcome store(TestSpec test, List<Failure> results) {
             List<Failure> failures =
                     results.stream().filter(each -> !UNDECIDED.contains(each)).toList();
             List<CheckResult> parts = new ArrayList<>(List.of(CheckResult.valid("workload", "simulated")));
             results.forEach(each -> parts.add(CheckResult.of(
-                    each.checker(),
-                    UNDECIDED.contains(each) ? Verdict.UNKNOWN : Verdict.INVALID,
-                    each.message(),
-                    Map.of())));
+                            each.checker(),
+                            UNDECIDED.contains(each) ? Verdict.UNKNOWN : Verdict.INVALID,
+                            each.message(),
+                            Map.of())
+                    .withEvidence(evidenceOf(each))));
             CheckResult result = CheckResult.compose("run", parts);
             long expected = failures.stream()
                     .filter(each -> Fingerprint.meets(new RunReproducer(test).expected(), each))
@@ -169,7 +186,19 @@ final class SimulatedCampaign {
                 Files.writeString(run.resolve(TestFile.NAME), TestFile.format(test));
                 Files.writeString(
                         run.resolve("run.json"),
-                        Json.line(Map.of("system", "etcd", "workload", "register", "configuration", test.toMap())));
+                        Json.line(Map.of(
+                                "system",
+                                system,
+                                "workload",
+                                "register",
+                                "origin",
+                                Instant.EPOCH,
+                                "configuration",
+                                test.toMap())));
+                if (nodeLog.isPresent()) {
+                    Files.writeString(
+                            Files.createDirectories(run.resolve("nodes/n1")).resolve("output.log"), nodeLog.get());
+                }
                 if (!results.contains(ANNOUNCED)) {
                     Files.writeString(
                             run.resolve("verdict.json"),

@@ -4,7 +4,9 @@ import static io.schism.nightly.internal.campaign.SimulatedCampaign.INCONCLUSIVE
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
@@ -252,6 +254,57 @@ class SimulatedCampaignTest {
         assertStatus(
                 "invalid",
                 campaign.run(call -> List.of(call.kind() == Kind.ON_REFERENCE ? KNOWN : KNOWN.causedBy(""))));
+    }
+
+    @Test
+    void rareCrashThatIsKnownInTheReleaseIsOldAfterFourTrials() {
+        Failure known = prepareKnownCrash();
+
+        assertStatus("accepted", campaign.run(call -> when(call.kind() == Kind.PLANNED, known)));
+        assertThat(campaign.count(Kind.ON_BUILD))
+                .as("two probes and four trials")
+                .isEqualTo(6);
+        assertThat(campaign.count(Kind.ON_REFERENCE)).isZero();
+    }
+
+    @Test
+    void knownCrashThatBecomesFrequentIsNew() {
+        Failure known = prepareKnownCrash();
+
+        assertStatus("invalid", campaign.run(call -> when(call.kind() != Kind.ON_REFERENCE, known)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, invalid", "false, unknown"})
+    void knownCrashDoesNotVouchForAnotherInTheSameFunction(boolean repeats, String status) {
+        Failure known = prepareKnownCrash();
+        Failure other = logWorkerCrash("seeded");
+        campaign.budget = Duration.ofMinutes(40);
+
+        assertStatus(
+                status,
+                campaign.run(call -> call.kind() == Kind.PLANNED
+                        ? List.of(known, other)
+                        : when(repeats && call.kind() == Kind.ON_BUILD, other)));
+    }
+
+    /** Switches the campaign to Ratis, and returns a crash that its catalog recognizes only in a release. */
+    private Failure prepareKnownCrash() {
+        campaign.system = "ratis";
+        campaign.version = "3.3.0";
+        campaign.referenceVersion = "3.3.0";
+        campaign.nodeLog = Optional.of("1970-01-01T00:00:00.000Z INFO successfully install the entire snapshot-1\n");
+        return logWorkerCrash("lastWrittenIndex == 1, entry == term: 1");
+    }
+
+    private static Failure logWorkerCrash(String message) {
+        CrashReport report = CrashReport.in(
+                        List.of(
+                                "Terminating due to java.lang.IllegalStateException: " + message,
+                                "\tat org.apache.ratis.util.Preconditions.assertTrue(Unknown Source)",
+                                "\tat org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker$WriteLog.execute(Unknown Source)"))
+                .orElseThrow();
+        return new Failure("supervisor", SystemFailure.CRASH.anomaly(report.signature()), "", 1, report.message());
     }
 
     /** Each letter is an attempt on the tested build: I is inconclusive, and C, like all later ones, is conclusive. */
