@@ -1,4 +1,5 @@
 package io.schism.explore;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.schism.api.process.ProcessNode;
 import io.schism.api.process.StateMachineCluster;
@@ -93,15 +94,19 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
 
     /** Appends each command to a file before it applies it. */
     public static class Server implements EmbeddedNode {
-        private final KeyValueStateMachine store = new KeyValueStateMachine();
+        private static final AtomicInteger STARTS = new AtomicInteger();
+
+private final KeyValueStateMachine store = new KeyValueStateMachine();
         private String flaw = "";
-        private FileChannel log;
+        private Context context;
+private FileChannel log;
         private long index;
         private int reads;
+private boolean firstStart;
 
         @Override
         public void start(Context context) throws IOException {
-            flaw = context.setting("flaw");
+            this.context = context; flaw = context.setting("flaw"); firstStart = STARTS.incrementAndGet() == 1;
             Path file = context.data().resolve("log");
             if (flaw.startsWith("unreadable_") && Files.exists(file)) {
                 throw new IllegalStateException("cannot open the log", new IOException(flaw + " at offset 12"));
@@ -139,7 +144,8 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
             if (flaw.startsWith("unlucky_") && flaw.equals("unlucky_" + new Random().nextInt(UNLUCKY_NUMBERS))) {
                 respawn();
             }
-            if (flaw.contains("memory")) {
+            if (flaw.equals("incompatible")) { throw new NoSuchMethodError("toy.Log.append()"); }
+if (flaw.contains("memory")) {
                 try {
                     throw new OutOfMemoryError("Java heap space");
                 } catch (Throwable swallowed) {
@@ -171,7 +177,8 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
         @Override
         public synchronized CompletableFuture<byte[]> read(byte[] query) {
             if (reads++ == 0 && flaw.contains("hesitant")) {
-                return CompletableFuture.failedFuture(new IllegalStateException("try again"));
+                context.injected("a failed read");
+return CompletableFuture.failedFuture(new IllegalStateException("try again"));
             }
             boolean stale = (flaw.contains("stale") && index == 3) || (flaw.contains("second") && reads == 2);
             return CompletableFuture.completedFuture((stale ? new KeyValueStateMachine() : store).read(query));
@@ -186,7 +193,14 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
         }
 
         @Override
-        public Collection<String> members() {
+        public Map<String, String> state() {
+// A quirk that no client sees, and one that differs even between two runs of one build.
+long counted = flaw.contains("miscount") && index > 1 ? index + 1 : index;
+boolean glitch = flaw.contains("glitch") && index == 1 && firstStart;
+return Map.of("applied", glitch ? "?" : Long.toString(counted)); }
+
+@Override
+public Collection<String> members() {
             return List.of("n1");
         }
 

@@ -106,14 +106,14 @@ public final class RatisProvider
     /** A {@code -SNAPSHOT} build is named after a future release, so the bundled release is taken as its base. */
     @Override
     public Optional<String> releaseOf(Optional<String> program) {
-        String version = RatisBuild.select(program, line -> {}).version();
+        String version = RatisBuild.find(program, line -> {}).version();
         return Optional.of(
                 version.endsWith("-SNAPSHOT") ? RatisBuild.current().version() : version.replaceFirst("-.*", ""));
     }
 
     @Override
     public Optional<String> commitOf(Optional<String> program) {
-        return RatisBuild.select(program, line -> {}).commit();
+        return RatisBuild.find(program, line -> {}).commit();
     }
 
     @Override
@@ -131,7 +131,7 @@ public final class RatisProvider
     @Override
     public Servers lockStep(SystemOptions options) {
         Settings settings = RatisSettings.of(options.settings());
-        return new SteppedRatis(new RatisSystem(settings, RatisBuild.select(options.program(), options.progress())));
+        return new SteppedRatis(new RatisSystem(settings, RatisBuild.find(options.program(), options.progress())));
     }
 
     @Override

@@ -155,7 +155,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
                 listener.received(
                         member.execute(request, command -> member.started().write(command, id)));
             } catch (RuntimeException e) {
-                member.process.abortIfOutOfMemory(e);
+                member.process.abortIfNotAtFault(e);
                 listener.failed(asStoreException(e));
             }
         });
@@ -168,7 +168,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
             try {
                 return member.serve(request, member.started()::write);
             } catch (RuntimeException e) {
-                member.process.abortIfOutOfMemory(e);
+                member.process.abortIfNotAtFault(e);
                 throw asStoreException(e.getCause() instanceof StoreException cause ? cause : e);
             }
         };
@@ -211,7 +211,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
             try {
                 result = new Response(Optional.empty(), member.execute(request));
             } catch (Exception e) {
-                member.process.abortIfOutOfMemory(e);
+                member.process.abortIfNotAtFault(e);
                 result = new Response(Optional.of(e.toString()), List.of());
             }
             response.accept(result);
@@ -280,7 +280,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
                 mistake = Optional.of("cannot be loaded (" + NodeClassException.rootCause(e)
                         + "); it needs a public constructor without parameters, and compatible jars");
             } catch (Exception e) {
-                process.abortIfOutOfMemory(e);
+                process.abortIfNotAtFault(e);
                 process.log().print("Exception in thread \"main\" ");
                 e.printStackTrace(process.log());
                 process.exit(1);

@@ -135,7 +135,7 @@ final class Strand {
 
     /** Keeps a catch block from hiding exhausted memory, or from keeping a disposed process alive. */
     void caught(Throwable thrown) {
-        process.abortIfOutOfMemory(thrown);
+        process.abortIfNotAtFault(thrown);
         if (process.unwinding() && ++unwindings < MAX_UNWINDINGS) {
             throw new Unwinding();
         }
@@ -143,7 +143,7 @@ final class Strand {
 
     /** Logs an uncaught exception, as the JVM does. */
     void report(Throwable uncaught) {
-        process.abortIfOutOfMemory(uncaught);
+        process.abortIfNotAtFault(uncaught);
         if (!process.unwinding()) {
             process.log().print("Exception in thread \"" + identity.getName() + "\" ");
             uncaught.printStackTrace(process.log());

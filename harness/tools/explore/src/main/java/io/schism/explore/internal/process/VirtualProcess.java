@@ -1,5 +1,7 @@
 package io.schism.explore.internal.process;
 
+import java.util.stream.Stream;
+
 import io.schism.checkers.spi.Formats;
 import io.schism.linux.spi.disk.InProcessDisk;
 import java.io.ByteArrayOutputStream;
@@ -194,12 +196,20 @@ public final class VirtualProcess implements ControlledProcess {
         }
     }
 
-    /** The heap is shared, so the node that fails to allocate need not be the one that filled it. */
-    public void abortIfOutOfMemory(Throwable thrown) {
-        if (thrown instanceof OutOfMemoryError || thrown.getCause() instanceof OutOfMemoryError) {
-            abort(thrown);
-        }
-    }
+/**
+ * Stops the process after an error that must not count against the node. The heap is shared, so the node that fails to
+ * allocate need not be the one that filled it. And a build that lacks a method which Schism calls is only incompatible.
+ */
+public void abortIfNotAtFault(Throwable thrown) {
+Throwable error = thrown instanceof Error || thrown.getCause() == null ? thrown : thrown.getCause();
+if (error instanceof OutOfMemoryError || thrown.getCause() instanceof OutOfMemoryError) { abort(thrown); } else if (isIncompatibility(error)) { abort(error); }
+}
+
+private static boolean isIncompatibility(Throwable error) {
+boolean missing = error instanceof IncompatibleClassChangeError || (error instanceof NoClassDefFoundError && error.getCause() instanceof ClassNotFoundException);
+// Libraries probe for optional classes, so only Schism's own calls count, and calls of a method that its classes lack.
+return error instanceof AbstractMethodError || (missing && Stream.of(error.getStackTrace()).limit(1).anyMatch(frame -> frame.getClassName().startsWith("io.schism.")));
+}
 
     /** Returns the control of its threads. */
     public Preemption preemption() {
@@ -322,7 +332,8 @@ public final class VirtualProcess implements ControlledProcess {
         if (uncontrolled != null) {
             throw new IOException(uncontrolled + "; test it in real time");
         }
-        if (abortCause != null) {
+        if (abortCause instanceof LinkageError) { throw new IOException("the build is incompatible with Schism's node (" + abortCause + "); use a build with the API of the supported release", abortCause); }
+if (abortCause != null) {
             throw new IOException("a thread failed with " + abortCause, abortCause);
         }
         if (turns >= MAX_TURNS) {

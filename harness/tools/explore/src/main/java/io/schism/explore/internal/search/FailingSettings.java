@@ -21,8 +21,10 @@ final class FailingSettings implements SearchGuide {
 
     @Override
     public void observe(Episode episode) {
-        boolean failed = episode.failures().stream().anyMatch(failure -> episode.stepOf(failure) == 0);
-        for (Map.Entry<String, String> setting : episode.shape().settings().entrySet()) {
+        add(episode.shape().settings(), episode.failures().stream().anyMatch(failure -> episode.stepOf(failure) == 0)); }
+
+/** Counts the setup of a cluster. */
+void add(Map<String, String> settings, boolean failed) { for (Map.Entry<String, String> setting : settings.entrySet()) {
             setups.put(setting, setups.getOrDefault(setting, Trials.NONE).plus(failed));
         }
     }

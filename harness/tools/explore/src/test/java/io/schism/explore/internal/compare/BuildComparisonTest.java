@@ -1,5 +1,8 @@
 package io.schism.explore.internal.compare;
 
+import static io.schism.explore.internal.compare.ToyBuilds.script;
+import static io.schism.explore.internal.compare.ToyBuilds.SHAPE;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -37,7 +40,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BuildComparisonTest {
     private static final String LOST_WRITE = "tick write crash read";
 
-    private static final ClusterShape SHAPE = new ClusterShape(1, 0, false, Map.of());
     private static final int BUDGET_EPISODES = 60;
 
     private final List<Summary> summaries = new ArrayList<>();
@@ -71,25 +73,8 @@ class BuildComparisonTest {
         }
     }
 
-    private static Stepper.Script script(String kinds) {
-        return Stepper.Script.of(Stream.of(kinds.split(" "))
-                .map(kind -> ScheduleStep.parse(kind.matches("settle|check-logs") ? kind : kind + " n1"))
-                .toList());
-    }
 
-    private ToyStore store(String flaw) {
-        return new ToyStore() {
-            @Override
-            public String name() {
-                return system;
-            }
-
-            @Override
-            protected Map<String, String> settings() {
-                return Map.of("flaw", flaw);
-            }
-        };
-    }
+private ToyStore store(String flaw) { return ToyBuilds.store(system, flaw); }
 
     /** Compares the builds on episodes of one node; empty unless they have a new failure. */
     private Optional<Hit> classify(String testedFlaw, String referenceFlaw, String... episodes) throws IOException {

@@ -1,4 +1,7 @@
 package io.schism.explore.internal.search;
+import java.util.random.RandomGenerator;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -59,7 +62,18 @@ class RandomSearchTest {
     }
 
     @Test
-    void abandonsAnEpisodeAtTheStepAfterItsLimit() throws IOException {
+void drawsASettingThatFailsAtOnceRarelyAndOthersAsBefore() {
+FailingSettings guide = new FailingSettings();
+ClusterShape failing = new ClusterShape(1, 0, false, Map.of("read", "replied", "pre-vote", "on"));
+ClusterShape sound = failing.withSettings(Map.of("pre-vote", "on"));
+for (int i = 0; i < 3; i++) { guide.add(failing.settings(), true); guide.add(sound.settings(), false); }
+RandomGenerator random = new SplittableRandom(1);
+
+assertThat(Stream.generate(() -> guide.propose(failing, () -> sound, random)).limit(100)).filteredOn(Optional::isEmpty).hasSizeBetween(5, 30);
+assertThat(guide.propose(sound, () -> sound, random)).isEmpty();
+}
+
+@Test void abandonsAnEpisodeAtTheStepAfterItsLimit() throws IOException {
         AtomicInteger applied = new AtomicInteger();
         try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
             pool.open(Optional.empty());
