@@ -4,7 +4,7 @@ import io.schism.api.application.Application;
 import io.schism.api.application.RaftLibrary;
 import io.schism.api.application.StandaloneReplica;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.ratis.internal.node.StoreApplication;
+import io.schism.ratis.internal.node.HashingStore;
 import io.schism.ratis.internal.standalone.StandaloneRatis;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class RatisLibrary<S extends StateMachine> implements RaftLibrary<S
 
     @Override
     public Application<?> control() {
-        return StoreApplication.control(new RatisLibrary<>());
+        return HashingStore.application(new RatisLibrary<>());
     }
 
     @Override

@@ -33,7 +33,7 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of the {@link StoreApplication}. Applies log entries to the store, takes snapshots, and loads both local snapshots and those
+ * The key-value state machine. Applies log entries to the store, takes snapshots, and loads both local snapshots and those
  * installed by the leader.
  */
 public class ReplicatedStore extends BaseStateMachine {

@@ -1,5 +1,6 @@
 package io.schism.ratis.internal.node;
 
+import static io.schism.ratis.internal.node.HashingStore.encode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.store.Entry;
@@ -9,6 +10,8 @@ import io.schism.checkers.store.StoreRequest.Part;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.ratis.internal.RatisLibrary;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.ratis.Ratis;
 import io.schism.ratis.internal.node.NodeOptions.SnapshotFiles;
 import io.schism.statemachine.KeyValueStateMachine;
 import io.schism.statemachine.StateMachineClient;
@@ -38,8 +41,13 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicatedStoreTest {
     @Test
     void isACorrectApplication() {
-        StoreApplication.of(
-                        new RatisLibrary<>(), directory -> new ReplicatedStore(directory, SnapshotFiles.SEVERAL, true))
+        Ratis.application(directory -> new ReplicatedStore(directory, SnapshotFiles.SEVERAL, true))
+                .state(ReplicatedStore::store)
+                .ignore("digests", "changes", "historyChars", "compactedIndex")
+                .command("put", (any, state) -> encode(new StoreRequest.Put(any.name(), any.name())))
+                .command("append", (any, state) -> encode(new StoreRequest.Append(any.name(), any.name())))
+                .command("delete", (any, state) -> encode(new StoreRequest.Delete(any.name())))
+                .query("get", (any, state) -> encode(new StoreRequest.Get(any.name())))
                 .verify();
     }
 
@@ -99,7 +107,7 @@ class ReplicatedStoreTest {
                 .build();
     }
 
-    private static NodeOptions unguarded(Path directory) {
+    static NodeOptions unguarded(Path directory) {
         List<String> arguments = new ArrayList<>(NodeOptions.of("n1", 1, 2, Map.of(), directory, Duration.ofSeconds(1))
                 .arguments());
         arguments.add("guarded-install=false");
