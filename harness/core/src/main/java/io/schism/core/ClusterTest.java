@@ -26,7 +26,9 @@ import io.schism.core.spi.plugin.ClusterProvider;
 import io.schism.core.spi.plugin.PlainProvider;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.TestRun;
+import io.schism.core.spi.verdict.PassedTest;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.results.Decision;
 import io.schism.results.RunRecord;
 import io.schism.results.RunVerdict;
 import io.schism.results.Status;
@@ -306,7 +308,8 @@ public final class ClusterTest {
     }
 
     /**
-     * Runs the test and asserts that the verdict is valid.
+     * Runs the test and asserts that the verdict is valid. Then prints any notes and accepted failures to standard
+     * output.
      *
      * @throws AssertionError if the verdict is invalid (the message contains the counterexample) or unknown
      */
@@ -320,6 +323,11 @@ public final class ClusterTest {
         if (outcome.verdict().verdict() != Verdict.VALID) {
             throw new AssertionError(explanation(outcome));
         }
+        PassedTest.print(
+                outcome.record(),
+                outcome.verdict(),
+                outcome.verdict().accepted().stream().map(Decision::describe).toList(),
+                outcome.directory());
     }
 
     /**

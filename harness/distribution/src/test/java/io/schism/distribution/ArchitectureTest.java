@@ -68,6 +68,9 @@ class ArchitectureTest {
                 .and()
                 // This check has no run directory in which to say what it left out.
                 .doNotHaveFullyQualifiedName("io.schism.api.application.StandaloneCheck")
+                .and()
+                // Nobody opens the report of a test that passes.
+                .doNotHaveFullyQualifiedName("io.schism.core.spi.verdict.PassedTest")
                 .should()
                 .accessField(System.class, "out")
                 .orShould()

@@ -6,7 +6,9 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.PassedTest;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.FailureStory;
@@ -18,6 +20,7 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.results.spi.report.StepTimes;
+import io.schism.results.Decision;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -41,7 +44,8 @@ import java.util.OptionalInt;
  * }</pre>
  *
  * <p>By default, it searches clusters of one to five voters for 60 s with a random seed, shrinks for up to 60 s, and
- * writes its runs under {@code target/schism}. Not thread-safe.
+ * writes its runs under {@code target/schism}. A passing run prints its notes and old failures to standard output.
+ * Not thread-safe.
  */
 public final class Explorer {
     private static final int SEED_BOUND = 1_000_000;
@@ -170,6 +174,7 @@ public final class Explorer {
             Optional<SavedSchedule> saved = result.found().map(Investigation::reproducer);
             return requireValid(
                     result.outcome(),
+                    describeOld(result),
                     ", seed " + seed,
                     saved.map(SavedSchedule::story),
                     saved.map(SavedSchedule::file));
@@ -193,7 +198,10 @@ public final class Explorer {
                         schedule + " is a schedule of " + steps.system() + ", not of " + system.name());
             }
             ScheduleReplay.Result result = new ScheduleReplay(target(), steps).execute();
-            return requireValid(result.outcome(), "", result.story(), Optional.of(schedule));
+            List<String> old = result.outcome().verdict().accepted().stream()
+                    .map(Decision::describe)
+                    .toList();
+            return requireValid(result.outcome(), old, "", result.story(), Optional.of(schedule));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -204,9 +212,22 @@ public final class Explorer {
                 system, binary, Map.copyOf(settings), Optional.empty(), Baseline.EMPTY, runs, List.of());
     }
 
+    private static List<String> describeOld(Exploration.Result result) {
+        return result.comparison().stream()
+                .flatMap(comparison -> comparison.old().stream())
+                .map(old -> old.describeAnomalies() + " in " + Formats.count(old.episodes(), "episode") + " ("
+                        + old.describeCause() + "; " + old.reproducer() + ")")
+                .toList();
+    }
+
     private static Path requireValid(
-            RunOutcome outcome, String suffix, Optional<FailureStory> story, Optional<Path> schedule) {
+            RunOutcome outcome,
+            List<String> old,
+            String suffix,
+            Optional<FailureStory> story,
+            Optional<Path> schedule) {
         if (outcome.verdict().verdict() == Verdict.VALID) {
+            PassedTest.print(outcome.record(), outcome.verdict(), old, outcome.directory());
             return outcome.directory();
         }
         List<String> lines = new ArrayList<>();

@@ -202,7 +202,9 @@ public final class ScheduleReplay {
         } else if (result.verdict() == recording.verdict()) {
             result = result.withReason(recording.reason());
         }
-        RunOutcome outcome = run.conclude(episode, result, List.of(TIME_NOTE), LockStepRun.reproduced(episode, old));
+        List<String> notes = new ArrayList<>(List.of(TIME_NOTE));
+        notes.addAll(target.deviations());
+        RunOutcome outcome = run.conclude(episode, result, notes, LockStepRun.reproduced(episode, old));
         Optional<Hit> failure = episode.flatMap(
                 shown -> failureToDescribe(shown, outcome.verdict().rejected()));
         Map<String, String> build = outcome.record().info().versions();
