@@ -1,5 +1,7 @@
 package io.schism.workloads;
 
+import java.util.Optional;
+
 /** A workload whose generators and clients share state, so that each run needs an instance of its own. */
 public interface StatefulWorkload extends Workload, AutoCloseable {
     /** Returns the instance for one run. It holds no resources until a client is opened. */
@@ -12,4 +14,7 @@ public interface StatefulWorkload extends Workload, AutoCloseable {
      */
     @Override
     void close();
+
+    /** Returns why the workload could not generate all of its load, which makes the run unknown. Called after closing. */
+    Optional<String> problem();
 }

@@ -9,13 +9,19 @@ import io.schism.ratis.Ratis;
 import io.schism.ratis.bank.AsyncBank;
 import io.schism.ratis.bank.Bank;
 import io.schism.ratis.bank.Bank.Bug;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,9 +78,9 @@ class ApplicationLockStepIT {
                 heal move(bob, bob, 1) "move bob bob 1"
                 """);
 
-        assertThat(explorer(CORRECT).set("read", "stale").replay(schedule).resolve("verdict.json"))
-                .content()
-                .contains("stale-read");
+        assertThat(outputOf(() -> explorer(CORRECT).set("read", "stale").replay(schedule)))
+                .containsPattern("failure .*stale-read")
+                .containsPattern("note .*avoid known bugs");
         assertThatThrownBy(() -> explorer(Bank.application(Bug.SELF_TRANSFER))
                         .set("read", "stale")
                         .replay(schedule))
@@ -88,6 +94,18 @@ class ApplicationLockStepIT {
         assertThatThrownBy(() -> explorer(Bank.application(data -> new UnresponsiveBank()))
                         .replay(schedule))
                 .hasMessageContainingAll("INVALID", "no write succeeded");
+    }
+
+    @Test
+    void staticStateIsNoViolation() throws IOException {
+        Application<?> counter = Ratis.application(data -> new StaticCounter())
+                .named("bank")
+                .command("open", (any, state) -> "open bob");
+
+        assertThatThrownBy(explorer(counter).shrinkLimit(Duration.ZERO)::explore)
+                .hasMessageContainingAll("UNKNOWN", "static state");
+        assertThat(explorer(counter).replay(schedule(1, "heal open(bob) \"open bob\"")))
+                .exists();
     }
 
     @Test
@@ -130,6 +148,29 @@ class ApplicationLockStepIT {
         return Files.writeString(
                 directory.resolve("test.schedule"),
                 "system bank\ncluster voters=" + voters + " workload=application\n" + steps);
+    }
+
+    private static String outputOf(Runnable test) {
+        PrintStream original = System.out;
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
+        try {
+            test.run();
+        } finally {
+            System.setOut(original);
+        }
+        return output.toString(StandardCharsets.UTF_8);
+    }
+
+    /** Correct if each server has its own JVM. It takes no snapshots. */
+    private static final class StaticCounter extends BaseStateMachine {
+        private static final AtomicLong COUNT = new AtomicLong();
+
+        @Override
+        public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+            return super.applyTransaction(transaction)
+                    .thenApply(echo -> Message.valueOf(Long.toString(COUNT.incrementAndGet())));
+        }
     }
 
     private static final class UnresponsiveBank extends Bank {

@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -305,6 +306,11 @@ public final class Application<S> implements Serializable {
         return nodeIdFormat.replace("%d", Integer.toString(node));
     }
 
+    /** Returns the names of the commands, followed by those of the queries. */
+    public List<String> requestNames() {
+        return Stream.concat(commandNames().stream(), queryNames().stream()).toList();
+    }
+
     /** Returns the names of the commands, in the order of their declaration. */
     public List<String> commandNames() {
         return List.copyOf(commands.keySet());
@@ -320,11 +326,7 @@ public final class Application<S> implements Serializable {
         return factory.create(Files.createDirectories(data.resolve("application")));
     }
 
-    /** Generates a command or a query from a seed, or returns empty if its generator skips it in this state. */
-    public Optional<ApplicationRequest> generate(String request, long seed, S state) {
-        return generate(request, new Choices(seed, List.of()), state);
-    }
-
+    /** Generates a command or a query, or returns empty if its generator skips it in this state. */
     Optional<ApplicationRequest> generate(String request, Choices any, S state) {
         RequestGenerator<S> generator =
                 Objects.requireNonNull(commands.getOrDefault(request, queries.get(request)), request);
@@ -369,7 +371,7 @@ public final class Application<S> implements Serializable {
     }
 
     /** Returns the description of the first invariant that does not hold. */
-    public Optional<String> brokenInvariant(S stateMachine) {
+    Optional<String> brokenInvariant(S stateMachine) {
         for (Map.Entry<String, StateFunction<S, Boolean>> invariant : invariants.entrySet()) {
             try {
                 if (!invariant.getValue().apply(stateMachine)) {

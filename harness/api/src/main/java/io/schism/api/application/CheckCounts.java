@@ -1,13 +1,11 @@
 package io.schism.api.application;
 
-import java.util.LinkedHashMap;
-import java.util.List;
+import io.schism.api.spi.request.RequestOutcomes;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 /**
  * Counts what a check without a cluster has compared. Thread-safe, because a blocked check is read by another thread.
@@ -34,21 +32,7 @@ final class CheckCounts {
         lastRejections.put(request.name(), request.describe() + " " + outcome);
     }
 
-    /** Returns the number of successes of each command and query, in the order of their declaration. */
-    Map<String, Long> successes(Application<?> application) {
-        Map<String, Long> all = new LinkedHashMap<>();
-        Stream.concat(application.commandNames().stream(), application.queryNames().stream())
-                .forEach(request -> all.put(request, successes.getOrDefault(request, 0L)));
-        return all;
-    }
-
-    /** Returns one line for each command or query that never succeeded. */
-    List<String> neverSucceeded(Application<?> application) {
-        return successes(application).keySet().stream()
-                .filter(request -> !successes.containsKey(request))
-                .map(request -> request + " never succeeded: "
-                        + lastRejections.getOrDefault(request, "no request was generated")
-                        + "; fix its generator, or add the commands that it depends on")
-                .toList();
+    RequestOutcomes outcomes() {
+        return new RequestOutcomes(successes, lastRejections, Map.of());
     }
 }

@@ -92,6 +92,10 @@ final class Instance<S> implements AutoCloseable {
         return guarded("generating " + request, () -> application.generate(request, any, replica.stateMachine()));
     }
 
+    Class<?> stateMachineClass() {
+        return replica.stateMachine().getClass();
+    }
+
     StateFields state() {
         try {
             return guarded("reading the state", () -> application.capture(replica.stateMachine()));

@@ -76,10 +76,14 @@ final class PathChecker {
     void fail(Instance.Failed failed) {
         Throwable thrown = failed.thrown();
         if (thrown instanceof ContractViolation violation) {
-            fail(
+            String message = "Contract violation (" + violation.rule() + "): " + violation.getMessage();
+            add(new ReplicaFailure(
                     Category.CONTRACT,
                     violation.rule(),
-                    "Contract violation (" + violation.rule() + "): " + violation.getMessage());
+                    message,
+                    steps,
+                    Optional.empty(),
+                    Optional.ofNullable(violation.getCause())));
             return;
         }
         String message =

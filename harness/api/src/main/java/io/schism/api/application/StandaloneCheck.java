@@ -95,13 +95,13 @@ public final class StandaloneCheck {
      * @throws UncheckedIOException if temporary files cannot be written
      */
     public StandaloneReport run() {
-        Watchdog watchdog = new Watchdog(callTimeout);
+        Watchdog watchdog = new Watchdog(callTimeout, "complete every future and callback, or raise callTimeout");
         Instances instances = new Instances(application, watchdog, clockOffset);
         instances.setIsolated(isolated);
         Path scratch = createScratch();
         StandaloneSearch search = new StandaloneSearch(instances, scratch);
         Optional<Instance.Unsupported> stopped = Optional.empty();
-        try {
+        try (watchdog) {
             watchdog.run(() -> {
                 search.search(seed, cases, timeLimit);
                 search.shrink(SHRINK_LIMIT);

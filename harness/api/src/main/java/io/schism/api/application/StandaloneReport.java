@@ -1,5 +1,6 @@
 package io.schism.api.application;
 
+import io.schism.api.spi.request.RequestOutcomes;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ public final class StandaloneReport {
     }
 
     private static List<String> gaps(Application<?> application, CheckCounts counts) {
-        List<String> gaps = new ArrayList<>(counts.neverSucceeded(application));
+        List<String> gaps = new ArrayList<>(counts.outcomes().neverSucceeded(application.requestNames()));
         if (counts.stateChanges.get() == 0 && application.queryNames().isEmpty()) {
             gaps.add(
                     "no command changed a compared field, and there are no queries; add one, or select the state with state(...)");
@@ -93,10 +94,11 @@ public final class StandaloneReport {
                         + " in " + Formats.count(counts.cases.get(), "case") + ", with "
                         + Formats.count(counts.restarts.get(), "restart")
                         + " and " + Formats.count(counts.installs.get(), "installed snapshot"));
+        RequestOutcomes outcomes = counts.outcomes();
         addRow(
                 "succeeded",
-                counts.successes(application).entrySet().stream()
-                        .map(request -> String.format(Locale.ROOT, "%s %,d", request.getKey(), request.getValue()))
+                application.requestNames().stream()
+                        .map(request -> String.format(Locale.ROOT, "%s %,d", request, outcomes.successesOf(request)))
                         .collect(Collectors.joining(", ")));
         if (failures.isEmpty() && counts.installs.get() == 0) {
             addRow("not checked", "installing snapshots: the state machine took none that its library would send");

@@ -2,21 +2,38 @@ package io.schism.api.application;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
-/** Runs a check on a daemon thread, and abandons it if one call of the user's code does not return. Thread-safe. */
-final class Watchdog {
+/** Runs tasks on one daemon thread, and abandons it if a call of the user's code does not return. Thread-safe. */
+final class Watchdog implements AutoCloseable {
     private final Duration callTimeout;
+    private final String hint;
+    private final ExecutorService executor = Executors.newSingleThreadExecutor(this::newThread);
+    private volatile @Nullable Thread thread;
     private volatile String activity = "starting";
     private volatile long since = System.nanoTime();
     private volatile boolean abandoned;
 
-    Watchdog(Duration callTimeout) {
+    /** Creates a watchdog whose message for a timeout ends with the hint. */
+    Watchdog(Duration callTimeout, String hint) {
         this.callTimeout = callTimeout;
+        this.hint = hint;
+    }
+
+    private Thread newThread(Runnable worker) {
+        Thread daemon = new Thread(worker, "schism-replica");
+        daemon.setDaemon(true);
+        thread = daemon;
+        return daemon;
     }
 
     /** Restarts the timeout for the next call. */
@@ -26,7 +43,7 @@ final class Watchdog {
         since = System.nanoTime();
     }
 
-    /** Ends the thread of a check that was abandoned. */
+    /** Ends the thread of a task that was abandoned. */
     void requireRunning() {
         if (abandoned) {
             throw new CancellationException();
@@ -34,43 +51,63 @@ final class Watchdog {
     }
 
     /**
-     * Runs the check to its end, and passes its exceptions on.
+     * Runs a task to its end, and passes its runtime exceptions on.
      *
-     * @throws Instance.Unsupported after a timeout or an interrupt; the cause has the stack of the blocked call
+     * @throws Instance.Unsupported if it throws anything else, or after a timeout or an interrupt, in which case the
+     *     cause has the stack of the blocked call
      */
-    void run(Runnable check) {
-        FutureTask<Boolean> task = new FutureTask<>(check, true);
-        Thread thread = new Thread(task, "schism-replica-check");
-        thread.setDaemon(true);
-        thread.start();
+    <T> T call(Callable<T> task) {
+        if (abandoned) {
+            throw abandon("the state machine was abandoned while " + activity);
+        }
+        since = System.nanoTime();
         try {
-            while (!task.isDone()) {
-                long left = callTimeout.toNanos() - (System.nanoTime() - since);
-                if (left <= 0) {
-                    throw abandon(
-                            thread,
-                            "the state machine did not return within " + callTimeout.toMillis() + " ms while "
-                                    + activity + "; complete every future and callback, or raise callTimeout");
-                }
-                TimeUnit.NANOSECONDS.timedJoin(thread, left);
-            }
-            task.get();
+            return await(executor.submit(task));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw abandon(thread, "the check was interrupted while " + activity);
+            throw abandon("the state machine was interrupted while " + activity);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof Error error) {
-                throw error;
+            Throwable thrown = Objects.requireNonNull(e.getCause());
+            if (thrown instanceof RuntimeException unchecked) {
+                throw unchecked;
             }
-            throw (RuntimeException) Objects.requireNonNull(e.getCause());
+            throw new Instance.Unsupported(Application.describe(thrown) + " was thrown while " + activity, thrown);
         }
     }
 
-    private Instance.Unsupported abandon(Thread thread, String reason) {
+    /** Like {@link #call}, for a task without a result. */
+    void run(Runnable task) {
+        var unused = call(Executors.callable(task, true));
+    }
+
+    private <T> T await(Future<T> result) throws InterruptedException, ExecutionException {
+        while (true) {
+            try {
+                return result.get(remainingNanos(), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+                if (remainingNanos() <= 0) {
+                    throw abandon("the state machine did not return within " + callTimeout.toMillis() + " ms while "
+                            + activity + "; " + hint);
+                }
+            }
+        }
+    }
+
+    private long remainingNanos() {
+        return callTimeout.toNanos() - (System.nanoTime() - since);
+    }
+
+    private Instance.Unsupported abandon(String reason) {
         Exception blocked = new TimeoutException("blocked here");
-        blocked.setStackTrace(thread.getStackTrace());
-        abandoned = true;
-        thread.interrupt();
+        Optional.ofNullable(thread).map(Thread::getStackTrace).ifPresent(blocked::setStackTrace);
+        close();
         return new Instance.Unsupported(reason, blocked);
+    }
+
+    /** Interrupts the thread, and rejects further tasks. Idempotent. */
+    @Override
+    public void close() {
+        abandoned = true;
+        executor.shutdownNow();
     }
 }

@@ -1,10 +1,13 @@
 package io.schism.api.spi.application;
 
 import io.schism.api.application.Application;
+import io.schism.api.application.ApplicationResponse;
+import io.schism.api.application.ReferenceReplica;
 import io.schism.api.application.StateFields;
 import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
 import io.schism.api.spi.application.ApplicationHistory.NodeReported;
 import io.schism.api.spi.application.ApplicationHistory.ServedCall;
+import io.schism.api.spi.request.RequestOutcomes;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
@@ -19,11 +22,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.WeakHashMap;
+import java.util.Optional;
 
 /**
  * Checks that every way of reaching a log index gave the state and responses of a fresh instance that only applied the
@@ -31,44 +33,47 @@ import java.util.WeakHashMap;
  *
  * <p>Unlike other checkers, this one runs the user's state machine, in a temporary directory, and passes it the
  * commands of the history. If that instance fails or hangs, or the reported log has a gap, the verdict is at best
- * unknown. It throws {@link UsageException} if a function of the application does. Immutable.
+ * unknown. It throws {@link UsageException} if a function of the application does. The details of its result are
+ * {@link RequestOutcomes}. Immutable.
  */
 public final class ApplicationChecker implements Checker {
     /** The name of the checker. */
     public static final String NAME = "application";
 
-    /**
-     * The applications for which loading the classes anew made no difference. Shrinking cannot afford it for each
-     * episode.
-     */
-    private static final Set<Application<?>> CONFIRMED =
-            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
-
     private final Application<?> application;
     private final boolean wholeRun;
+    private final boolean isolatedNodes;
+    private final Optional<String> loadProblem;
 
-    private ApplicationChecker(Application<?> application, boolean wholeRun) {
+    private ApplicationChecker(
+            Application<?> application, boolean wholeRun, boolean isolatedNodes, Optional<String> loadProblem) {
         this.application = application;
         this.wholeRun = wholeRun;
+        this.isolatedNodes = isolatedNodes;
+        this.loadProblem = loadProblem;
     }
 
     /** Returns the checker of a run, in which every kind of request must succeed, and every node must catch up. */
     public static ApplicationChecker ofRun(Application<?> application) {
-        return new ApplicationChecker(application, true);
+        return new ApplicationChecker(application, true, true, Optional.empty());
     }
 
-    /** Returns the checker of one of many short histories, in which not every kind of request has to succeed. */
-    public static ApplicationChecker ofEpisode(Application<?> application) {
-        return new ApplicationChecker(application, false);
+    /**
+     * Returns the checker of one of many short histories, in which not every kind of request has to succeed.
+     *
+     * @param isolatedNodes whether each node had its own static fields. If not, neither does the fresh instance, and
+     *     the caller must confirm a violation with isolated nodes.
+     * @param loadProblem why requests are missing from the history, which then cannot be valid
+     */
+    public static ApplicationChecker ofEpisode(
+            Application<?> application, boolean isolatedNodes, Optional<String> loadProblem) {
+        return new ApplicationChecker(application, false, isolatedNodes, loadProblem);
     }
 
     /** Returns whether an anomaly of this checker is a failure of the application, as opposed to its library. */
     public static boolean blamesApplication(Anomaly anomaly) {
         return anomaly.id().startsWith(ApplicationAnomaly.PREFIX);
     }
-
-    /** The details of a result: how often each command and query succeeded, by name. */
-    public record Successes(Map<String, Long> successes) {}
 
     @Override
     public String name() {
@@ -79,17 +84,12 @@ public final class ApplicationChecker implements Checker {
     public CheckResult check(History history, Budget budget) {
         try {
             CheckPass shared = checkWith(application, history, budget);
-            if (!shared.dependsOnReference() || (!wholeRun && CONFIRMED.contains(application))) {
+            if (!shared.dependsOnReference() || !isolatedNodes) {
                 return shared.result();
             }
             // Earlier instances in this JVM may have left their state in static fields.
             CheckPass isolated = checkWith(application.isolatedCopy(), history, budget);
-            if (!isolated.completed()
-                    || isolated.result().reason().equals(shared.result().reason())) {
-                CONFIRMED.add(application);
-                return shared.result();
-            }
-            return isolated.result();
+            return isolated.completed() ? isolated.result() : shared.result();
         } catch (BudgetMeter.BudgetExceededException e) {
             return CheckResult.unknown(NAME, String.valueOf(e.getMessage()));
         }
@@ -101,7 +101,7 @@ public final class ApplicationChecker implements Checker {
         }
     }
 
-    private <S> CheckPass checkWith(Application<S> copy, History history, Budget budget) {
+    private CheckPass checkWith(Application<?> copy, History history, Budget budget) {
         BudgetMeter meter = BudgetMeter.start(budget);
         ApplicationHistory parsed = new ApplicationHistory(history, meter);
         ViolationCollector violations = new ViolationCollector(NAME, budget);
@@ -110,17 +110,17 @@ public final class ApplicationChecker implements Checker {
         AgreedLog log = new AgreedLog(parsed, violations);
         boolean completed;
         Duration callTimeout = Collections.min(List.of(budget.time(), ReferenceReplica.CALL_TIMEOUT));
-        try (ReferenceReplica<S> reference = new ReferenceReplica<>(copy, callTimeout)) {
-            completed = new ReferenceCheck<>(copy, reference, parsed, log, violations).run(meter);
+        try (ReferenceReplica reference = new ReferenceReplica(copy, callTimeout)) {
+            completed = new ReferenceCheck(copy, reference, parsed, log, violations).run(meter);
         }
-        Map<String, Long> successes = countSuccesses(parsed);
+        loadProblem.ifPresent(violations::unchecked);
+        RequestOutcomes outcomes = countOutcomes(parsed);
         if (wholeRun) {
-            requireSuccesses(successes, parsed, violations);
+            outcomes.neverSucceeded(application.requestNames()).forEach(violations::unchecked);
             requireCatchUp(parsed, violations);
         }
         return new CheckPass(
-                applicationFirst(violations.result(new Successes(successes), null, describeValid(parsed, log))),
-                completed);
+                applicationFirst(violations.result(outcomes, null, describeValid(parsed, log))), completed);
     }
 
     private static String describeValid(ApplicationHistory history, AgreedLog log) {
@@ -156,29 +156,19 @@ public final class ApplicationChecker implements Checker {
         }
     }
 
-    private Map<String, Long> countSuccesses(ApplicationHistory history) {
-        Map<String, Long> successes = new LinkedHashMap<>();
-        application.commandNames().forEach(name -> successes.put(name, 0L));
-        application.queryNames().forEach(name -> successes.put(name, 0L));
+    private RequestOutcomes countOutcomes(ApplicationHistory history) {
+        Map<String, Long> successes = new HashMap<>();
+        Map<String, String> rejections = new HashMap<>(history.rejections);
+        application.requestNames().forEach(name -> successes.put(name, 0L));
         for (ServedCall call : history.served) {
-            if (application.succeeded(call.name(), call.reply().response())) {
+            ApplicationResponse response = call.reply().response();
+            if (application.succeeded(call.name(), response)) {
                 successes.merge(call.name(), 1L, Long::sum);
+            } else {
+                rejections.put(call.name(), call.call().request().describe() + " returned " + response.describe());
             }
         }
-        return successes;
-    }
-
-    private static void requireSuccesses(
-            Map<String, Long> successes, ApplicationHistory history, ViolationCollector violations) {
-        successes.forEach((name, count) -> {
-            String result = history.lastResults.get(name);
-            if (count == 0) {
-                violations.unchecked(name + " never succeeded: "
-                        + (result == null
-                                ? "it was never generated" + ApplicationHistory.CHECK_GENERATOR
-                                : "it " + result));
-            }
-        });
+        return new RequestOutcomes(successes, rejections, history.errors);
     }
 
     private static void requireCatchUp(ApplicationHistory history, ViolationCollector violations) {

@@ -21,7 +21,6 @@ import java.util.TreeMap;
 
 /** The calls and the nodes' events in a history, parsed and arranged by log index. Not thread-safe. */
 final class ApplicationHistory {
-    static final String CHECK_GENERATOR = "; check its generator";
 
     /** The calls that have a reply, in the order of their completion. */
     final List<ServedCall> served = new ArrayList<>();
@@ -32,8 +31,11 @@ final class ApplicationHistory {
     /** By the hash of a command, the calls that sent it. */
     final Map<String, List<OperationPair>> commandsSent = new HashMap<>();
 
-    /** By the name of a request, how its last call that reached the state machine ended. */
-    final Map<String, String> lastResults = new HashMap<>();
+    /** By the name of a request, why the state machine last rejected it before the log. */
+    final Map<String, String> rejections = new HashMap<>();
+
+    /** By the name of a request, its last error of any other kind. */
+    final Map<String, String> errors = new HashMap<>();
 
     /** By node, the index of its last event. */
     final Map<String, Long> lastIndexes = new TreeMap<>();
@@ -44,6 +46,9 @@ final class ApplicationHistory {
     private final List<Restart> restarts = new ArrayList<>();
     private final Map<String, Operation> lastPolls = new HashMap<>();
     private final Set<String> started = new HashSet<>();
+
+    /** By node and rule, the latest disturbance since the node's state was restored. */
+    private final Map<String, Map<String, DisturbedAt>> disturbances = new HashMap<>();
 
     /**
      * A call with its reply.
@@ -74,6 +79,9 @@ final class ApplicationHistory {
 
     record Acknowledged(long index, OperationPair pair) {}
 
+    /** A disturbance, and when it was fetched, in nanoseconds. */
+    record DisturbedAt(ReplicaEvent.Disturbance cause, long time) {}
+
     /** A restart that happened after the operation with the index {@code after}. */
     private record Restart(String node, long after, long replayEnd) {}
 
@@ -84,6 +92,7 @@ final class ApplicationHistory {
      * @param time when it was fetched, in nanoseconds
      * @param origin the node's last restart or installed snapshot
      * @param replayEnd the highest index of the node before its last restart
+     * @param disturbance for a broken rule, the latest disturbance since the origin that can explain it
      */
     record NodeReported(
             ReplicaEvent event,
@@ -91,7 +100,8 @@ final class ApplicationHistory {
             long since,
             long time,
             Optional<ReplicaEvent.Restored> origin,
-            long replayEnd) {
+            long replayEnd,
+            Optional<DisturbedAt> disturbance) {
         /** Returns whether this is a state or response that the node produced while it applied entries again. */
         boolean isOfReplay() {
             return (event instanceof ReplicaEvent.StateCaptured && event.index() < replayEnd)
@@ -145,8 +155,6 @@ final class ApplicationHistory {
                 }
             }
         }
-        served.forEach(call -> lastResults.put(
-                call.name(), "returned " + call.reply().response().describe() + CHECK_GENERATOR));
         events.sort(Comparator.comparingLong(reported -> reported.event().index()));
     }
 
@@ -160,10 +168,8 @@ final class ApplicationHistory {
             Operation completion = pair.completion();
             if (pair.outcome() != Operation.Type.OK) {
                 boolean rejected = completion != null && completion.failedPrecondition();
-                lastResults.merge(
-                        call.request().name(),
-                        new Attempt(pair.invocation(), completion, 0).error() + (rejected ? CHECK_GENERATOR : ""),
-                        (before, now) -> rejected ? now : before);
+                (rejected ? rejections : errors)
+                        .put(call.request().name(), "it " + new Attempt(pair.invocation(), completion, 0).error());
             }
         });
     }
@@ -195,8 +201,22 @@ final class ApplicationHistory {
                     previous.time(),
                     operation.time(),
                     Optional.ofNullable(origins.get(node)),
-                    replayEnds.getOrDefault(node, CommittedLog.START)));
+                    replayEnds.getOrDefault(node, CommittedLog.START),
+                    trackDisturbances(event, operation)));
         }
+    }
+
+    /** Takes a node's next event, and returns the disturbance that can explain it. */
+    private Optional<DisturbedAt> trackDisturbances(ReplicaEvent event, Operation poll) {
+        Map<String, DisturbedAt> byRule = disturbances.computeIfAbsent(poll.source(), node -> new HashMap<>());
+        if (event instanceof ReplicaEvent.Restored) {
+            byRule.clear();
+        } else if (event instanceof ReplicaEvent.Disturbed disturbed) {
+            disturbed.rules().forEach(rule -> byRule.put(rule, new DisturbedAt(disturbed.cause(), poll.time())));
+        }
+        return event instanceof ReplicaEvent.ContractBroken broken
+                ? Optional.ofNullable(byRule.get(broken.rule()))
+                : Optional.empty();
     }
 
     /** Returns whether a call is a local query on a node that was applying entries again. */

@@ -11,11 +11,11 @@ import io.schism.checkers.history.OperationJson;
 import io.schism.statemachine.Route;
 import io.schism.statemachine.WireFormat;
 import io.schism.workloads.client.StoreException;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -44,7 +44,9 @@ public final class ApplicationRecorder<S> {
     /** For each command in progress, the index before it. */
     private final NavigableMap<Long, Long> inProgress = new TreeMap<>();
 
-    private final Set<String> brokenRules = new HashSet<>();
+    /** By rule, the index of its last violation since the state was restored. */
+    private final Map<String, Long> brokenRules = new HashMap<>();
+
     private long delivered = CommittedLog.START;
     private long nextCapture = CommittedLog.START;
     private int restores;
@@ -77,6 +79,7 @@ public final class ApplicationRecorder<S> {
             delivered = index < 1 ? CommittedLog.START : index;
             nextCapture = delivered;
             inProgress.clear();
+            brokenRules.clear();
             restoring = false;
             sink.accept(new ReplicaEvent.Restored(delivered, restores > 0));
             restores++;
@@ -170,9 +173,20 @@ public final class ApplicationRecorder<S> {
         }
     }
 
-    /** Reports a broken rule of the library. Only the first violation of each rule is recorded. */
+    /**
+     * Reports that the library has disturbed the state machine. Report the resulting violations too; the checker
+     * decides which of them are excused.
+     *
+     * @param rules the rules that a correct state machine may break as a result
+     */
+    public synchronized void disturbed(ReplicaEvent.Disturbance cause, List<String> rules) {
+        sink.accept(new ReplicaEvent.Disturbed(delivered, cause, rules));
+    }
+
+    /** Reports a broken rule of the library. Repeated violations of a rule at one index are recorded once. */
     public synchronized void violated(ContractViolation violation) {
-        if (brokenRules.add(violation.rule())) {
+        Long previous = brokenRules.put(violation.rule(), delivered);
+        if (previous == null || previous != delivered) {
             sink.accept(new ReplicaEvent.ContractBroken(
                     delivered, violation.rule(), String.valueOf(violation.getMessage())));
         }

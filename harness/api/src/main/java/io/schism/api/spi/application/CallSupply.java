@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -25,7 +26,7 @@ final class CallSupply implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofMillis(20);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final TrailingReplica<?> follower;
+    private final TrailingReplica follower;
     private final Map<Route, Queue<ApplicationCall>> ready = new EnumMap<>(Route.class);
     private final Thread thread = new Thread(this::run, "application-generator");
     private volatile long seed;
@@ -33,7 +34,7 @@ final class CallSupply implements AutoCloseable {
     private volatile @Nullable UsageException mistake;
 
     CallSupply(Application<?> application) {
-        follower = new TrailingReplica<>(application);
+        follower = new TrailingReplica(application);
         for (Route route : Route.values()) {
             ready.put(route, new ConcurrentLinkedQueue<>());
         }
@@ -94,6 +95,11 @@ final class CallSupply implements AutoCloseable {
         follower.accept(event);
     }
 
+    /** Returns why calls ran out early, unless a generator threw. */
+    Optional<String> problem() {
+        return follower.failure();
+    }
+
     boolean failed() {
         return mistake != null;
     }
@@ -104,10 +110,13 @@ final class CallSupply implements AutoCloseable {
         closed = true;
         try {
             thread.join(CLOSE_TIMEOUT.toMillis());
+            // A call that is still blocked becomes the problem.
+            thread.interrupt();
+            thread.join(CLOSE_TIMEOUT.toMillis());
         } catch (InterruptedException e) {
+            thread.interrupt();
             Thread.currentThread().interrupt();
         }
-        thread.interrupt();
         UsageException thrown = mistake;
         if (thrown != null) {
             throw thrown;

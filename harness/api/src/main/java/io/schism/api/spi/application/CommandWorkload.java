@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -184,6 +185,11 @@ final class CommandWorkload implements SessionWorkload, StatefulWorkload {
     @Override
     public List<Checker> checkers(CheckerOptions options) {
         return List.of(ApplicationChecker.ofRun(application));
+    }
+
+    @Override
+    public Optional<String> problem() {
+        return supply.problem();
     }
 
     @Override

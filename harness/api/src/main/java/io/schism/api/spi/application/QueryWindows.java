@@ -1,6 +1,6 @@
 package io.schism.api.spi.application;
 
-import io.schism.api.application.Application;
+import io.schism.api.application.ReferenceReplica;
 import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
 import io.schism.api.spi.application.ApplicationHistory.ServedCall;
 import io.schism.checkers.Anomaly;
@@ -25,11 +25,10 @@ import java.util.TreeMap;
  * response to a linearizable query must also match an index between its call and its return. A stale one is the
  * library's failure if the state machine had not yet received the missing command.
  */
-final class QueryWindows<S> {
+final class QueryWindows {
     static final String MATCHING = "queries-match-state";
 
-    private final Application<S> application;
-    private final ReferenceReplica<S> reference;
+    private final ReferenceReplica reference;
     private final ViolationCollector violations;
     private final GuaranteeTally matching;
     private final GuaranteeTally fresh;
@@ -62,13 +61,7 @@ final class QueryWindows<S> {
         }
     }
 
-    QueryWindows(
-            Application<S> application,
-            ReferenceReplica<S> reference,
-            List<ServedCall> calls,
-            long end,
-            ViolationCollector violations) {
-        this.application = application;
+    QueryWindows(ReferenceReplica reference, List<ServedCall> calls, long end, ViolationCollector violations) {
         this.reference = reference;
         this.violations = violations;
         matching = violations.guarantee(MATCHING);
@@ -117,10 +110,8 @@ final class QueryWindows<S> {
             return;
         }
         ServedCall served = query.served;
-        Optional<String> difference = reference.call(replica -> application.difference(
-                served.name(),
-                replica.query(served.call().request().payload()),
-                served.reply().response()));
+        Optional<String> difference =
+                reference.difference(served.call().request(), served.reply().response());
         query.matchesNode |= heldByNode && difference.isEmpty();
         query.matchesWindow |= inWindow && difference.isEmpty();
         if (heldByNode) {

@@ -6,7 +6,7 @@ import io.schism.api.application.ApplicationResponse;
 import io.schism.api.application.CommittedEntry;
 import io.schism.api.application.ContractViolation;
 import io.schism.api.application.FieldDifference;
-import io.schism.api.application.StandaloneReplica;
+import io.schism.api.application.ReferenceReplica;
 import io.schism.api.application.StateFields;
 import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
 import io.schism.api.spi.application.ApplicationHistory.NodeReported;
@@ -24,18 +24,18 @@ import java.util.Queue;
 import java.util.Set;
 
 /** Applies the agreed log to a fresh instance, and compares all that nodes and clients saw with it. Not thread-safe. */
-final class ReferenceCheck<S> {
+final class ReferenceCheck {
     static final String RESPONSES = "same-responses";
     static final String AFTER_RESTART = "same-state-after-restart";
 
     /** One wrong field soon makes others wrong. */
     private static final int MAX_FIELDS = 3;
 
-    private final Application<S> application;
-    private final ReferenceReplica<S> reference;
+    private final Application<?> application;
+    private final ReferenceReplica reference;
     private final AgreedLog log;
     private final ViolationCollector violations;
-    private final QueryWindows<S> queries;
+    private final QueryWindows queries;
     private final Queue<NodeReported> events;
     private final GuaranteeTally responses;
     private final GuaranteeTally states;
@@ -46,8 +46,8 @@ final class ReferenceCheck<S> {
     private long index = CommittedLog.START;
 
     ReferenceCheck(
-            Application<S> application,
-            ReferenceReplica<S> reference,
+            Application<?> application,
+            ReferenceReplica reference,
             ApplicationHistory history,
             AgreedLog log,
             ViolationCollector violations) {
@@ -60,13 +60,13 @@ final class ReferenceCheck<S> {
         states = violations.guarantee("same-state");
         statesAfterRestart = violations.guarantee(AFTER_RESTART);
         statesAfterInstall = violations.guarantee("same-state-after-snapshot-install");
-        queries = new QueryWindows<>(application, reference, history.served, log.end(), violations);
+        queries = new QueryWindows(reference, history.served, log.end(), violations);
     }
 
     /** Returns whether the reference got through the whole log. */
     boolean run(BudgetMeter meter) {
         try {
-            var unused = reference.call(StandaloneReplica::stateMachine);
+            var unused = reference.start();
             Optional<ApplicationResponse> response = Optional.empty();
             for (CommittedEntry entry : log.entries()) {
                 meter.checkTime();
@@ -85,10 +85,10 @@ final class ReferenceCheck<S> {
                         ApplicationAnomaly.CONTRACT_BROKEN.of(broken.rule()),
                         "Contract broken: " + broken.getMessage());
             }
-            violations.unchecked("the state machine " + e.getMessage() + " when Schism ran it without a server, so "
-                    + (index == CommittedLog.START
-                            ? "nothing was compared"
-                            : "the log was not checked from index " + index));
+            String extent = index == CommittedLog.START
+                    ? "nothing was compared"
+                    : "the log was not checked from index " + index;
+            violations.unchecked(extent + ", because the instance without a server failed: " + e.getMessage());
         } catch (BudgetMeter.BudgetExceededException e) {
             violations.unchecked(String.valueOf(e.getMessage()));
         }
@@ -97,7 +97,7 @@ final class ReferenceCheck<S> {
 
     private void checkInvariants() throws ReferenceReplica.Stopped {
         if (!invariantBroken) {
-            Optional<String> broken = reference.call(replica -> application.brokenInvariant(replica.stateMachine()));
+            Optional<String> broken = reference.brokenInvariant();
             invariantBroken = broken.isPresent();
             broken.ifPresent(invariant -> addForCommand(
                     ApplicationAnomaly.INVARIANT_BROKEN.of(invariant),
@@ -140,7 +140,7 @@ final class ReferenceCheck<S> {
             NodeReported reported = events.remove();
             if (reported.event() instanceof ReplicaEvent.StateCaptured captured) {
                 if (state == null) {
-                    state = reference.call(replica -> application.capture(replica.stateMachine()));
+                    state = reference.state();
                 }
                 compareState(state, captured, reported);
             } else if (reported.event() instanceof ReplicaEvent.Responded responded

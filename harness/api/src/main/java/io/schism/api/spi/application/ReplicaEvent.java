@@ -48,6 +48,11 @@ public sealed interface ReplicaEvent {
                         index, new ApplicationResponse((Boolean) json.get(2), Payload.parse((String) json.get(3))));
             case "state" -> new StateCaptured(index, StateFields.fromJson(json.get(2)));
             case "violation" -> new ContractBroken(index, (String) json.get(2), (String) json.get(3));
+            case "disturbed" ->
+                new Disturbed(
+                        index,
+                        Disturbance.valueOf((String) json.get(2)),
+                        ((List<?>) json.get(3)).stream().map(String.class::cast).toList());
             case "unrecorded" -> new Unrecorded(index, (String) json.get(2));
             default -> throw new IllegalArgumentException("unknown event " + json.get(0));
         };
@@ -122,6 +127,30 @@ public sealed interface ReplicaEvent {
         @Override
         public List<Object> toJson() {
             return List.of("violation", index, rule, message);
+        }
+    }
+
+    /** What a library can do that makes a correct state machine fail. */
+    enum Disturbance {
+        /** It installed a snapshot while the state machine was loading or taking another. */
+        OVERLAPPING_INSTALL,
+        /** It delivered an entry with a lower term than the previous one, or without a higher index. */
+        OUT_OF_ORDER_DELIVERY
+    }
+
+    /**
+     * The library has disturbed the state machine.
+     *
+     * @param rules the rules that a correct state machine may break as a result
+     */
+    record Disturbed(long index, Disturbance cause, List<String> rules) implements ReplicaEvent {
+        public Disturbed {
+            rules = List.copyOf(rules);
+        }
+
+        @Override
+        public List<Object> toJson() {
+            return List.of("disturbed", index, cause.name(), rules);
         }
     }
 

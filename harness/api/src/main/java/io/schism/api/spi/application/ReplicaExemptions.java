@@ -1,5 +1,6 @@
 package io.schism.api.spi.application;
 
+import io.schism.api.spi.application.ApplicationHistory.DisturbedAt;
 import io.schism.api.spi.application.ApplicationHistory.NodeReported;
 import io.schism.api.spi.application.ApplicationHistory.ServedCall;
 import io.schism.checkers.ViolationCollector;
@@ -17,8 +18,8 @@ import java.util.Optional;
 
 /**
  * Removes what a correct state machine may get wrong, and counts it. It may fail while a fault makes its own node's
- * disk or memory fail. After a restart, it may be ahead of the index that it reports, and skip the entries that it has
- * persisted.
+ * disk or memory fail, or just after its library has disturbed it. After a restart, it may be ahead of the index that
+ * it reports, and skip the entries that it has persisted.
  */
 final class ReplicaExemptions {
     static final String CONTRACT = "library-contract";
@@ -27,6 +28,13 @@ final class ReplicaExemptions {
             new ExemptionRule("injected-error", "the node's disk, files or memory were made to fail");
     private static final ExemptionRule REPLAY =
             new ExemptionRule("log-replay", "a restarted node had not regained its earlier index");
+    private static final ExemptionRule OVERLAPPING_INSTALL =
+            new ExemptionRule("overlapping-install", "a snapshot arrived while the node was loading or taking another");
+    private static final ExemptionRule OUT_OF_ORDER_DELIVERY =
+            new ExemptionRule("out-of-order-delivery", "the library delivered the node's log entries out of order");
+
+    /** How long a disturbance excuses a broken rule, unless the node restores its state earlier. */
+    private static final Duration AFTER_DISTURBANCE = Duration.ofSeconds(10);
 
     /** How long an error may take to surface. */
     private static final Duration DELAY = Duration.ofSeconds(2);
@@ -54,6 +62,11 @@ final class ReplicaExemptions {
                     event instanceof ReplicaEvent.Responded ? ReferenceCheck.RESPONSES : ReferenceCheck.AFTER_RESTART,
                     Optional.of(REPLAY.on(List.of(reported.node()), reported.since(), reported.time())));
         }
+        if (event instanceof ReplicaEvent.ContractBroken broken
+                && reported.disturbance().isPresent()) {
+            countDisturbed(reported, broken, reported.disturbance().get());
+            return true;
+        }
         boolean error = event instanceof ReplicaEvent.Responded responded
                 && responded.response().error();
         boolean excused = (error || event instanceof ReplicaEvent.ContractBroken)
@@ -77,6 +90,24 @@ final class ReplicaExemptions {
                 ? failedCommands.getOrDefault(call.reply().to(), completion.source())
                 : completion.source();
         return call.reply().response().error() && count(guarantee, injectedError(server, sent, completion.time()));
+    }
+
+    /** A late failure is not excused. Neither does it prove a bug, because the node has not recovered. */
+    private void countDisturbed(NodeReported reported, ReplicaEvent.ContractBroken broken, DisturbedAt disturbance) {
+        ExemptionRule rule =
+                switch (disturbance.cause()) {
+                    case OVERLAPPING_INSTALL -> OVERLAPPING_INSTALL;
+                    case OUT_OF_ORDER_DELIVERY -> OUT_OF_ORDER_DELIVERY;
+                };
+        if (reported.time() - disturbance.time() <= AFTER_DISTURBANCE.toNanos()) {
+            violations
+                    .guarantee(CONTRACT)
+                    .excuse(rule.on(List.of(reported.node()), disturbance.time(), reported.time()));
+        } else {
+            violations.unchecked(
+                    "a failure on " + reported.node() + " has an unknown cause, because it came long after "
+                            + rule.description() + ": " + broken.message());
+        }
     }
 
     private boolean count(String guarantee, Optional<Exemption> exemption) {

@@ -3,6 +3,7 @@ package io.schism.api.spi.application;
 import io.schism.api.application.Application;
 import io.schism.api.application.ApplicationRequest;
 import io.schism.api.application.CommittedEntry;
+import io.schism.api.application.ReferenceReplica;
 import io.schism.statemachine.Route;
 import java.util.List;
 import java.util.Optional;
@@ -10,22 +11,21 @@ import java.util.SplittableRandom;
 
 /**
  * Runs an application's generators against an instance that follows the committed log. If that instance fails, no more
- * requests are generated, and {@link ApplicationChecker} reports the cause. Deterministic and thread-safe.
- *
- * @param <S> the class of the state machine
+ * requests are generated, and the caller must report the {@link #failure}. Deterministic and thread-safe.
  */
-public final class TrailingReplica<S> implements AutoCloseable {
+public final class TrailingReplica implements AutoCloseable {
     private static final int ATTEMPTS = 20;
 
-    private final Application<S> application;
-    private final ReferenceReplica<S> replica;
+    private final Application<?> application;
+    private final ReferenceReplica replica;
     private final CommittedLog log = new CommittedLog();
-    private boolean stopped;
+    private volatile Optional<String> failure = Optional.empty();
+    private boolean closed;
 
     /** Creates a follower of an empty log. It creates the state machine on first use. */
-    public TrailingReplica(Application<S> application) {
+    public TrailingReplica(Application<?> application) {
         this.application = application;
-        replica = new ReferenceReplica<>(application, ReferenceReplica.CALL_TIMEOUT);
+        replica = new ReferenceReplica(application, ReferenceReplica.CALL_TIMEOUT);
     }
 
     /** Adds an event of any node. Never calls the state machine, or waits for it. */
@@ -43,7 +43,7 @@ public final class TrailingReplica<S> implements AutoCloseable {
      */
     public synchronized Optional<ApplicationCall> generate(Route route, long seed) {
         List<String> names = route == Route.WRITE ? application.commandNames() : application.queryNames();
-        if (stopped || names.isEmpty()) {
+        if (closed || failure.isPresent() || names.isEmpty()) {
             return Optional.empty();
         }
         List<CommittedEntry> entries;
@@ -54,35 +54,40 @@ public final class TrailingReplica<S> implements AutoCloseable {
             for (CommittedEntry entry : entries) {
                 var unused = replica.apply(entry);
             }
-            return replica.call(opened -> draw(names, seed, opened.stateMachine()))
-                    .map(request -> new ApplicationCall(route, request));
+            return draw(names, seed).map(request -> new ApplicationCall(route, request));
         } catch (ReferenceReplica.Stopped e) {
-            stopped = true;
+            failure = Optional.of(
+                    "no more requests were generated, because the generators' instance failed: " + e.getMessage());
             return Optional.empty();
         }
+    }
+
+    /** Returns why no more requests are generated, in which case the verdict cannot be valid. Never blocks. */
+    public Optional<String> failure() {
+        return failure;
     }
 
     /** Returns the class of the state machine, or empty if it cannot be created. */
     public synchronized Optional<Class<?>> stateMachineClass() {
         try {
-            return Optional.of(replica.call(opened -> opened.stateMachine().getClass()));
+            return Optional.of(replica.start());
         } catch (ReferenceReplica.Stopped e) {
             return Optional.empty();
         }
     }
 
-    private Optional<ApplicationRequest> draw(List<String> names, long seed, S state) {
+    private Optional<ApplicationRequest> draw(List<String> names, long seed) throws ReferenceReplica.Stopped {
         SplittableRandom random = new SplittableRandom(seed);
         Optional<ApplicationRequest> request = Optional.empty();
         for (int attempt = 0; attempt < ATTEMPTS && request.isEmpty(); attempt++) {
-            request = application.generate(names.get(random.nextInt(names.size())), random.nextLong(), state);
+            request = replica.generate(names.get(random.nextInt(names.size())), random.nextLong());
         }
         return request;
     }
 
     @Override
     public synchronized void close() {
-        stopped = true;
+        closed = true;
         replica.close();
     }
 }

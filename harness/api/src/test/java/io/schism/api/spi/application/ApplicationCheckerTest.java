@@ -9,8 +9,10 @@ import io.schism.api.application.ApplicationResponse;
 import io.schism.api.application.CommittedEntry;
 import io.schism.api.application.ContractViolation;
 import io.schism.api.application.Payload;
+import io.schism.api.application.ReferenceReplica;
 import io.schism.api.application.StandaloneReplica;
 import io.schism.api.spi.application.AdderLibrary.Adder;
+import io.schism.api.spi.application.ReplicaEvent.Disturbance;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
@@ -29,6 +31,8 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each test continues a valid history, in which two nodes have applied "add 5" at index 1. */
 class ApplicationCheckerTest {
@@ -112,8 +116,13 @@ class ApplicationCheckerTest {
         return ApplicationChecker.ofRun(application).check(History.of(history), Budget.ofDefaults());
     }
 
+    private CheckResult checkEpisode(Application<Adder> application, Optional<String> loadProblem) {
+        return ApplicationChecker.ofEpisode(application, true, loadProblem)
+                .check(History.of(history), Budget.ofDefaults());
+    }
+
     private void assertValid() {
-        CheckResult result = ApplicationChecker.ofEpisode(ADDER).check(History.of(history), Budget.ofDefaults());
+        CheckResult result = checkEpisode(ADDER, Optional.empty());
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
     }
 
@@ -316,6 +325,63 @@ class ApplicationCheckerTest {
         assertOnly("application-contract-broken (rule)", "on n2");
     }
 
+    @Test
+    void excusesFailureAfterDiskFaultWithoutHidingLaterOneOfSameRule() {
+        diskFault("begun");
+        n2.recorder.violated(new ContractViolation("rule", "no space left"));
+        diskFault("healed");
+        assertValid();
+        now = Duration.ofMinutes(1).toNanos();
+        n2.apply(2, 1);
+        n2.recorder.violated(new ContractViolation("rule", "it is broken"));
+        assertOnly("application-contract-broken (rule)", "it is broken");
+    }
+
+    private void failAfter(Disturbance cause) {
+        now = 1;
+        n2.recorder.disturbed(cause, List.of("stopped"));
+        n2.recorder.violated(new ContractViolation("stopped", "it was disturbed"));
+        assertValid();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OVERLAPPING_INSTALL, overlapping-install", "OUT_OF_ORDER_DELIVERY, out-of-order-delivery"})
+    void countsFailureAfterDisturbanceAndExcusesNoOtherNode(Disturbance cause, String rule) {
+        failAfter(cause);
+        assertThat(check(ADDER).guarantees().stream().flatMap(guarantee -> guarantee.excused().stream()))
+                .singleElement()
+                .satisfies(excused -> {
+                    assertThat(excused.rule().id()).isEqualTo(rule);
+                    assertThat(excused.cases()).isOne();
+                });
+        n1.recorder.violated(new ContractViolation("stopped", "it is broken"));
+        assertOnly("application-contract-broken (stopped)", "on n1");
+    }
+
+    @Test
+    void excusesNoOtherRuleAfterDisturbance() {
+        failAfter(Disturbance.OUT_OF_ORDER_DELIVERY);
+        n2.recorder.violated(new ContractViolation("rule", "it is broken"));
+        assertOnly("application-contract-broken (rule)", "on n2");
+    }
+
+    @Test
+    void excusesNothingOnceDisturbedNodeHasRestoredItsState() {
+        failAfter(Disturbance.OVERLAPPING_INSTALL);
+        n2.load(1, 5);
+        n2.recorder.violated(new ContractViolation("stopped", "it is broken"));
+        assertOnly("application-contract-broken (stopped)", "on n2: it is broken");
+    }
+
+    @Test
+    void isUnknownWhenNodeFailsLongAfterDisturbance() {
+        failAfter(Disturbance.OUT_OF_ORDER_DELIVERY);
+        now = Duration.ofMinutes(1).toNanos();
+        n2.apply(2, 1);
+        n2.recorder.violated(new ContractViolation("stopped", "it is broken"));
+        assertUnknown(check(ADDER), "a failure on n2 has an unknown cause");
+    }
+
     private void diskFault(String phase) {
         now = 1;
         Map<String, Object> fault = Map.of("id", 1L, "phase", phase, "variant", "full", "targets", List.of("n2"));
@@ -374,6 +440,11 @@ class ApplicationCheckerTest {
     }
 
     @Test
+    void isUnknownWhenGeneratorsHaveStopped() {
+        assertUnknown(checkEpisode(ADDER, Optional.of("no more requests")), "no more requests");
+    }
+
+    @Test
     void isUnknownWithoutFinalStateOfEveryNode() {
         n1.commit(2, 1);
         n2.receive(1, 2, 1);
@@ -389,10 +460,10 @@ class ApplicationCheckerTest {
     @Test
     void isUnknownWhenRequestNeverSucceeds() {
         assertUnknown(
-                check(ADDER.command("reset", (any, adder) -> "")), "reset never succeeded: it was never generated");
+                check(ADDER.command("reset", (any, adder) -> "")), "reset never succeeded: no request was generated");
         assertUnknown(
                 check(ADDER.rejectedIf((name, response) -> name.equals("get"))),
-                "get never succeeded: it returned \"5\"");
+                "get never succeeded: get() returned \"5\"");
     }
 
     @Test
@@ -407,10 +478,10 @@ class ApplicationCheckerTest {
     @Test
     void givesUpOnReferenceThatHangs() {
         Application<Adder> hanging = AdderLibrary.application(directory -> new SynchronousQueue<Adder>().take());
-        try (ReferenceReplica<Adder> reference = new ReferenceReplica<>(hanging, Duration.ofMillis(1))) {
-            assertThatThrownBy(() -> reference.call(StandaloneReplica::stateMachine))
+        try (ReferenceReplica reference = new ReferenceReplica(hanging, Duration.ofMillis(1))) {
+            assertThatThrownBy(reference::start)
                     .isInstanceOf(ReferenceReplica.Stopped.class)
-                    .hasNoCause();
+                    .hasMessageContaining("did not return within 1 ms");
         }
     }
 }

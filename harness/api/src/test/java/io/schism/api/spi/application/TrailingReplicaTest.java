@@ -22,7 +22,7 @@ class TrailingReplicaTest {
 
     @Test
     void generatesFromLongestPrefixWithoutGap() {
-        try (TrailingReplica<Adder> follower = new TrailingReplica<>(ADDER)) {
+        try (TrailingReplica follower = new TrailingReplica(ADDER)) {
             follower.accept(entry(2, 4, "20"));
             assertThat(follower.generate(Route.WRITE, 1).orElseThrow().request().payload())
                     .hasToString("1");
@@ -34,10 +34,23 @@ class TrailingReplicaTest {
     }
 
     @Test
+    void reportsWhyItStoppedGenerating() {
+        try (TrailingReplica follower = new TrailingReplica(ADDER)) {
+            assertThat(follower.generate(Route.WRITE, 1)).isPresent();
+            assertThat(follower.failure()).isEmpty();
+
+            follower.accept(entry(CommittedLog.START, 1, "one"));
+
+            assertThat(follower.generate(Route.WRITE, 1)).isEmpty();
+            assertThat(follower.failure().orElseThrow()).contains("NumberFormatException", "while applying the log");
+        }
+    }
+
+    @Test
     void reportsGeneratorThatThrowsAsUsersMistake() {
         Application<Adder> broken = new Application<>(new AdderLibrary(), directory -> new Adder())
                 .command("divide", (any, adder) -> "" + 1 / adder.sum);
-        try (TrailingReplica<Adder> follower = new TrailingReplica<>(broken)) {
+        try (TrailingReplica follower = new TrailingReplica(broken)) {
             assertThatThrownBy(() -> follower.generate(Route.WRITE, 1))
                     .isInstanceOf(UsageException.class)
                     .hasMessageContaining("the generator of divide threw");

@@ -161,6 +161,7 @@ final class ClientLoad {
         try {
             if (workload instanceof StatefulWorkload stateful) {
                 stateful.close();
+                stateful.problem().ifPresent(problem -> run.problems().addUnknown("workload", problem));
             }
             return Optional.empty();
         } catch (UsageException e) {

@@ -55,6 +55,7 @@ class RatisContractTest {
         public synchronized long takeSnapshot() throws IOException {
             long index = super.takeSnapshot();
             return switch (rule) {
+                case "snapshot-failed" -> throw new IOException("not serializable");
                 case "snapshot-ahead" -> index + 1;
                 case "snapshot-regressed" -> 0;
                 default -> index;
@@ -96,6 +97,7 @@ class RatisContractTest {
             strings = {
                 "null-future",
                 "not-paused",
+                "snapshot-failed",
                 "snapshot-ahead",
                 "snapshot-regressed",
                 "unreported-snapshot",

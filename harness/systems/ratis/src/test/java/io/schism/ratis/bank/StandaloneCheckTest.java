@@ -156,10 +156,10 @@ class StandaloneCheckTest {
                 .startsWith("UNKNOWN")
                 .contains("not checked  installing snapshots", "not checked  the state");
 
-        record OnDisk(Set<String> accounts, Path ledger) {}
+        record OnDisk(Set<String> accounts, Path archive) {}
         Application<Bank> bank = Bank.application(Bug.NONE)
-                .state(state -> new OnDisk(state.accounts(), Path.of("ledger").toAbsolutePath()));
-        assertThat(run(bank).toString()).startsWith("VALID").contains("not checked  the files or databases of ledger");
+                .state(state -> new OnDisk(state.accounts(), Path.of("archive").toAbsolutePath()));
+        assertThat(run(bank).toString()).startsWith("VALID").contains("not checked  the files or databases of archive");
     }
 
     @Test

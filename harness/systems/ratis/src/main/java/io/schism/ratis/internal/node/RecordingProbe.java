@@ -1,13 +1,17 @@
 package io.schism.ratis.internal.node;
 
+import java.util.Set;
 import io.schism.api.application.ApplicationResponse;
 import io.schism.api.application.CommittedEntry;
 import io.schism.api.application.ContractViolation;
 import io.schism.api.application.Payload;
 import io.schism.api.spi.application.ApplicationRecorder;
 import io.schism.api.spi.application.ApplicationWire;
+import io.schism.api.spi.application.ReplicaEvent.Disturbance;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,7 +26,6 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -30,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports what a user's state machine does to an {@link ApplicationRecorder}. Thread-safe. */
 final class RecordingProbe implements StateMachineProbe {
+    private static final String STOPPED_SERVER = "stopped-server";
+
     /** The errors that disk faults inject. */
     private static final Pattern DISK_ERROR =
             Pattern.compile("No space left on device|Read-only file system|Input/output error|sync failed");
@@ -45,13 +50,14 @@ final class RecordingProbe implements StateMachineProbe {
 
     private final EntryData entryData;
     private final Map<Long, Integer> failedReads = new ConcurrentHashMap<>();
+
+/** Breaking one of these does not keep the node up, which would hide a crash that Ratis has caused. */
+private final Set<String> disturbedRules = ConcurrentHashMap.newKeySet();
+
     private volatile TermIndex delivered = TermIndex.valueOf(0, -1);
     private volatile long snapshotIndex;
     private volatile boolean closed;
     private volatile boolean hasViolation;
-
-    /** Whether Ratis has delivered entries out of order, which a state machine may reject. */
-    private volatile boolean misdelivered;
 
     RecordingProbe(StateMachine stateMachine, ApplicationRecorder<?> recorder, Path directory) {
         this.stateMachine = stateMachine;
@@ -114,9 +120,14 @@ final class RecordingProbe implements StateMachineProbe {
     }
 
     @Override
+    public void installOverlapped() {
+        disturbed(Disturbance.OVERLAPPING_INSTALL, List.of(STOPPED_SERVER, SnapshotRules.UNREPORTED));
+    }
+
+    @Override
     public void restored(TermIndex last) {
-        misdelivered = false;
-        delivered = last;
+        disturbedRules.clear();
+delivered = last;
         snapshotIndex = last.getIndex();
         recorder.restored(last.getIndex());
     }
@@ -159,7 +170,9 @@ final class RecordingProbe implements StateMachineProbe {
 
     private void advance(long term, long index) {
         if (term < delivered.getTerm() || index <= delivered.getIndex()) {
-            misdelivered = true;
+            disturbed(
+                    Disturbance.OUT_OF_ORDER_DELIVERY,
+                    List.of(STOPPED_SERVER, SnapshotRules.AHEAD, SnapshotRules.REGRESSED, SnapshotRules.UNREPORTED));
         }
         delivered = TermIndex.valueOf(term, index);
         recorder.betweenEntries();
@@ -173,26 +186,21 @@ final class RecordingProbe implements StateMachineProbe {
 
     @Override
     public void tookSnapshot(long index) {
-        if (index < 0 || misdelivered) {
-            return;
+        SnapshotRules.afterTake(stateMachine, index, snapshotIndex, delivered.getIndex())
+                .ifPresent(this::violated);
+        if (index >= 0) {
+            snapshotIndex = index;
         }
-        String returned = "takeSnapshot() returned index " + index;
-        SnapshotInfo latest = stateMachine.getLatestSnapshot();
-        if (index > delivered.getIndex()) {
-            violated(
-                    "snapshot-ahead",
-                    returned + ", which has not been applied; return the last index that the snapshot contains");
-        } else if (index < snapshotIndex) {
-            violated(
-                    "snapshot-regressed",
-                    returned + " after a later snapshot; call setLastAppliedTermIndex when you load a snapshot");
-        } else if (latest == null || latest.getIndex() < index) {
-            violated(
-                    "unreported-snapshot",
-                    returned
-                            + ", but getLatestSnapshot() does not have it; call updateLatestSnapshot after each snapshot");
+    }
+
+    @Override
+    public void snapshotFailed(IOException failure, boolean installing) {
+        if (installing) {
+            disturbed(Disturbance.OVERLAPPING_INSTALL, List.of(SnapshotRules.FAILED));
         }
-        snapshotIndex = index;
+        if (!closed) {
+            violated(SnapshotRules.failedToTake(failure));
+        }
     }
 
     @Override
@@ -224,28 +232,38 @@ final class RecordingProbe implements StateMachineProbe {
     }
 
     @Override
-    public void violated(String rule, String message) {
-        recorder.violated(new ContractViolation(rule, message));
-        hasViolation = true;
-    }
+public void violated(ContractViolation violation) {
+recorder.violated(violation);
+if (!disturbedRules.contains(violation.rule())) {
+hasViolation = true;
+}
+}
 
-    @Override
-    public boolean hasViolation() {
-        return hasViolation;
+private void violated(String rule, String message) {
+violated(new ContractViolation(rule, message));
+}
+
+private void disturbed(Disturbance cause, List<String> rules) {
+recorder.disturbed(cause, rules);
+disturbedRules.addAll(rules);
+}
+
+@Override
+public boolean hasViolation() {
+return hasViolation;
     }
 
     @Override
     public boolean failed(String method, Throwable failure) {
-        if (misdelivered || closed || failure instanceof OutOfMemoryError) {
+        if (closed || failure instanceof OutOfMemoryError) {
             return false;
         }
         violated(
-                "stopped-server",
+                STOPPED_SERVER,
                 method + " failed with " + describe(failure)
                         + ", which stops the Ratis server; the node's log has the stack trace");
         // The checker excuses an injected error, from which the node recovers by a restart.
-        return causes(failure)
-                .noneMatch(cause ->
+        return !disturbedRules.contains(STOPPED_SERVER) && causes(failure).noneMatch(cause ->
                         DISK_ERROR.matcher(String.valueOf(cause.getMessage())).find());
     }
 

@@ -1,6 +1,8 @@
 package io.schism.ratis.internal.node;
 
+import io.schism.api.application.ContractViolation;
 import io.schism.statemachine.KeyValueStateMachine;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -43,6 +45,9 @@ interface StateMachineProbe {
     /** Called before the state machine is paused for an installation. */
     default void restoring() {}
 
+    /** Called when a snapshot arrives before the previous one is loaded. Ratis then replaces files that are in use. */
+    default void installOverlapped() {}
+
     /** Called after a start or an installation, with the last entry that the state machine claims to hold. */
     default void restored(TermIndex last) {}
 
@@ -63,6 +68,13 @@ interface StateMachineProbe {
     /** Called with the result of {@code takeSnapshot}. */
     default void tookSnapshot(long index) {}
 
+    /**
+     * Called when {@code takeSnapshot} throws an exception that the server survives.
+     *
+     * @param installing whether Ratis has begun to replace the snapshot directory
+     */
+    default void snapshotFailed(IOException failure, boolean installing) {}
+
     /** Called before the state machine writes the data of an entry. */
     default void writingData(LogEntryProto entry) {}
 
@@ -73,9 +85,9 @@ interface StateMachineProbe {
     default void closing() {}
 
     /** Called when the state machine breaks a rule of Ratis. */
-    default void violated(String rule, String message) {}
+    default void violated(ContractViolation violation) {}
 
-    /** Returns whether a broken rule has been recorded since the node started. */
+    /** Returns whether the state machine has broken a rule since the node started, without being disturbed by Ratis. */
     default boolean hasViolation() {
         return false;
     }

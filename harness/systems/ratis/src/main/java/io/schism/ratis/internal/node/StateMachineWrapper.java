@@ -36,7 +36,6 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.JavaUtils;
-import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.function.CheckedRunnable;
 import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
@@ -71,10 +70,7 @@ final class StateMachineWrapper extends ForwardingStateMachine {
     private final ClientId localClient = ClientId.randomId();
     private final Map<Long, TransactionContext> started = new ConcurrentHashMap<>();
 
-    /**
-     * The snapshots that have arrived since one was last loaded. With several, Ratis replaces files that are being
-     * read.
-     */
+    /** The number of snapshots that have arrived since one was last loaded. */
     private final AtomicInteger installations = new AtomicInteger();
 
     private volatile @Nullable RaftServer server;
@@ -95,7 +91,7 @@ final class StateMachineWrapper extends ForwardingStateMachine {
         data = new ObservedData(delegate, probe);
     }
 
-    /** Wraps the state machine of the {@link StoreApplication}, whose workloads need no recording. */
+    /** Wraps the key-value store, whose workloads need no recording. */
     static StateMachineWrapper ofStore(ReplicatedStore store, NodeOptions options) {
         return new StateMachineWrapper(PeerIds.NAMES, store, new StoreProbe(store.store()), options);
     }
@@ -177,9 +173,7 @@ final class StateMachineWrapper extends ForwardingStateMachine {
         try {
             return body.get();
         } catch (Exception | Error e) {
-            if (installations.get() <= 1) {
-                probe.failed(method, e);
-            }
+            probe.failed(method, e);
             throw e;
         }
     }
@@ -223,15 +217,15 @@ final class StateMachineWrapper extends ForwardingStateMachine {
         }
         boolean first = installations.incrementAndGet() == 1;
 
+        if (!first) {
+            probe.installOverlapped();
+        }
         probe.restoring();
         run("pause", delegate::pause);
-        SnapshotInfo replaced = delegate.getLatestSnapshot();
-        replacedIndex = replaced == null ? RaftLog.INVALID_LOG_INDEX : replaced.getIndex();
-        if (first && delegate.getLifeCycleState() != LifeCycle.State.PAUSED) {
-            probe.violated(
-                    "not-paused",
-                    "the life cycle state is " + delegate.getLifeCycleState()
-                            + " after pause(), but Ratis requires PAUSED; make that transition in pause()");
+replacedIndex = SnapshotRules.latestIndex(delegate);
+// During a later call, another thread may already be resuming the state machine.
+if (first) {
+SnapshotRules.afterPause(delegate).ifPresent(probe::violated);
         }
     }
 
@@ -246,13 +240,9 @@ final class StateMachineWrapper extends ForwardingStateMachine {
         }
         run("reinitialize", delegate::reinitialize);
         SnapshotInfo snapshot = delegate.getLatestSnapshot();
-        // Ratis keeps delivering entries until it reloads, so only an unchanged index shows that nothing was loaded.
-        boolean stale = snapshot == null || snapshot.getIndex() <= Math.min(replacedIndex, deliveredIndex);
-        if (installations.getAndSet(0) == 1 && stale) {
-            probe.violated(
-                    "unreported-snapshot",
-                    "getLatestSnapshot() does not return the installed snapshot after reinitialize();"
-                            + " load the latest snapshot from the disk there");
+if (installations.getAndSet(0) > 0) {
+// Ratis keeps delivering entries until it reloads, so only an unchanged index shows that nothing was loaded.
+SnapshotRules.afterInstall(snapshot, Math.min(replacedIndex, deliveredIndex) + 1).ifPresent(probe::violated);
         }
         restored(snapshot);
         NodeLogging.repeat(() -> "successfully install the entire snapshot-" + deliveredIndex);
@@ -266,8 +256,10 @@ final class StateMachineWrapper extends ForwardingStateMachine {
             long index = delegate.takeSnapshot();
             probe.tookSnapshot(index);
             return index;
+        } catch (IOException e) {
+            probe.snapshotFailed(e, installations.get() > 0);
+            throw e;
         } catch (RuntimeException | Error e) {
-            // Ratis survives an IOException.
             probe.failed("takeSnapshot", e);
             throw e;
         }

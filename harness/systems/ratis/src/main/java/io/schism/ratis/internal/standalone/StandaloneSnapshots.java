@@ -2,6 +2,7 @@ package io.schism.ratis.internal.standalone;
 
 import io.schism.api.application.ContractViolation;
 import io.schism.api.application.StandaloneReplica.SnapshotCopy;
+import io.schism.ratis.internal.node.SnapshotRules;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachine;
-import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 
 /**
@@ -34,24 +34,16 @@ final class StandaloneSnapshots {
 
     /** Returns the index after which Ratis would replay the log, or -1. */
     long latestIndex() {
-        SnapshotInfo latest = stateMachine.getLatestSnapshot();
-        return latest == null ? -1 : latest.getIndex();
+        return SnapshotRules.latestIndex(stateMachine);
     }
 
     void take() throws IOException {
         long previous = latestIndex();
-        long index = stateMachine.takeSnapshot();
-        if (index > server.appliedIndex()) {
-            throw new ContractViolation(
-                    "snapshot-ahead",
-                    "takeSnapshot() returned index " + index + ", but the applied index is " + server.appliedIndex()
-                            + "; return the last index that the snapshot contains");
-        }
-        if (index >= 0 && index < previous) {
-            throw new ContractViolation(
-                    "snapshot-regressed",
-                    "takeSnapshot() returned index " + index + " after a snapshot at index " + previous
-                            + "; call setLastAppliedTermIndex when you load a snapshot");
+        long index;
+        try {
+            index = stateMachine.takeSnapshot();
+        } catch (IOException e) {
+            throw SnapshotRules.failedToTake(e);
         }
         int retained = RaftServerConfigKeys.Snapshot.retentionFileNum(server.properties());
         stateMachine.getStateMachineStorage().cleanupOldSnapshots(new SnapshotRetentionPolicy() {
@@ -60,17 +52,13 @@ final class StandaloneSnapshots {
                 return retained;
             }
         });
-        if (index > 0 && latestIndex() < index) {
-            throw new ContractViolation(
-                    "unreported-snapshot",
-                    "takeSnapshot() returned index " + index
-                            + ", so Ratis may purge the log, but getLatestSnapshot() " + describeLatest()
-                            + "; override getStateMachineStorage(), and call updateLatestSnapshot after each snapshot");
-        }
+        throwIfPresent(SnapshotRules.afterTake(stateMachine, index, previous, server.appliedIndex()));
     }
 
-    private String describeLatest() {
-        return latestIndex() < 0 ? "returns no snapshot" : "returns index " + latestIndex();
+    private static void throwIfPresent(Optional<ContractViolation> violation) {
+        if (violation.isPresent()) {
+            throw violation.get();
+        }
     }
 
     /** Copies the latest snapshot, unless the state machine transfers snapshots itself after a notification. */
@@ -112,22 +100,12 @@ final class StandaloneSnapshots {
 
     void install(SnapshotCopy snapshot) throws IOException {
         stateMachine.pause();
-        if (stateMachine.getLifeCycleState() != LifeCycle.State.PAUSED) {
-            throw new ContractViolation(
-                    "not-paused",
-                    "getLifeCycleState() is " + stateMachine.getLifeCycleState()
-                            + " after pause(), but Ratis requires PAUSED; transition getLifeCycle() in initialize, pause and reinitialize");
-        }
+        throwIfPresent(SnapshotRules.afterPause(stateMachine));
         Path directory = directory();
         DirectoryTree.remove(directory);
         DirectoryTree.copy(snapshot.directory(), directory);
         stateMachine.reinitialize();
-        if (latestIndex() < snapshot.index()) {
-            throw new ContractViolation(
-                    "unreported-snapshot",
-                    "a snapshot at index " + snapshot.index() + " was installed, but getLatestSnapshot() "
-                            + describeLatest() + "; call loadLatestSnapshot() in reinitialize()");
-        }
+        throwIfPresent(SnapshotRules.afterInstall(stateMachine.getLatestSnapshot(), snapshot.index()));
         server.setAppliedIndex(latestIndex());
         stateMachine
                 .event()

@@ -56,8 +56,9 @@ public final class ApplicationClients implements AutoCloseable {
             Route.LOCAL);
 
     private final Application<?> application;
+    private final boolean isolatedNodes;
     private final EpisodeLog log;
-    private final TrailingReplica<?> follower;
+    private final TrailingReplica follower;
     private final List<Operation> operations = new ArrayList<>();
     private final Map<Node, List<ReplicaEvent>> events = new TreeMap<>();
 
@@ -72,10 +73,11 @@ public final class ApplicationClients implements AutoCloseable {
 
     private RandomGenerator seeds = new SplittableRandom(0);
 
-    ApplicationClients(Application<?> application, EpisodeLog log) {
+    ApplicationClients(Application<?> application, boolean isolatedNodes, EpisodeLog log) {
         this.application = application;
+        this.isolatedNodes = isolatedNodes;
         this.log = log;
-        follower = new TrailingReplica<>(application);
+        follower = new TrailingReplica(application);
     }
 
     /** Sets the seed of the generators. */
@@ -243,7 +245,7 @@ public final class ApplicationClients implements AutoCloseable {
     }
 
     Checker checker() {
-        return ApplicationChecker.ofEpisode(application);
+        return ApplicationChecker.ofEpisode(application, isolatedNodes, follower.failure());
     }
 
     @Override

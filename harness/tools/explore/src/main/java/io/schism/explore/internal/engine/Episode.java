@@ -1,6 +1,7 @@
 package io.schism.explore.internal.engine;
 
 import io.schism.api.spi.application.ApplicationChecker;
+import io.schism.api.spi.request.RequestOutcomes;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -183,12 +184,11 @@ public record Episode(
                 .findFirst();
     }
 
-    /** Returns how often each command and query of an application succeeded, by name. */
-    public Map<String, Long> successes() {
+    /** Returns how the commands and queries of an application ended. */
+    public RequestOutcomes requestOutcomes() {
         return applicationResult()
-                .flatMap(part -> part.details(ApplicationChecker.Successes.class))
-                .map(ApplicationChecker.Successes::successes)
-                .orElse(Map.of());
+                .flatMap(part -> part.details(RequestOutcomes.class))
+                .orElse(RequestOutcomes.NONE);
     }
 
     /** Returns whether there is no {@link #inconclusiveReason}. */

@@ -38,7 +38,7 @@ public final class SteppedApplication implements LockStep {
 
     /** Returns the packages of the state machine and of its superclasses outside the library. */
     private static List<String> packagesOf(Application<?> application) {
-        try (TrailingReplica<?> follower = new TrailingReplica<>(application)) {
+        try (TrailingReplica follower = new TrailingReplica(application)) {
             return Stream.<Class<?>>iterate(
                             follower.stateMachineClass().orElse(Object.class),
                             type -> type != Object.class,

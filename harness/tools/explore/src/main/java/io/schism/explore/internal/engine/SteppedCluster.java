@@ -113,7 +113,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                         servers.storeSupport().orElseThrow()))
                 : Optional.empty();
         application = servers instanceof ApplicationServers running
-                ? Optional.of(new ApplicationClients(running.application(), log))
+                ? Optional.of(new ApplicationClients(running.application(), loading.isolates(running), log))
                 : Optional.empty();
         log.leaderLeases = servers.needsSharedClock();
         beginEpoch(0);

@@ -32,7 +32,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -319,19 +318,12 @@ private CheckResult resultOfAllEpisodes(FailureSearch failures, Optional<String>
                         accepted));
     }
 
-    /** Names the commands and queries of an application that no episode has tested. */
+    /** Describes the commands and queries of an application that no episode has tested. */
     private Optional<String> neverSucceeded() {
-        Map<String, Long> successes = progress.totals().successes();
-        List<String> names = target.application().stream()
-                .flatMap(application ->
-                        Stream.concat(application.commandNames().stream(), application.queryNames().stream()))
-                .filter(name -> successes.getOrDefault(name, 0L) == 0)
-                .toList();
-        return names.isEmpty()
-                ? Optional.empty()
-                : Optional.of(String.join(", ", names) + " never succeeded in "
-                        + Formats.count(progress.totals().episodes(), "episode")
-                        + "; generate requests that the state machine accepts, or search for longer");
+        return target.application()
+                .map(application -> progress.totals().requestOutcomes().neverSucceeded(application.requestNames()))
+                .filter(lines -> !lines.isEmpty())
+                .map(lines -> String.join(". ", lines));
     }
 
     /** The details of the result {@code search}. */

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.search;
 
 import io.schism.api.spi.application.ReplicaEvent;
+import io.schism.api.spi.request.RequestOutcomes;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -20,7 +21,7 @@ public final class SearchTotals {
     private final Map<String, Long> cases = new LinkedHashMap<>();
 
     private final Map<String, Long> workloadCases = new TreeMap<>();
-    private final Map<String, Long> successes = new TreeMap<>();
+    private RequestOutcomes requestOutcomes = RequestOutcomes.NONE;
     private long installs;
     private long episodes;
     private long elections;
@@ -62,7 +63,7 @@ public final class SearchTotals {
     }
 
     private void addApplication(Episode episode) {
-        episode.successes().forEach((name, count) -> successes.merge(name, count, Long::sum));
+        requestOutcomes = requestOutcomes.plus(episode.requestOutcomes());
         for (Operation operation : episode.history().operations()) {
             if (operation.f().equals(ReplicaEvent.OBSERVE) && operation.type() == Operation.Type.OK) {
                 // An observation is no request of a client.
@@ -76,7 +77,12 @@ public final class SearchTotals {
 
     /** Returns how often each command and query of an application succeeded, by name. */
     public synchronized Map<String, Long> successes() {
-        return new TreeMap<>(successes);
+        return requestOutcomes.successes();
+    }
+
+    /** Returns how the commands and queries of an application ended. */
+    public synchronized RequestOutcomes requestOutcomes() {
+        return requestOutcomes;
     }
 
     /** Returns how often a running state machine of an application installed a snapshot. */
