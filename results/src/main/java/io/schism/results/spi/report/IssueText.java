@@ -154,7 +154,9 @@ final class IssueText {
 
     private void lockStepCommand() {
         paragraph("## Steps to reproduce");
-        code("sh", CommandLine.of(paths.portableCommand()));
+        if (!info.commandLine().isEmpty()) {
+            code("sh", CommandLine.of(paths.portableCommand()));
+        }
         if (RunDescription.hasReproducer(run)) {
             paragraph("The search wrote the steps to `reproducer.schedule`, which `schism replay` plays again.");
         }
