@@ -1,5 +1,4 @@
 package io.schism.explore;
-import io.schism.explore.internal.run.ReferenceOptions;
 
 import io.schism.api.application.Application;
 import io.schism.api.system.DatabaseProvider;
@@ -14,13 +13,14 @@ import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.FailureStory;
 import io.schism.explore.internal.run.Investigation;
 import io.schism.explore.internal.run.LockStepTarget;
+import io.schism.explore.internal.run.ReferenceOptions;
 import io.schism.explore.internal.run.SavedSchedule;
 import io.schism.explore.internal.run.ScheduleReplay;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.search.SearchFocus;
-import io.schism.results.spi.report.StepTimes;
 import io.schism.results.Decision;
+import io.schism.results.spi.report.StepTimes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.schism.ratis.internal.node;
 
-import java.util.Set;
 import io.schism.api.application.ApplicationResponse;
 import io.schism.api.application.CommittedEntry;
 import io.schism.api.application.ContractViolation;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -51,8 +51,8 @@ final class RecordingProbe implements StateMachineProbe {
     private final EntryData entryData;
     private final Map<Long, Integer> failedReads = new ConcurrentHashMap<>();
 
-/** Breaking one of these does not keep the node up, which would hide a crash that Ratis has caused. */
-private final Set<String> disturbedRules = ConcurrentHashMap.newKeySet();
+    /** Breaking one of these does not keep the node up, which would hide a crash that Ratis has caused. */
+    private final Set<String> disturbedRules = ConcurrentHashMap.newKeySet();
 
     private volatile TermIndex delivered = TermIndex.valueOf(0, -1);
     private volatile long snapshotIndex;
@@ -127,7 +127,7 @@ private final Set<String> disturbedRules = ConcurrentHashMap.newKeySet();
     @Override
     public void restored(TermIndex last) {
         disturbedRules.clear();
-delivered = last;
+        delivered = last;
         snapshotIndex = last.getIndex();
         recorder.restored(last.getIndex());
     }
@@ -232,25 +232,25 @@ delivered = last;
     }
 
     @Override
-public void violated(ContractViolation violation) {
-recorder.violated(violation);
-if (!disturbedRules.contains(violation.rule())) {
-hasViolation = true;
-}
-}
+    public void violated(ContractViolation violation) {
+        recorder.violated(violation);
+        if (!disturbedRules.contains(violation.rule())) {
+            hasViolation = true;
+        }
+    }
 
-private void violated(String rule, String message) {
-violated(new ContractViolation(rule, message));
-}
+    private void violated(String rule, String message) {
+        violated(new ContractViolation(rule, message));
+    }
 
-private void disturbed(Disturbance cause, List<String> rules) {
-recorder.disturbed(cause, rules);
-disturbedRules.addAll(rules);
-}
+    private void disturbed(Disturbance cause, List<String> rules) {
+        recorder.disturbed(cause, rules);
+        disturbedRules.addAll(rules);
+    }
 
-@Override
-public boolean hasViolation() {
-return hasViolation;
+    @Override
+    public boolean hasViolation() {
+        return hasViolation;
     }
 
     @Override
@@ -263,8 +263,11 @@ return hasViolation;
                 method + " failed with " + describe(failure)
                         + ", which stops the Ratis server; the node's log has the stack trace");
         // The checker excuses an injected error, from which the node recovers by a restart.
-        return !disturbedRules.contains(STOPPED_SERVER) && causes(failure).noneMatch(cause ->
-                        DISK_ERROR.matcher(String.valueOf(cause.getMessage())).find());
+        return !disturbedRules.contains(STOPPED_SERVER)
+                && causes(failure)
+                        .noneMatch(cause -> DISK_ERROR
+                                .matcher(String.valueOf(cause.getMessage()))
+                                .find());
     }
 
     @Override

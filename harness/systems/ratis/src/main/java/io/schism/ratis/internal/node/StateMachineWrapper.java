@@ -222,10 +222,10 @@ final class StateMachineWrapper extends ForwardingStateMachine {
         }
         probe.restoring();
         run("pause", delegate::pause);
-replacedIndex = SnapshotRules.latestIndex(delegate);
-// During a later call, another thread may already be resuming the state machine.
-if (first) {
-SnapshotRules.afterPause(delegate).ifPresent(probe::violated);
+        replacedIndex = SnapshotRules.latestIndex(delegate);
+        // During a later call, another thread may already be resuming the state machine.
+        if (first) {
+            SnapshotRules.afterPause(delegate).ifPresent(probe::violated);
         }
     }
 
@@ -240,9 +240,11 @@ SnapshotRules.afterPause(delegate).ifPresent(probe::violated);
         }
         run("reinitialize", delegate::reinitialize);
         SnapshotInfo snapshot = delegate.getLatestSnapshot();
-if (installations.getAndSet(0) > 0) {
-// Ratis keeps delivering entries until it reloads, so only an unchanged index shows that nothing was loaded.
-SnapshotRules.afterInstall(snapshot, Math.min(replacedIndex, deliveredIndex) + 1).ifPresent(probe::violated);
+        if (installations.getAndSet(0) > 0) {
+            // Ratis keeps delivering entries until it reloads, so only an unchanged index shows that nothing was
+            // loaded.
+            SnapshotRules.afterInstall(snapshot, Math.min(replacedIndex, deliveredIndex) + 1)
+                    .ifPresent(probe::violated);
         }
         restored(snapshot);
         NodeLogging.repeat(() -> "successfully install the entire snapshot-" + deliveredIndex);

@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.checkers.store.StoreRequest.Part;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.StoreResponse.GetResult;
-import io.schism.ratis.internal.RatisLibrary;
-import io.schism.checkers.store.StoreRequest;
 import io.schism.ratis.Ratis;
 import io.schism.ratis.internal.node.NodeOptions.SnapshotFiles;
 import io.schism.statemachine.KeyValueStateMachine;

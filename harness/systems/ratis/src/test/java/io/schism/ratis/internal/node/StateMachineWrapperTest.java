@@ -59,7 +59,7 @@ class StateMachineWrapperTest {
         assertThatIOException().isThrownBy(wrapper::reinitialize);
 
         assertThat(reported).containsExactly("snapshot-failed", "stopped-server");
-assertThat(wrapper.probe().hasViolation()).isTrue();
+        assertThat(wrapper.probe().hasViolation()).isTrue();
     }
 
     @Test
@@ -77,7 +77,7 @@ assertThat(wrapper.probe().hasViolation()).isTrue();
         assertThatIOException().isThrownBy(wrapper::reinitialize);
 
         assertThat(reported).containsExactly("OVERLAPPING_INSTALL", "stopped-server");
-assertThat(wrapper.probe().hasViolation()).isFalse();
+        assertThat(wrapper.probe().hasViolation()).isFalse();
     }
 
     @Test

@@ -63,7 +63,8 @@ public record Episode(
         int elections,
         int shutdowns,
         int unsettled,
-        List<Milestone> milestones, List<Observation> observations,
+        List<Milestone> milestones,
+        List<Observation> observations,
         List<FaultPeriod> powerFailures,
         History history,
         Checker checker,
@@ -281,7 +282,7 @@ public record Episode(
     }
 
     /** Returns the number of the step in which an event occurred, given its time in nanoseconds. */
-public int stepOfEvent(long time) {
+    public int stepOfEvent(long time) {
         return EpisodeLog.stepOf(time, lines);
     }
 }

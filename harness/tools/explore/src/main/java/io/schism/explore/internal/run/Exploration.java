@@ -1,11 +1,10 @@
 package io.schism.explore.internal.run;
-import io.schism.results.ChangeReport;
-import io.schism.checkers.Evidence;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.SettingSpace;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
@@ -19,6 +18,7 @@ import io.schism.explore.internal.search.ExtraSteps;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
+import io.schism.results.ChangeReport;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
 import java.io.IOException;
@@ -88,7 +88,8 @@ public final class Exploration {
             SearchTotals totals,
             Duration searchTime,
             Optional<Investigation> found,
-            Optional<ReferenceComparison> comparison, Optional<ChangeReport> change,
+            Optional<ReferenceComparison> comparison,
+            Optional<ChangeReport> change,
             Map<String, Long> accepted,
             int unconfirmed,
             InconclusiveEpisodes.Summary inconclusive,
@@ -175,13 +176,16 @@ public final class Exploration {
                 throw mistake;
             }
         }
-        Optional<ChangeReport> change = failures.change().isPresent() ? Optional.of(failures.change().get().store()) : Optional.empty();
-return new Result(
+        Optional<ChangeReport> change = failures.change().isPresent()
+                ? Optional.of(failures.change().get().store())
+                : Optional.empty();
+        return new Result(
                 conclude(run, failures, problem),
                 progress.totals(),
                 failures.searchTime(),
                 failures.found(),
-                failures.listing().map(FailureListing::comparison), change,
+                failures.listing().map(FailureListing::comparison),
+                change,
                 failures.accepted(),
                 failures.unconfirmed().size(),
                 inconclusive.summary(),
@@ -227,7 +231,11 @@ return new Result(
         }
         Map<String, String> tested = pool.describe(settings);
         Function<Optional<String>, Reference> select = program -> new Reference(
-                new EpisodePool(target.lockStep(), program, options.reference().sharedSettings(), (pool.size() + 1) / 2), program, settings, options.reference().unshared(target.settings()).isEmpty() ? tested : Map.of());
+                new EpisodePool(
+                        target.lockStep(), program, options.reference().sharedSettings(), (pool.size() + 1) / 2),
+                program,
+                settings,
+                options.reference().unshared(target.settings()).isEmpty() ? tested : Map.of());
         if (options.reference().against().isPresent()) {
             return select.apply(options.reference().against());
         }
@@ -255,11 +263,14 @@ return new Result(
             return found.get().conclude(notes);
         }
         Optional<FailureListing> withOld = failures.listing()
-                .filter(listing -> options.reference().acceptsOld() && listing.firstOld().isPresent());
+                .filter(listing ->
+                        options.reference().acceptsOld() && listing.firstOld().isPresent());
         CheckResult search = resultOfAllEpisodes(failures, problem, withOld.isPresent());
         Optional<RandomSearch.Hit> unexpected = failures.change().flatMap(ChangeAnalysis::unexpectedDifference);
-if (unexpected.isPresent()) { return concludeWithDifference(run, unexpected.get(), search, notes); }
-if (withOld.isPresent()) {
+        if (unexpected.isPresent()) {
+            return concludeWithDifference(run, unexpected.get(), search, notes);
+        }
+        if (withOld.isPresent()) {
             notes.add("The files show only the first old failure; " + ReferenceComparison.FILE + " lists all.");
             return withOld.get().concludeWithOld(run, search, notes);
         }
@@ -271,20 +282,32 @@ if (withOld.isPresent()) {
                 Failure::comparison);
     }
 
-    private static RunOutcome concludeWithDifference(LockStepRun run, RandomSearch.Hit hit, CheckResult search, List<String> notes) throws IOException {
-Failure failure = hit.failure();
-Evidence evidence = new Evidence(failure.anomaly(), failure.message(), "With --expect-same, both builds must send the same messages and responses, and reach the same state.", List.of(), Map.of(), null);
-CheckResult difference = CheckResult.invalid(failure.checker(), failure.message(), Map.of(), List.of(evidence));
-return run.conclude(Optional.of(hit.episode()), CheckResult.compose("explore", List.of(search, difference)), notes, Failure::comparison);
-}
+    private static RunOutcome concludeWithDifference(
+            LockStepRun run, RandomSearch.Hit hit, CheckResult search, List<String> notes) throws IOException {
+        Failure failure = hit.failure();
+        Evidence evidence = new Evidence(
+                failure.anomaly(),
+                failure.message(),
+                "With --expect-same, both builds must send the same messages and responses, and reach the same state.",
+                List.of(),
+                Map.of(),
+                null);
+        CheckResult difference = CheckResult.invalid(failure.checker(), failure.message(), Map.of(), List.of(evidence));
+        return run.conclude(
+                Optional.of(hit.episode()),
+                CheckResult.compose("explore", List.of(search, difference)),
+                notes,
+                Failure::comparison);
+    }
 
-private CheckResult resultOfAllEpisodes(FailureSearch failures, Optional<String> problem, boolean hasOld) {
+    private CheckResult resultOfAllEpisodes(FailureSearch failures, Optional<String> problem, boolean hasOld) {
         SearchTotals totals = progress.totals();
         Map<String, Long> accepted = failures.accepted();
         Optional<String> doubt = problem.or(() -> missingReference)
                 .or(() -> failures.unconfirmed().stream().findFirst())
                 .or(() -> failures.listing().flatMap(FailureListing::doubt))
-                .or(failures.inconclusive()::doubt).or(() -> failures.change().flatMap(ChangeAnalysis::doubt))
+                .or(failures.inconclusive()::doubt)
+                .or(() -> failures.change().flatMap(ChangeAnalysis::doubt))
                 .or(this::neverSucceeded)
                 .or(() -> sought.map(
                         guarantee -> "the search looked only for violations of " + guarantee + ", and found none"))
