@@ -1,5 +1,7 @@
 package io.schism.distribution;
 
+import io.schism.nightly.internal.report.CampaignMetrics;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -124,13 +126,13 @@ class RecomputedSummaryTest {
         AvailabilityMetrics availability = AvailabilityMetrics.in(stored);
         assertThat(availability.read().orElseThrow().longestGapMs()).isCloseTo(reads, within(0.001));
         assertThat(availability.write().orElseThrow().longestGapMs()).isCloseTo(writes, within(0.001));
-        assertThat(CampaignRun.metrics(stored).get("okPerSecond")).isCloseTo(rate, within(0.05));
-        Map<String, Double> campaign = CampaignRun.metrics(stored);
-        assertThat(campaign.get(CampaignRun.OUTAGE))
+        assertThat(CampaignMetrics.of(stored).get("okPerSecond")).isCloseTo(rate, within(0.05));
+        Map<String, Double> campaign = CampaignMetrics.of(stored);
+        assertThat(campaign.get(CampaignMetrics.OUTAGE))
                 .isCloseTo(
                         1e3 * Math.max(naive.unavailability("read", true), naive.unavailability("write", true)),
                         within(0.001));
-        assertThat(campaign.get(CampaignRun.P99)).isCloseTo(naive.latency("read|write", 99) * 1e3, within(5.0));
+        assertThat(campaign.get(CampaignMetrics.P99)).isCloseTo(naive.latency("read|write", 99) * 1e3, within(5.0));
         assertThat(stored.parts().get(2).details()).containsExactlyEntriesOf(naive.coverage());
     }
 

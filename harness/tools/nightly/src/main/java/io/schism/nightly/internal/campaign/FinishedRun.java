@@ -1,5 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.nightly.internal.report.CampaignMetrics;
+
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
@@ -79,8 +81,8 @@ record FinishedRun(
         stored.ifPresent(builds.tested()::requireUsedBy);
         search.ifPresent(
                 found -> builds.reference().requireDigest(found.reference().sha256()));
-        Map<String, Double> metrics = new HashMap<>(CampaignRun.metrics(result.orElse(null)));
-        search.ifPresent(found -> metrics.put(CampaignRun.EPISODES, (double) found.episodes()));
+        Map<String, Double> metrics = new HashMap<>(CampaignMetrics.of(result.orElse(null)));
+        search.ifPresent(found -> metrics.put(CampaignMetrics.EPISODES, (double) found.episodes()));
 
         CampaignRun run = new CampaignRun(
                 purpose,

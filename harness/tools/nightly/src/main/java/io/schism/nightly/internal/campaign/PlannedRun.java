@@ -1,5 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.nightly.internal.report.CampaignMetrics;
+
 import io.schism.api.system.TestDefaults;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -235,7 +237,7 @@ record PlannedRun(
             return this;
         }
         for (CampaignRun run : runs) {
-            double median = run.metrics().getOrDefault(CampaignRun.P50, (LOW_LATENCY_MS + HIGH_LATENCY_MS) / 2);
+            double median = run.metrics().getOrDefault(CampaignMetrics.P50, (LOW_LATENCY_MS + HIGH_LATENCY_MS) / 2);
             if (run.target().equals(target) && run.test().has(TestKey.RATE)) {
                 rate *= median < LOW_LATENCY_MS ? 1.3 : median > HIGH_LATENCY_MS ? 0.6 : 1;
                 rate = Math.max(LOWEST_RATE, Math.min(HIGHEST_RATE, rate));

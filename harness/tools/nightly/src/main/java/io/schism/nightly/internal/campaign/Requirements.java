@@ -1,5 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.nightly.internal.report.CampaignMetrics;
+
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
@@ -73,7 +75,7 @@ record Requirements(List<String> waived) {
 
     /** Returns the conditions that a fault provokes, that are not waived, and that none of these runs has met. */
     List<Coverage> unmetConditions(List<CampaignRun> runs) {
-        return CampaignRun.thoroughness(runs).conditions().stream()
+        return CampaignMetrics.thoroughness(runs).conditions().stream()
                 .filter(condition -> provokingFault(condition).isPresent() && !waived.contains(condition.id()))
                 .toList();
     }
@@ -93,7 +95,7 @@ record Requirements(List<String> waived) {
             }
         }
         DoubleSummaryStatistics work = runs.stream()
-                .flatMap(run -> Stream.ofNullable(run.metrics().get(CampaignRun.OK)))
+                .flatMap(run -> Stream.ofNullable(run.metrics().get(CampaignMetrics.OK)))
                 .collect(Collectors.summarizingDouble(Double::doubleValue));
         if (!waived.contains(WORK) && (runs.isEmpty() || (work.getCount() > 0 && work.getSum() < MIN_OPERATIONS))) {
             unmet.add(WORK + " (" + Formats.count((long) work.getSum()) + " of "

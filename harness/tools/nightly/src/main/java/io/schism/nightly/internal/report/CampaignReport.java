@@ -372,7 +372,7 @@ public final class CampaignReport {
         Map<String, List<CampaignRun>> byTarget =
                 runs.stream().collect(Collectors.groupingBy(CampaignRun::target, TreeMap::new, Collectors.toList()));
         List<String> lines = new ArrayList<>();
-        byTarget.forEach((target, own) -> CampaignRun.thoroughness(own)
+        byTarget.forEach((target, own) -> CampaignMetrics.thoroughness(own)
                 .missed()
                 .ifPresent(missed -> lines.add("Missed on " + target + ": " + missed)));
         return lines;
@@ -385,7 +385,7 @@ public final class CampaignReport {
     List<CoverageRow> coverageRows() {
         Map<String, List<Double>> counted = new TreeMap<>();
         runs.forEach(run -> run.metrics()
-                .forEach((name, count) -> CampaignRun.coverage(name)
+                .forEach((name, count) -> CampaignMetrics.coverage(name)
                         .ifPresent(item -> counted.computeIfAbsent(item.label(), key -> new ArrayList<>())
                                 .add(count))));
         return counted.entrySet().stream()

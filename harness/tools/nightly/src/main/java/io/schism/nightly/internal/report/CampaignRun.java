@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  * @param incomplete why the run is inconclusive; empty if it is not. An invalid run can also be inconclusive.
  * @param failedFast whether {@code --fail-fast} ended the run at its first violation
  * @param directory the run directory, relative to the campaign's; empty if there is none
- * @param metrics the metrics to compare across campaigns; see {@link #metrics(CheckResult)}
+ * @param metrics the metrics to compare across campaigns; see {@link CampaignMetrics}
  * @param verifiedFaults the labels of the faults that were verified
  * @param explanation the cause of the violation, as far as it is known
  */
@@ -162,37 +162,6 @@ public record CampaignRun(
 
     /** The command that plays a regression file. With the name of the file, it stands for the workload of such a run. */
     public static final String REPLAY = "replay";
-
-    /** The number of episodes of a search that had a reference. */
-    public static final String EPISODES = "episodes";
-
-    /** The number of successful operations. */
-    public static final String OK = "ok";
-
-    /** Successful operations per second. */
-    static final String RATE = "okPerSecond";
-    /** The median latency, in milliseconds. */
-    public static final String P50 = "p50Ms";
-    /** The p99 latency, in milliseconds. */
-    public static final String P99 = "p99Ms";
-    /** The longest unavailability of reads or writes while a majority of the nodes was up, in milliseconds. */
-    public static final String OUTAGE = "outageMs";
-    /**
-     * The fraction of calls that no node served, among the calls that no fault affected. Absent if too few calls were
-     * unaffected.
-     */
-    public static final String ERRORS = "errorsWithoutFault";
-    /** The prefix of the metrics that count a {@link Coverage} condition. The condition's id follows it. */
-    private static final String COVERAGE = "coverage.";
-
-    /** The prefix of the metrics that count the checked cases of a guarantee. The guarantee's id follows it. */
-    private static final String CHECKED = "checked.";
-
-    /** The prefix of the metrics that count the episodes which an exploration passed over. A baseline id follows it. */
-    private static final String ACCEPTED = "accepted.";
-
-    /** The part of an exploration's result that a campaign needs. */
-    private record SearchDetails(Map<String, Long> accepted) {}
 
     public CampaignRun {
         faults = List.copyOf(faults);
@@ -356,7 +325,7 @@ public record CampaignRun(
 
     /** Returns whether an exploration continued past a failure with this id, which is then not among its failures. */
     boolean passedOver(String id) {
-        return metrics.containsKey(ACCEPTED + id);
+        return metrics.containsKey(CampaignMetrics.ACCEPTED + id);
     }
 
     /** Returns whether this is a canary with a consistency anomaly. A crash or a stall says nothing about the checkers. */
@@ -399,71 +368,6 @@ public record CampaignRun(
                 .map(failure -> Fingerprint.of(target, failure))
                 .distinct()
                 .toList();
-    }
-
-    /** Extracts the metrics to compare across campaigns from a run's result. */
-    public static Map<String, Double> metrics(@Nullable CheckResult result) {
-        Map<String, Double> metrics = new HashMap<>();
-        StatisticsMetrics.in(result).ifPresent(counted -> {
-            put(metrics, OK, (double) counted.all().ok());
-            put(metrics, RATE, counted.okPerSecond());
-            put(metrics, P50, counted.p50());
-            put(metrics, P99, counted.p99());
-        });
-        AvailabilityMetrics measured = AvailabilityMetrics.in(result);
-        put(metrics, OUTAGE, measured.longestGapWithMajorityMs());
-        put(metrics, ERRORS, measured.errorsWithoutFault());
-
-        CoverageSummary.counts(result)
-                .forEach((item, times) ->
-                        put(metrics, COVERAGE + item.id(), times == null ? null : (Double) times.doubleValue()));
-        if (result != null) {
-            result.allGuarantees().stream()
-                    .filter(guarantee -> !guarantee.skippedThroughout())
-                    .forEach(guarantee -> metrics.put(CHECKED + guarantee.id(), (double) guarantee.checked()));
-            result.find("search")
-                    .flatMap(search -> search.details(SearchDetails.class))
-                    .ifPresent(search ->
-                            search.accepted().forEach((id, episodes) -> metrics.put(ACCEPTED + id, (double) episodes)));
-        }
-        return metrics;
-    }
-
-    /** Returns what none of some runs exercised. */
-    public static Thoroughness thoroughness(List<CampaignRun> runs) {
-        Map<Coverage, Double> totals = new EnumMap<>(Coverage.class);
-        runs.forEach(run -> run.metrics.forEach(
-                (metric, count) -> coverage(metric).ifPresent(item -> totals.merge(item, count, Double::sum))));
-        return new Thoroughness(
-                Guarantee.merge(runs.stream()
-                        .flatMap(CampaignRun::guarantees)
-                        .sorted(Comparator.comparing(Guarantee::id))
-                        .toList()),
-                totals.entrySet().stream()
-                        .filter(total -> total.getValue() == 0)
-                        .map(Map.Entry::getKey)
-                        .toList(),
-                0);
-    }
-
-    /** Returns the guarantees of this run with their checked cases. */
-    private Stream<Guarantee> guarantees() {
-        return metrics.entrySet().stream()
-                .filter(metric -> metric.getKey().startsWith(CHECKED))
-                .map(metric -> Guarantee.of(
-                        metric.getKey().substring(CHECKED.length()),
-                        metric.getValue().longValue()));
-    }
-
-    /** Returns the coverage condition that a metric counts, or empty if it is another kind of metric. */
-    static Optional<Coverage> coverage(String metric) {
-        return metric.startsWith(COVERAGE) ? Coverage.fromKey(metric.substring(COVERAGE.length())) : Optional.empty();
-    }
-
-    private static void put(Map<String, Double> metrics, String name, @Nullable Double value) {
-        if (value != null) {
-            metrics.put(name, value);
-        }
     }
 
     /**

@@ -169,7 +169,7 @@ record ComparedFailure(
         return runs.stream()
                 .filter(run -> !run.inconclusive()
                         && !run.regression()
-                        && (!run.exploration() || run.metrics().containsKey(CampaignRun.EPISODES)))
+                        && (!run.exploration() || run.metrics().containsKey(CampaignMetrics.EPISODES)))
                 .map(run -> Fingerprint.series(run.target()))
                 .collect(Collectors.toCollection(HashSet::new));
     }
@@ -224,7 +224,7 @@ record ComparedFailure(
                 .filter(run -> Fingerprint.series(run.target()).equals(Fingerprint.series(target)))
                 .filter(run -> !run.regression() || run.hasFailure())
                 .mapToLong(run -> run.exploration()
-                        ? run.metrics().getOrDefault(CampaignRun.EPISODES, 0.0).longValue()
+                        ? run.metrics().getOrDefault(CampaignMetrics.EPISODES, 0.0).longValue()
                         : 1)
                 .sum();
     }

@@ -157,7 +157,7 @@ class GateTest {
                 "",
                 false,
                 "",
-                CampaignRun.metrics(CheckResult.compose("explore", List.of(search))),
+                CampaignMetrics.of(CheckResult.compose("explore", List.of(search))),
                 List.of(),
                 CampaignRun.Explanation.NONE));
 
@@ -382,7 +382,7 @@ class GateTest {
                         "",
                         false,
                         "runs/explore/" + number,
-                        Map.of(CampaignRun.EPISODES, 50.0),
+                        Map.of(CampaignMetrics.EPISODES, 50.0),
                         List.of(),
                         CampaignRun.Explanation.NONE)
                 .withSearch(comparison));
@@ -448,7 +448,7 @@ class GateTest {
                 incomplete,
                 failedFast,
                 "runs/store/" + number,
-                Map.of(CampaignRun.P99, 100.0 * number),
+                Map.of(CampaignMetrics.P99, 100.0 * number),
                 List.of("kill@one"),
                 CampaignRun.Explanation.NONE));
     }

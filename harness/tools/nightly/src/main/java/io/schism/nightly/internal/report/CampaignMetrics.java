@@ -1,0 +1,146 @@
+package io.schism.nightly.internal.report;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.util.StdConverter;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Guarantee;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.availability.AvailabilityMetrics;
+import io.schism.checkers.stats.StatisticsMetrics;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.core.spi.verdict.StatusRule;
+import io.schism.nemesis.Coverage;
+import io.schism.results.Failure;
+import io.schism.results.ReferenceComparison;
+import io.schism.results.ReferenceEvidence;
+import io.schism.results.RunInfo;
+import io.schism.results.Status;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.CoverageSummary;
+import io.schism.results.spi.Thoroughness;
+import io.schism.results.spi.store.RunDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Names, extracts and sums the {@linkplain CampaignRun#metrics numbers} that a campaign keeps of each run. */
+public final class CampaignMetrics {
+    /** The number of episodes of a search that had a reference. */
+    public static final String EPISODES = "episodes";
+
+    /** The number of successful operations. */
+    public static final String OK = "ok";
+
+    /** Successful operations per second. */
+    static final String RATE = "okPerSecond";
+    /** The median latency, in milliseconds. */
+    public static final String P50 = "p50Ms";
+    /** The p99 latency, in milliseconds. */
+    public static final String P99 = "p99Ms";
+    /** The longest unavailability of reads or writes while a majority of the nodes was up, in milliseconds. */
+    public static final String OUTAGE = "outageMs";
+    /**
+     * The fraction of calls that no node served, among the calls that no fault affected. Absent if too few calls were
+     * unaffected.
+     */
+    public static final String ERRORS = "errorsWithoutFault";
+    /** The prefix of the metrics that count a {@link Coverage} condition. The condition's id follows it. */
+    private static final String COVERAGE = "coverage.";
+
+    /** The prefix of the metrics that count the checked cases of a guarantee. The guarantee's id follows it. */
+    private static final String CHECKED = "checked.";
+
+    /** The prefix of the metrics that count the episodes which an exploration passed over. A baseline id follows it. */
+    static final String ACCEPTED = "accepted.";
+
+    /** The part of an exploration's result that a campaign needs. */
+    private record SearchDetails(Map<String, Long> accepted) {}
+
+    private CampaignMetrics() {}
+
+    /** Extracts the metrics to compare across campaigns from a run's result. */
+    public static Map<String, Double> of(@Nullable CheckResult result) {
+        Map<String, Double> metrics = new HashMap<>();
+        StatisticsMetrics.in(result).ifPresent(counted -> {
+            put(metrics, OK, (double) counted.all().ok());
+            put(metrics, RATE, counted.okPerSecond());
+            put(metrics, P50, counted.p50());
+            put(metrics, P99, counted.p99());
+        });
+        AvailabilityMetrics measured = AvailabilityMetrics.in(result);
+        put(metrics, OUTAGE, measured.longestGapWithMajorityMs());
+        put(metrics, ERRORS, measured.errorsWithoutFault());
+
+        CoverageSummary.counts(result)
+                .forEach((item, times) ->
+                        put(metrics, COVERAGE + item.id(), times == null ? null : (Double) times.doubleValue()));
+        if (result != null) {
+            result.allGuarantees().stream()
+                    .filter(guarantee -> !guarantee.skippedThroughout())
+                    .forEach(guarantee -> metrics.put(CHECKED + guarantee.id(), (double) guarantee.checked()));
+            result.find("search")
+                    .flatMap(search -> search.details(SearchDetails.class))
+                    .ifPresent(search ->
+                            search.accepted().forEach((id, episodes) -> metrics.put(ACCEPTED + id, (double) episodes)));
+        }
+        return metrics;
+    }
+
+    /** Returns what none of some runs exercised. */
+    public static Thoroughness thoroughness(List<CampaignRun> runs) {
+        Map<Coverage, Double> totals = new EnumMap<>(Coverage.class);
+        runs.forEach(run -> run.metrics().forEach(
+                (metric, count) -> coverage(metric).ifPresent(item -> totals.merge(item, count, Double::sum))));
+        return new Thoroughness(
+                Guarantee.merge(runs.stream()
+                        .flatMap(CampaignMetrics::guarantees)
+                        .sorted(Comparator.comparing(Guarantee::id))
+                        .toList()),
+                totals.entrySet().stream()
+                        .filter(total -> total.getValue() == 0)
+                        .map(Map.Entry::getKey)
+                        .toList(),
+                0);
+    }
+
+    /** Returns the guarantees of a run with their checked cases. */
+    private static Stream<Guarantee> guarantees(CampaignRun run) {
+        return run.metrics().entrySet().stream()
+                .filter(metric -> metric.getKey().startsWith(CHECKED))
+                .map(metric -> Guarantee.of(
+                        metric.getKey().substring(CHECKED.length()),
+                        metric.getValue().longValue()));
+    }
+
+    /** Returns the coverage condition that a metric counts, or empty if it is another kind of metric. */
+    static Optional<Coverage> coverage(String metric) {
+        return metric.startsWith(COVERAGE) ? Coverage.fromKey(metric.substring(COVERAGE.length())) : Optional.empty();
+    }
+
+    private static void put(Map<String, Double> metrics, String name, @Nullable Double value) {
+        if (value != null) {
+            metrics.put(name, value);
+        }
+    }
+
+}
