@@ -26,14 +26,21 @@ import java.util.function.LongSupplier;
 
 /**
  * A campaign: many runs under one time budget, with one verdict. The canary, a run with a known bug that must be
- * detected, comes first. The regression files and the unresolved failures of earlier campaigns follow, then the combinations of system, workload and
- * faults that were tested least recently, as adjusted by {@link Steering}. Part of the budget is reserved for shrinking new failures.
+ * detected, comes first. The regression files and the unresolved failures of earlier campaigns follow. Each target then
+ * gets a search in lock-step, and the combinations of workload and faults that were tested least recently, as adjusted
+ * by {@link Steering} and {@link RunSizer}. Part of the budget is reserved for shrinking new failures.
  *
  * <p>Call {@link #run} once. {@link #stop} is thread-safe.
  */
 public final class Campaign {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
+
+/** After {@code budget / CANARY_BUDGET_DIVISOR}, further attempts of the canary wait for the end of the plan. */
+private static final int CANARY_BUDGET_DIVISOR = 10;
+
+/** The campaign ends when this many consecutive runs of the plan are too long for the remaining time. */
+private static final int MAX_OVERSIZED_RUNS = 8;
 
     private final CampaignDirectory campaignDirectory;
     private final Matrix matrix;
@@ -42,6 +49,7 @@ public final class Campaign {
     private final Gate gate;
     private final StoredPlan storedPlan;
     private final TimeBudget time;
+private final RunSizer sizer;
     private final DiskBudget disk;
     private final Consumer<String> progress;
     private final Runner process;
@@ -61,6 +69,8 @@ public final class Campaign {
     private int completedRuns;
     /** The planned runs that were skipped because their target kept failing without a verdict. */
     private int skippedRuns;
+/** The consecutive planned runs that were not started because they could not finish. */
+private int oversizedRuns;
 
     /**
      * Creates a campaign, or resumes the one in {@code campaignDirectory}. If that campaign had another matrix or build,
@@ -143,13 +153,14 @@ public final class Campaign {
                 targets.stream().filter(CampaignTarget::usable).count(),
                 clock,
                 startNanos);
-        this.disk = new DiskBudget(this.campaignDirectory, keep, progress);
+        this.sizer = new RunSizer(time, targets);
+this.disk = new DiskBudget(this.campaignDirectory, keep, progress);
         this.progress = progress;
         this.process = runners.apply(this.campaignDirectory.path());
         this.triage = new Triage(plugins, schism, runners, targets, this.campaignDirectory, time, disk, progress);
         this.shrinker = new CampaignShrinker(plugins, schism, targets, this.campaignDirectory, time, progress);
         this.executor =
-                new RunExecutor(this.matrix, targets, triage, this.campaignDirectory, process, time, disk, progress);
+                new RunExecutor(this.matrix, targets, triage, this.campaignDirectory, process, time, sizer, disk, progress);
     }
 
     /** Returns the first of a directory and its numbered siblings that has no runs of another matrix or build. */
@@ -251,8 +262,7 @@ public final class Campaign {
     }
 
     private List<String> plan() {
-        long runs =
-                time.hasTimeForRun(Duration.ZERO) ? Math.max(1, time.left().dividedBy(time.averageRunDuration())) : 0;
+        long runs = sizer.estimateRuns(campaignDirectory.runs());
         return new CampaignPlan(matrix.plugins(), storedPlan).lines(Math.min(runs, planOptions.maxRuns()));
     }
 
@@ -265,7 +275,7 @@ public final class Campaign {
             share(inProgressStatus(), true).write(campaignDirectory);
         });
         progress.accept(storedPlan.describe());
-        CampaignTarget.scope(targets, "").references().forEach(progress);
+        CampaignTarget.scope(targets, "", List.of()).references().forEach(progress);
         EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
         earlier.warnings().forEach(progress);
         triage.beforeComparison(() -> report(earlier, inProgressStatus(), true));
@@ -278,7 +288,7 @@ public final class Campaign {
             progress.accept(
                     "resuming after " + Formats.count(campaignDirectory.runs().size(), "run") + " of this campaign");
         }
-        executor.canary(gate);
+        executor.canary(gate, () -> time.spent().compareTo(time.total().dividedBy(CANARY_BUDGET_DIVISOR)) < 0);
         regressions.forEach((purpose, replay) -> {
             if (!completed.contains(purpose) && time.hasTimeForRun(Duration.ZERO)) {
                 executor.executeWithRetry(purpose, replay, gate);
@@ -288,19 +298,23 @@ public final class Campaign {
         shrinker.shrinkNewFailures(report);
         // Every shard and every resumed campaign walks through the whole plan, and skips the runs that belong to
         // another shard or are already complete.
-        while (plan.number() < planOptions.maxRuns() && time.hasTimeForRun(Duration.ZERO)) {
+        while (plan.number() < planOptions.maxRuns() && oversizedRuns < MAX_OVERSIZED_RUNS && !time.stopped()) {
             PlannedRun planned = plan.next();
             Purpose purpose = new Purpose.Planned(plan.number());
             if (!planOptions.includes(plan.number()) || completed.contains(purpose)) {
                 continue;
             }
-            Optional<PlannedRun> retry = executor.retryOf(purpose);
-            if (retry.isPresent()) {
-                planned = retry.get();
-            } else if (!plan.isRerun() || planned.exploration()) {
-                planned = steering.adjust(planned, campaignDirectory.runs());
-            }
-            if (executor.isBackingOff(planned.target())) {
+            if (!plan.isRerun() || planned.exploration()) {
+planned = steering.adjust(planned, campaignDirectory.runs());
+}
+Optional<PlannedRun> sized = nextAttempt(purpose, planned);
+if (sized.isEmpty()) {
+oversizedRuns++;
+continue;
+}
+oversizedRuns = 0;
+planned = sized.get();
+if (executor.isBackingOff(planned.target())) {
                 skippedRuns++;
                 TimeBudget.pause(SECOND);
             } else {
@@ -317,12 +331,22 @@ public final class Campaign {
             report = report(earlier, inProgressStatus(), true);
         }
         shrinker.shrinkRemainingFailures(report);
+if (campaignDirectory.runs().stream().anyMatch(CampaignRun::canary)) {
+executor.canary(gate, () -> time.fitsWithOverrun(time.neededForCanary()));
+}
         executor.removeLeakedContainers();
         disk.releaseData(gate);
         return report(earlier, missing(), time.stopped());
     }
 
-    /** Executes a run, or its replacement if it cannot be explored. Returns whether it counts. */
+    /** Returns the run with its time limit, or the retry that an interruption has left due; empty if it could not finish. */
+private Optional<PlannedRun> nextAttempt(Purpose purpose, PlannedRun planned) {
+List<CampaignRun> runs = campaignDirectory.runs();
+Optional<PlannedRun> retry = executor.retryOf(purpose);
+return retry.isPresent() ? retry.filter(run -> sizer.allowsRetry(run, runs)) : sizer.fit(planned, runs);
+}
+
+/** Executes a run, or its replacement if it cannot be explored. Returns whether it counts. */
     private boolean execute(Purpose purpose, PlannedRun planned, Steering steering) {
         boolean counts = executor.executeWithRetry(purpose, planned, gate);
         Optional<String> reason = executor.unexplorableReason(planned.target());
@@ -333,8 +357,9 @@ public final class Campaign {
                 .map(target -> target.exploredAs().equals(planned.target()) ? target.unexplored(reason.get()) : target)
                 .toList();
         disk.retryIfFull(time, () -> CampaignTarget.write(targets, campaignDirectory));
-        return time.hasTimeForRun(Duration.ZERO)
-                && executor.executeWithRetry(purpose, steering.adjust(planned, campaignDirectory.runs()), gate);
+        List<CampaignRun> runs = campaignDirectory.runs();
+Optional<PlannedRun> replacement = sizer.fit(steering.adjust(planned, runs), runs);
+return replacement.isPresent() && executor.executeWithRetry(purpose, replacement.get(), gate);
     }
 
     /** Returns the status of an unfinished campaign, which remains in the report if the process is killed. */
@@ -353,22 +378,25 @@ public final class Campaign {
         }
         // A campaign that was interrupted just before its end has nothing left to run, but has done its work.
         if (completedRuns == 0 && (!resumed || campaignDirectory.runs().stream().allMatch(CampaignRun::canary))) {
-            if (time.hasTimeForRun(Duration.ZERO)) {
+            if (oversizedRuns == 0) {
                 return "no run was executed: no planned run is left; increase --max-runs or choose a new --name";
             }
-            return "no run was executed: " + time.describeElapsed() + " elapsed, and a run takes about "
-                    + Formats.duration(time.neededForRun().toNanos()) + "; increase --budget";
+            return "no run was executed: " + time.describeElapsed() + " elapsed, and no planned run could finish in the rest; increase --budget";
         }
         if (skippedRuns * 100.0 > gate.maxUnknown() * (completedRuns + skippedRuns)) {
             return "repeated harness errors made the campaign skip " + Formats.count(skippedRuns, "planned run");
         }
-        return planOptions.shards() > 1 ? "" : matrix.untested(targets, campaignDirectory.runs());
+        return planOptions.shards() > 1 ? "" : matrix.untested(targets, campaignDirectory.runs(), isShort());
+}
+
+private boolean isShort() {
+return time.isShort(planOptions.shards());
     }
 
     /** Writes the report and the shard's progress. */
     private CampaignReport report(EarlierCampaigns earlier, String missing, boolean resumable) {
-        CampaignReport report =
-                new CampaignReport(campaignDirectory, earlier, CampaignTarget.scope(targets, missing), gate);
+        List<String> omitted = isShort() ? matrix.omitted(targets, campaignDirectory.runs()) : List.of();
+CampaignReport report = new CampaignReport(campaignDirectory, earlier, CampaignTarget.scope(targets, missing, omitted), gate);
         disk.retryIfFull(time, () -> {
             campaignDirectory.write(report);
             share(missing, resumable).write(campaignDirectory);
@@ -382,8 +410,7 @@ public final class Campaign {
                 planOptions.shards(),
                 time.spent().toMillis(),
                 missing,
-                resumable,
-                storedPlan.digest());
+                resumable, storedPlan.digest(), isShort());
     }
 
     /**

@@ -19,8 +19,9 @@ import java.util.Optional;
  * @param missing a description of the unfinished work; empty if there is none
  * @param resumable whether the shard is still running or was interrupted, as opposed to having reached its end
  * @param plan the {@linkplain StoredPlan#digest digest} of the plan that the shard follows
+ * @param shortBudget whether its budget makes the campaign {@linkplain TimeBudget#isShort short}
  */
-record CampaignShard(int part, int parts, long spentMs, String missing, boolean resumable, String plan) {
+record CampaignShard(int part, int parts, long spentMs, String missing, boolean resumable, String plan, boolean shortBudget) {
     static final String FILE = "shard.json";
 
     Duration spent() {
@@ -29,7 +30,7 @@ record CampaignShard(int part, int parts, long spentMs, String missing, boolean 
 
     /** Returns a copy that gives the reason why the shard did not reach its end. */
     CampaignShard interrupted(String reason) {
-        return new CampaignShard(part, parts, spentMs, reason, true, plan);
+        return new CampaignShard(part, parts, spentMs, reason, true, plan, shortBudget);
     }
 
     void write(CampaignDirectory campaign) {

@@ -110,14 +110,14 @@ record CampaignTarget(
     }
 
     /** Returns the scope of a campaign on these targets, given what else it lacks. */
-    static Scope scope(List<CampaignTarget> targets, String missing) {
+    static Scope scope(List<CampaignTarget> targets, String missing, List<String> omitted) {
         List<CampaignTarget> usable =
                 targets.stream().filter(CampaignTarget::usable).toList();
         return new Scope(
                 Stream.concat(usable.stream().map(target -> target.builds.problem()), Stream.of(missing))
                         .filter(text -> !text.isEmpty())
                         .findFirst(),
-                describeLeftOut(targets),
+                omitted, describeLeftOut(targets),
                 usable.stream().map(CampaignTarget::describeReference).toList());
     }
 

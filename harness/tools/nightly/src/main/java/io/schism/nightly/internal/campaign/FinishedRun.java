@@ -35,11 +35,15 @@ import org.jspecify.annotations.Nullable;
  * A run of a campaign whose process has ended.
  *
  * @param replay what the replay of a regression file has printed; empty for other runs
+ * @param searched what a search has printed; empty for other runs
  */
 record FinishedRun(
-        Purpose purpose, PlannedRun planned, Instant started, Outcome outcome, Optional<ReplayCounts> replay) {
+        Purpose purpose, PlannedRun planned, Instant started, Outcome outcome, Optional<ReplayCounts> replay, Optional<SearchCounts> searched) {
     /** The part of the output of {@code replay --json} that says whether the recorded bug showed. */
     record ReplayCounts(long failed) {}
+
+/** The part of the output of {@code explore --json} that a search without a reference may not have stored. */
+record SearchCounts(long episodes) {}
 
     /**
      * Reads what the run has stored. The record does not depend on the baseline, which a merge may replace. A run with
@@ -82,7 +86,7 @@ record FinishedRun(
         search.ifPresent(
                 found -> builds.reference().requireDigest(found.reference().sha256()));
         Map<String, Double> metrics = new HashMap<>(CampaignMetrics.of(result.orElse(null)));
-        search.ifPresent(found -> metrics.put(CampaignMetrics.EPISODES, (double) found.episodes()));
+        search.map(ReferenceComparison::episodes).or(() -> searched.map(SearchCounts::episodes)).ifPresent(episodes -> metrics.put(CampaignMetrics.EPISODES, episodes.doubleValue()));
 
         CampaignRun run = new CampaignRun(
                 purpose,

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * @param faults the fault labels, {@code "targeted"} or {@code "crash-point"}
  * @param command the subcommand and, for a replay, its file
  * @param test the test or, for a replay, what overrides its file
- * @param extensible whether the campaign has chosen the time limit, and so may raise it
+ * @param extensible whether the campaign has chosen the time limit, and so may change it
  */
 record PlannedRun(
         String target, String workload, List<String> faults, List<String> command, TestSpec test, boolean extensible) {
@@ -40,7 +40,9 @@ record PlannedRun(
 
     private static final Duration SNAPSHOT_TIME_LIMIT = Duration.ofSeconds(42);
     private static final Duration RANDOM_FAULT_INTERVAL = Duration.ofSeconds(2);
-    private static final Duration RANDOM_TIME_LIMIT = Duration.ofSeconds(20);
+    
+/** The time limit of a run with random faults, which is the shortest kind. */
+static final Duration RANDOM_TIME_LIMIT = Duration.ofSeconds(20);
 
     /** A time limit that fits the scenarios of {@code --faults targeted} that provoke the main conditions. */
     private static final Duration TARGETED_TIME_LIMIT = Duration.ofSeconds(35);
@@ -214,7 +216,16 @@ record PlannedRun(
         return new PlannedRun(target, workload, faults, command, other, extensible);
     }
 
-    /** Estimates the wall time of a run, for a campaign that has none to measure yet. */
+    Duration timeLimit() {
+return test.get(TestKey.TIME_LIMIT);
+}
+
+/** Returns this run with another time limit, in whole seconds, unless the user or a plan has fixed it. */
+PlannedRun withTimeLimit(Duration limit) {
+return extensible ? withTest(test.with(TestKey.TIME_LIMIT, Duration.ofSeconds(limit.toSeconds()))) : this;
+}
+
+/** Estimates the wall time of a run, for a campaign that has none to measure yet. */
     static Duration expectedDuration(Duration budget) {
         return budget.compareTo(BUDGET_FOR_LONG_RUNS) < 0 ? Duration.ofSeconds(45) : LONG_TIME_LIMIT.plusSeconds(30);
     }
@@ -222,9 +233,7 @@ record PlannedRun(
     /** Returns this run with a longer time limit if the budget of its target allows it. The canary is unchanged. */
     PlannedRun lengthenedFor(Duration budget) {
         Duration needed = faults.contains(Scenarios.ID) ? BUDGET_FOR_LONG_TARGETED_RUNS : BUDGET_FOR_LONG_RUNS;
-        return extensible && budget.compareTo(needed) >= 0
-                ? withTest(test.with(TestKey.TIME_LIMIT, LONG_TIME_LIMIT))
-                : this;
+        return budget.compareTo(needed) >= 0 ? withTimeLimit(LONG_TIME_LIMIT) : this;
     }
 
     /**

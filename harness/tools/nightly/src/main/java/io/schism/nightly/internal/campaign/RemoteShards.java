@@ -177,7 +177,7 @@ public final class RemoteShards implements AutoCloseable {
             matrix.file().write(shard);
             CampaignTarget.write(plan.targets(), shard);
             shard.write(PLAN_FILE, plan.json());
-            new CampaignShard(number, count(), 0, "it has not started", true, plan.digest()).write(shard);
+            new CampaignShard(number, count(), 0, "it has not started", true, plan.digest(), false).write(shard);
         }
         state.write(PLAN_FILE, plan.json());
     }

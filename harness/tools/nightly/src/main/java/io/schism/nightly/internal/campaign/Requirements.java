@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a campaign must exercise on each target to be valid: the failure conditions that the target's faults provoke, disk
+ * What a long campaign must exercise on each target to be valid: the failure conditions that the target's faults provoke, disk
  * faults even if the machine cannot inject them, and a minimum of work. Immutable.
  *
  * @param waived the requirements that {@code nightly.yaml} waives
@@ -60,17 +60,13 @@ record Requirements(List<String> waived) {
                 Stream.concat(waived.stream(), Stream.of(condition.id())).toList());
     }
 
-    /** Describes the requirements that the runs of a campaign have not met; empty if there are none. */
-    Optional<String> unmet(Plugins plugins, List<CampaignTarget> targets, List<CampaignRun> runs) {
-        String unmet = targets.stream()
+    /** Describes the requirements that the runs of a campaign have not met, with one entry per target. */
+List<String> unmet(Plugins plugins, List<CampaignTarget> targets, List<CampaignRun> runs) {
+        return targets.stream()
                 .filter(CampaignTarget::usable)
                 .flatMap(target -> (target.provokesSnapshots(plugins) ? this : waiving(Coverage.SNAPSHOT_INSTALLED))
                         .unmetOn(target, targets, runs).stream())
-                .collect(Collectors.joining("; "));
-        return unmet.isEmpty()
-                ? Optional.empty()
-                : Optional.of("required but not exercised: " + unmet
-                        + "; increase --budget, or list them under waive in nightly.yaml");
+                .toList();
     }
 
     /** Returns the conditions that a fault provokes, that are not waived, and that none of these runs has met. */

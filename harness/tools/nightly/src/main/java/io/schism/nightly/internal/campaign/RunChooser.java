@@ -63,7 +63,7 @@ final class RunChooser {
 
     private final Map<String, Long> campaignRuns = new HashMap<>();
     private long totalRuns;
-    private Optional<PlannedRun> dueExploration = Optional.empty();
+    private Optional<PlannedRun> afterExploration = Optional.empty();
 
     /**
      * What earlier campaigns have covered. Its size depends on the targets, and not on the number of campaigns.
@@ -106,15 +106,15 @@ final class RunChooser {
 
     /**
      * Returns the next run. It uses the target with the fewest runs relative to its weight, and covers the
-     * workload-fault and fault-family pairs that were covered least recently, or it explores the previous run's target.
+     * workload-fault and fault-family pairs that were covered least recently, or it explores that target first.
      */
     PlannedRun next() {
-        Optional<PlannedRun> exploration = dueExploration;
-        dueExploration = Optional.empty();
-        return exploration.orElseGet(this::nextTest);
+        Optional<PlannedRun> due = afterExploration;
+afterExploration = Optional.empty();
+return due.orElseGet(this::choose);
     }
 
-    private PlannedRun nextTest() {
+    private PlannedRun choose() {
         Random random = new Random(seed + totalRuns * 0x9E3779B97F4A7C15L);
         CampaignTarget target = targets.stream()
                 .min(Comparator.comparingDouble(this::weightedRuns))
@@ -178,11 +178,13 @@ final class RunChooser {
         remember(target.name(), workload, faults);
         long count = campaignRuns.merge(target.name(), 1L, Long::sum);
         int runSeed = random.nextInt(1_000_000);
-        // The first exploration precedes the first targeted run, which can use up a short budget.
-        if (target.explores() && count % EXPLORE_PERIOD == 1) {
-            dueExploration = Optional.of(PlannedRun.exploring(target, runSeed));
-        }
-        return PlannedRun.of(plugins, target, workload, faults, runSeed);
+        PlannedRun test = PlannedRun.of(plugins, target, workload, faults, runSeed);
+// A search finds the most per second, so each target starts with one.
+if (target.explores() && count % EXPLORE_PERIOD == 1) {
+afterExploration = Optional.of(test);
+return PlannedRun.exploring(target, runSeed);
+}
+return test;
     }
 
     private double weightedRuns(CampaignTarget target) {

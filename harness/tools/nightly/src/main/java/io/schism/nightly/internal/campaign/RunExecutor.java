@@ -1,5 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
+import java.util.function.BooleanSupplier;
+
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.OwnEnvironment;
@@ -52,6 +54,7 @@ final class RunExecutor {
     private final CampaignDirectory campaignDirectory;
     private final Runner process;
     private final TimeBudget time;
+private final RunSizer sizer;
     private final DiskBudget disk;
     private final Consumer<String> progress;
 
@@ -64,7 +67,7 @@ final class RunExecutor {
             Triage triage,
             CampaignDirectory campaignDirectory,
             Runner process,
-            TimeBudget time,
+            TimeBudget time, RunSizer sizer,
             DiskBudget disk,
             Consumer<String> progress) {
         this.matrix = matrix;
@@ -73,12 +76,17 @@ final class RunExecutor {
         this.campaignDirectory = campaignDirectory;
         this.process = process;
         this.time = time;
+this.sizer = sizer;
         this.disk = disk;
         this.progress = progress;
     }
 
-    /** Verifies that the campaign can detect a bug, by retrying the canary until it is detected. */
-    void canary(Gate gate) {
+    /**
+ * Verifies that the campaign can detect a bug, by retrying the canary until it is detected.
+ *
+ * @param mayRetry whether there is time for another attempt
+ */
+void canary(Gate gate, BooleanSupplier mayRetry) {
         Optional<TestSpec> canary = BugCatalog.of(matrix.plugins()).canary(matrix);
         if (canary.isEmpty()) {
             progress.accept("no installed system has a canary, so the campaign cannot be valid");
@@ -89,8 +97,7 @@ final class RunExecutor {
                 campaignDirectory.runs().stream().filter(CampaignRun::canary).count();
         boolean detected = campaignDirectory.runs().stream().anyMatch(CampaignRun::detectedCanary);
         for (long i = previousAttempts; i < MAX_CANARY_ATTEMPTS && !detected && !time.stopped(); i++) {
-            // Without any time left, it would be stopped as it starts.
-            if (i > 0 ? !time.hasTimeForRun(Duration.ZERO) : time.left().isZero()) {
+            if (i > 0 ? !mayRetry.getAsBoolean() : time.left().isZero()) {
                 return;
             }
             detected = executeAndRecord(new Purpose.Canary(), planned, gate)
@@ -110,7 +117,7 @@ final class RunExecutor {
         if (executeAndRecord(purpose, planned, gate).isEmpty()) {
             return false;
         }
-        while (prepareRetry(purpose, gate)) {
+        while (prepareRetry(purpose, gate) && sizer.allowsRetry(planned, campaignDirectory.runs())) {
             progress.accept("        retrying");
             if (executeAndRecord(purpose, planned, gate).isEmpty()) {
                 break;
@@ -119,21 +126,20 @@ final class RunExecutor {
         return true;
     }
 
-    /** Compares the last attempt with the reference, and returns whether another one follows. */
+    /** Compares the last attempt with the reference, and returns whether another one is needed. */
     private boolean prepareRetry(Purpose purpose, Gate gate) {
         triage.comparePending(gate);
         List<CampaignRun> attempts = attempts().getOrDefault(purpose, List.of());
         return needsAttempt(attempts, gate)
                 && (attempts.size() == 1 || !triage.isInconclusiveOnReference(attempts.get(attempts.size() - 1), gate))
-                && time.hasTimeForRun(Duration.ZERO);
+                ;
     }
 
     /** Returns the test that was attempted for a purpose before an interruption. Steering would now choose another. */
     Optional<PlannedRun> retryOf(Purpose purpose) {
         return attempts().getOrDefault(purpose, List.of()).stream()
                 .findFirst()
-                .flatMap(Rerun::of)
-                .flatMap(rerun -> rerun.plan(matrix.plugins(), targets));
+                .flatMap(attempt -> Rerun.of(attempt).flatMap(rerun -> rerun.plan(matrix.plugins(), targets)).map(planned -> planned.withTimeLimit(attempt.test().find(TestKey.TIME_LIMIT).orElse(planned.timeLimit()))));
     }
 
     private Map<Purpose, List<CampaignRun>> attempts() {
@@ -160,11 +166,11 @@ final class RunExecutor {
     }
 
     private Optional<CampaignRun> executeAndRecord(Purpose purpose, PlannedRun planned, Gate gate) {
-        process.stopAfter(purpose instanceof Purpose.Canary ? time.left() : time.untilDeadline());
+        process.stopAfter(time.untilDeadline());
         Instant started = Instant.now();
         CampaignRun run = execute(
                 purpose,
-                planned.lengthenedFor(time.perTarget()).withAdaptedRate(matrix.plugins(), campaignDirectory.runs()),
+                planned.withAdaptedRate(matrix.plugins(), campaignDirectory.runs()),
                 started,
                 gate);
         if (planned.exploration() && process.rejectedArguments() && !rejectsOnlyReference(planned)) {
@@ -294,7 +300,8 @@ final class RunExecutor {
         Optional<FinishedRun.ReplayCounts> replay = purpose instanceof Purpose.Regression && outcome.directory() != null
                 ? process.printed(FinishedRun.ReplayCounts.class)
                 : Optional.empty();
-        FinishedRun finished = new FinishedRun(purpose, planned, started, outcome, replay);
+        Optional<FinishedRun.SearchCounts> searched = planned.exploration() && outcome.directory() != null ? process.printed(FinishedRun.SearchCounts.class) : Optional.empty();
+FinishedRun finished = new FinishedRun(purpose, planned, started, outcome, replay, searched);
         CampaignRun run = finished.read(
                 campaignDirectory,
                 matrix.plugins(),

@@ -231,7 +231,8 @@ public final class RunProcess implements Runner {
         }
         Outcome ended = ended(startedRun.get());
         return startedRun.get().command().equals(command)
-                        && startedRun.get().test().equals(test)
+                        // A time limit depends on the budget that was left when the run started.
+&& startedRun.get().test().without(TestKey.TIME_LIMIT).equals(test.without(TestKey.TIME_LIMIT))
                         && ended.verdict() != null
                 ? Optional.of(ended)
                 : Optional.empty();

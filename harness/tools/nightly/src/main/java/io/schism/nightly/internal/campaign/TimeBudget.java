@@ -1,5 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
+import java.util.Collections;
+
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.Polling;
@@ -15,8 +17,17 @@ final class TimeBudget {
     /** The least time in which a run can end, and so the least that is worth starting one. */
     private static final Duration MIN_RUN_DURATION = Duration.ofSeconds(25);
 
-    /** The time left to a run that is stopped at the end of the budget, for healing and checking. */
-    private static final Duration WIND_DOWN = Duration.ofSeconds(10);
+    /** How much longer than the recent runs the next one may take. */
+private static final Duration MARGIN = Duration.ofSeconds(10);
+
+/** How long after the budget a run that the verdict depends on may be expected to end, at most. */
+private static final Duration MAX_OVERRUN = Duration.ofMinutes(1);
+
+/** How long after the budget a run is stopped. Stopping it any sooner would waste the time that it has had. */
+private static final Duration GRACE = Duration.ofMinutes(2);
+
+/** The time per target, over all shards, from which a campaign must meet its {@link Requirements}. */
+private static final Duration LONG_CAMPAIGN = Duration.ofMinutes(20);
 
     /** The bounds of the overtime, which is a sixth of the budget. */
     private static final Duration MIN_OVERTIME = Duration.ofMinutes(4);
@@ -74,7 +85,25 @@ final class TimeBudget {
         return budget.dividedBy(targets);
     }
 
-    String describeElapsed() {
+    /** Returns whether a campaign of this many shards is too short to be held to its {@link Requirements}. */
+boolean isShort(int shards) {
+// Resuming a long campaign with a small budget must not excuse what it has missed.
+Duration length = Collections.max(List.of(budget, spentBefore));
+return length.multipliedBy(shards).dividedBy(targets).compareTo(LONG_CAMPAIGN) < 0;
+}
+
+/** Returns whether work that starts now and takes this long ends within the budget. */
+boolean fits(Duration work) {
+return !stopped && work.compareTo(left()) <= 0;
+}
+
+/** Like {@link #fits}, for work without which the campaign would be unknown. It may end a little late. */
+boolean fitsWithOverrun(Duration work) {
+Duration overrun = Collections.min(List.of(MAX_OVERRUN, budget.dividedBy(2)));
+return !stopped && spent().plus(work).compareTo(budget.plus(overrun)) <= 0;
+}
+
+String describeElapsed() {
         return Formats.duration(spent().toNanos()) + " of " + Formats.duration(budget.toNanos());
     }
 
@@ -91,7 +120,7 @@ final class TimeBudget {
      * Returns whether the remaining budget covers another run and still leaves the time {@code after}.
      */
     boolean hasTimeForRun(Duration after) {
-        return !stopped && left().compareTo(neededForRun().plus(after)) >= 0;
+        return fits(neededForRun().plus(after));
     }
 
     /** Returns whether a trial may start. A failure of the last run gets some overtime, or it would stay undecided. */
@@ -106,22 +135,27 @@ final class TimeBudget {
         return !stopped && spent().compareTo(budget.plus(MAX_OVERTIME)) < 0;
     }
 
-    /** Returns the time to allow for the next run, based on the longest of the recent runs that did not hang or die. */
+    /** Returns the time to allow for a real-time run, based on the longest recent one that did not hang or die. */
     Duration neededForRun() {
         List<CampaignRun> runs = campaignDirectory.runs();
         Stream<Duration> recent = runs.stream()
                 .skip(Math.max(0, runs.size() - RECENT_RUNS))
-                .filter(run -> run.verdict() != null)
+                .filter(run -> run.verdict() != null && !run.exploration())
                 .map(CampaignRun::duration);
         return Stream.concat(recent, Stream.of(MIN_RUN_DURATION))
                 .max(Duration::compareTo)
                 .orElseThrow()
-                .plus(WIND_DOWN);
+                .plus(MARGIN);
     }
 
-    /** Returns after how long a run that starts now must be stopped to end within the budget. */
+    /** Returns the time to allow for another attempt of the canary. */
+Duration neededForCanary() {
+return campaignDirectory.runs().stream().filter(CampaignRun::canary).map(CampaignRun::duration).min(Duration::compareTo).orElse(MIN_RUN_DURATION);
+}
+
+/** Returns after how long a run that starts now must be stopped. */
     Duration untilDeadline() {
-        return left().minus(WIND_DOWN);
+        return budget.plus(GRACE).minus(spent());
     }
 
     Duration averageRunDuration() {

@@ -159,14 +159,13 @@ final class CampaignExports {
                         campaign.reason(),
                         campaign.name(),
                         campaign.assessment(),
-                        campaign.scope().references(),
-                        failures,
+                        campaign.scope().references(), CampaignMetrics.episodes(campaign.runs()), failures,
                         campaign.old(),
                         campaign.unclassified(),
                         campaign.fixed(),
                         campaign.completeness().groups(),
                         campaign.staleEntries(),
-                        campaign.scope().leftOut()))
+                        campaign.scope().omitted(), campaign.scope().leftOut()))
                 + "\n";
     }
 
@@ -175,14 +174,14 @@ final class CampaignExports {
             String reason,
             String name,
             Assessment results,
-            List<String> references,
+            List<String> references, long episodes,
             List<FailureSummary> failures,
             List<ComparedFailure> old,
             List<ComparedFailure> undecided,
             List<EarlierCampaigns.Fixed> fixed,
             List<Completeness.Group> inconclusive,
             List<CampaignReport.StaleEntry> staleEntries,
-            List<Scope.LeftOut> leftOut) {}
+            List<String> omitted, List<Scope.LeftOut> leftOut) {}
 
     private record FailureSummary(
             String id,

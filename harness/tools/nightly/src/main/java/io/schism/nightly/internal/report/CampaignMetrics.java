@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Names, extracts and sums the {@linkplain CampaignRun#metrics numbers} that a campaign keeps of each run. */
 public final class CampaignMetrics {
-    /** The number of episodes of a search that had a reference. */
+    /** The number of episodes of a search. */
     public static final String EPISODES = "episodes";
 
     /** The number of successful operations. */
@@ -106,7 +106,12 @@ public final class CampaignMetrics {
         return metrics;
     }
 
-    /** Returns what none of some runs exercised. */
+    /** Returns the episodes of all searches among some runs. */
+static long episodes(List<CampaignRun> runs) {
+return runs.stream().mapToLong(run -> run.metrics().getOrDefault(EPISODES, 0.0).longValue()).sum();
+}
+
+/** Returns what none of some runs exercised. */
     public static Thoroughness thoroughness(List<CampaignRun> runs) {
         Map<Coverage, Double> totals = new EnumMap<>(Coverage.class);
         runs.forEach(run -> run.metrics().forEach(

@@ -327,7 +327,10 @@ public final class CampaignReport {
         if (complete.verdict() == Verdict.VALID && !completeness.groups().isEmpty()) {
             clauses.add(complete.reason());
         }
-        return String.join("; ", clauses);
+        if (complete.verdict() == Verdict.VALID && !scope.omitted().isEmpty()) {
+clauses.add("a short campaign, with partial coverage");
+}
+return String.join("; ", clauses);
     }
 
     /** Returns the lines that end the console output: the failures, what was missed and the verdict. */
@@ -367,7 +370,7 @@ public final class CampaignReport {
         }
     }
 
-    /** Names what no run of a target exercised, one line per target. */
+    /** Names what no run of a target exercised, and what a short campaign has left out. */
     List<String> missed() {
         Map<String, List<CampaignRun>> byTarget =
                 runs.stream().collect(Collectors.groupingBy(CampaignRun::target, TreeMap::new, Collectors.toList()));
@@ -375,7 +378,8 @@ public final class CampaignReport {
         byTarget.forEach((target, own) -> CampaignMetrics.thoroughness(own)
                 .missed()
                 .ifPresent(missed -> lines.add("Missed on " + target + ": " + missed)));
-        return lines;
+scope.omitted().forEach(omitted -> lines.add("Left out of this short campaign: " + omitted));
+return lines;
     }
 
     /** A coverage condition, with its total count and the number of runs in which it occurred. */

@@ -169,7 +169,7 @@ record ComparedFailure(
         return runs.stream()
                 .filter(run -> !run.inconclusive()
                         && !run.regression()
-                        && (!run.exploration() || run.metrics().containsKey(CampaignMetrics.EPISODES)))
+                        && (!run.exploration() || run.explanation().search() != null))
                 .map(run -> Fingerprint.series(run.target()))
                 .collect(Collectors.toCollection(HashSet::new));
     }

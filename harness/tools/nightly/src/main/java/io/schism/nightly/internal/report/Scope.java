@@ -7,11 +7,13 @@ import java.util.Optional;
  * What a campaign tested and what it left out. Immutable.
  *
  * @param missing a description of the requested work that was not done, which prevents a valid verdict
+ * @param omitted what a long campaign would have exercised, but this short one has not
  * @param leftOut the faults that no run could use
  * @param references a line per target that says what it is compared with
  */
-public record Scope(Optional<String> missing, List<LeftOut> leftOut, List<String> references) {
+public record Scope(Optional<String> missing, List<String> omitted, List<LeftOut> leftOut, List<String> references) {
     public Scope {
+omitted = List.copyOf(omitted);
         leftOut = List.copyOf(leftOut);
         references = List.copyOf(references);
     }

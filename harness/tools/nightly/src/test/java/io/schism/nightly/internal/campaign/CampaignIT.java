@@ -222,7 +222,7 @@ class CampaignIT {
         Matrix parsedMatrix = MatrixFile.read(Plugins.installed(), matrix);
         List<CampaignTarget> targets = TargetResolver.resolve(parsedMatrix, lines::add);
 
-        assertThat(parsedMatrix.untested(targets, List.of()))
+        assertThat(parsedMatrix.untested(targets, List.of(), true))
                 .startsWith("listed in the matrix but not tested: ratis 3.3.0, local; ratis 3.3.0 read=logged, local;"
                         + " lease; set");
     }
@@ -278,7 +278,7 @@ class CampaignIT {
     void previewExploresOnlyLocalTargetsThatSupportItAndThatTheMatrixLeavesOpen() throws IOException {
         String etcd = "targets: [{system: etcd, binary: /absent/etcd}]\n";
 
-        assertThat(preview(etcd)).anyMatch(line -> line.matches(" +2 +etcd custom, lock-step +explore"));
+        assertThat(preview(etcd)).anyMatch(line -> line.matches(" +1 +etcd custom, lock-step +explore"));
         assertThat(preview(etcd + "faults: [kill]\nexplore: true")).anyMatch(line -> line.endsWith(" explore"));
         assertThat(preview("targets: [{system: ratis}]")).anyMatch(line -> line.endsWith(" explore"));
         for (String yaml : List.of(

@@ -68,8 +68,8 @@ class MergedCampaignTest {
     void isUnknownWhenShardIsMissing() {
         Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
         Path three = shard("three", Verdict.INVALID, run(3, "", Verdict.VALID));
-        new CampaignShard(1, 3, 0, "", false, "abc").write(CampaignDirectory.at(one));
-        new CampaignShard(3, 3, 0, "", false, "abc").write(CampaignDirectory.at(three));
+        new CampaignShard(1, 3, 0, "", false, "abc", false).write(CampaignDirectory.at(one));
+        new CampaignShard(3, 3, 0, "", false, "abc", false).write(CampaignDirectory.at(three));
 
         CampaignReport report = MergedCampaign.of(Plugins.installed(), List.of(one, three), merged());
 
@@ -81,8 +81,8 @@ class MergedCampaignTest {
     void isUnknownWhenFinishedShardHasLostItsRuns() throws IOException {
         Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
         Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.INVALID));
-        new CampaignShard(1, 2, 0, "", false, "abc").write(CampaignDirectory.at(one));
-        new CampaignShard(2, 2, 0, "", false, "abc").write(CampaignDirectory.at(two));
+        new CampaignShard(1, 2, 0, "", false, "abc", false).write(CampaignDirectory.at(one));
+        new CampaignShard(2, 2, 0, "", false, "abc", false).write(CampaignDirectory.at(two));
         Files.delete(two.resolve("campaign.jsonl"));
 
         CampaignReport report = MergedCampaign.of(Plugins.installed(), List.of(one, two), merged());
@@ -95,8 +95,8 @@ class MergedCampaignTest {
     void isUnknownWhenShardWasStopped() {
         Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
         Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.VALID));
-        new CampaignShard(1, 2, 0, "", false, "abc").write(CampaignDirectory.at(one));
-        new CampaignShard(2, 2, 0, "the campaign was stopped", false, "abc").write(CampaignDirectory.at(two));
+        new CampaignShard(1, 2, 0, "", false, "abc", false).write(CampaignDirectory.at(one));
+        new CampaignShard(2, 2, 0, "the campaign was stopped", false, "abc", false).write(CampaignDirectory.at(two));
 
         CampaignReport report = MergedCampaign.of(Plugins.installed(), List.of(one, two), merged());
 
@@ -108,8 +108,8 @@ class MergedCampaignTest {
     void rejectsShardsOfDifferentPlans() {
         Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
         Path two = shard("two", Verdict.INVALID, run(2, "", Verdict.VALID));
-        new CampaignShard(1, 2, 0, "", false, "abc").write(CampaignDirectory.at(one));
-        new CampaignShard(2, 2, 0, "", false, "def").write(CampaignDirectory.at(two));
+        new CampaignShard(1, 2, 0, "", false, "abc", false).write(CampaignDirectory.at(one));
+        new CampaignShard(2, 2, 0, "", false, "def", false).write(CampaignDirectory.at(two));
 
         assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one, two), merged()))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -71,7 +71,7 @@ class RequirementsTest {
         assertThat(requirements.unmet(Plugins.installed(), List.of(docker, localWithDisks("ratis")), runs))
                 .isEmpty();
         assertThat(requirements.unmet(Plugins.installed(), List.of(docker, localWithDisks("etcd")), runs))
-                .hasValueSatisfying(unmet -> assertThat(unmet).contains("disk-fault (not root)"));
+                .anySatisfy(unmet -> assertThat(unmet).contains("disk-fault (not root)"));
     }
 
     private static CampaignTarget localWithDisks(String system) {
@@ -149,7 +149,7 @@ class RequirementsTest {
         PlannedRun steered = new Steering(Matrix.all(plugins), List.of(target), name -> Optional.empty())
                 .adjust(PlannedRun.of(plugins, target, "set", List.of("kill@one"), 3), runs);
 
-        assertThat(Matrix.all(plugins).untested(List.of(target), runs)).contains("not exercised: snapshot-installed");
+        assertThat(Matrix.all(plugins).untested(List.of(target), runs, false)).contains("not exercised: snapshot-installed");
         assertThat(steered.arguments()).contains("builtin:node-left-behind");
         assertThat(steered.faults()).containsExactly("partition@one");
         assertThat(steered.test().get(TestKey.SET)).isNotEmpty().isEqualTo(target.frequentSnapshots(plugins));
@@ -184,7 +184,7 @@ class RequirementsTest {
         Path file = Files.writeString(directory.resolve("nightly.yaml"), "max-unknown: 5%\n" + yaml);
         CampaignTarget target =
                 new CampaignTarget(TARGET, TestSpec.EMPTY, List.of("store"), List.of("pause@leader"), 1, leftOut, "");
-        return MatrixFile.read(Plugins.installed(), file).untested(List.of(target), List.of(runs));
+        return MatrixFile.read(Plugins.installed(), file).untested(List.of(target), List.of(runs), false);
     }
 
     /** Returns the workload and the faults of the run that is executed in place of one of {@code set} with a fault. */

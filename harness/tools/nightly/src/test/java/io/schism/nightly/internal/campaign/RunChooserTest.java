@@ -264,7 +264,7 @@ class RunChooserTest {
 
         List<PlannedRun> runs = Stream.generate(chooser::next).limit(90).toList();
 
-        assertThat(runs.get(1).exploration()).isTrue();
+        assertThat(runs.get(0).exploration()).isTrue();
         assertThat(runs).filteredOn(run -> run.target().equals("a")).hasSize(40);
         assertThat(runs)
                 .filteredOn(PlannedRun::exploration)

@@ -31,12 +31,15 @@ import java.util.function.Function;
 
 /**
  * Runs a whole {@link Campaign} on two builds whose runs are simulated in this process. A run stores real files, and takes
- * a minute on a fake clock.
+ * a minute on a fake clock, unless {@link #duration} says otherwise.
  */
 final class SimulatedCampaign {
     static final String TARGET = "etcd 3.7.5 custom, local";
 
-    /** Stands for a run that could not be checked completely. */
+    /** The episodes of each search. */
+static final long EPISODES = 70;
+
+/** Stands for a run that could not be checked completely. */
     static final Failure INCONCLUSIVE = new Failure("nemesis", Anomaly.UNSPECIFIED, "", 1, "a fault was not healed");
 
     /** Stands for a run that another checker left undecided. */
@@ -52,7 +55,8 @@ final class SimulatedCampaign {
     /** The kinds of run, apart from the canary. */
     enum Kind {
         PLANNED,
-        REGRESSION,
+SEARCH,
+REGRESSION,
         ON_BUILD,
         ON_REFERENCE
     }
@@ -78,7 +82,15 @@ final class SimulatedCampaign {
     /** The log of n1 in every run, whose clock starts at the epoch. If it is set, each failure has evidence on n1. */
     Optional<String> nodeLog = Optional.empty();
 
-    private final Path runs;
+    Optional<Path> matrix = Optional.empty();
+boolean explores;
+int missedCanaries;
+Function<TestSpec, Duration> duration = test -> Duration.ofMinutes(1);
+
+/** The results that every run has besides its failures. */
+List<CheckResult> measurements = List.of();
+
+private final Path runs;
     private final AtomicLong clock = new AtomicLong();
 
     SimulatedCampaign(Path runs) {
@@ -94,9 +106,7 @@ final class SimulatedCampaign {
                 List.of("register"),
                 List.of("kill@one"),
                 1,
-                Map.of(),
-                "",
-                new PinnedBuilds(
+                Map.of(), explores ? "etcd 3.7.5 custom, lock-step" : "", new PinnedBuilds(
                         new PinnedBuilds.Build("new", version, ""),
                         new PinnedBuilds.Build("old", referenceVersion, ""),
                         REFERENCE,
@@ -108,13 +118,13 @@ final class SimulatedCampaign {
                 List.of(),
                 directory(),
                 budget,
-                MatrixOptions.of(Optional.empty()),
+                MatrixOptions.of(matrix),
                 new PlanOptions(Optional.of(1L), Optional.empty(), plannedRuns, 1, 1),
                 baseline,
                 Long.MAX_VALUE,
                 lines::add,
                 clock::get,
-                (matrix, progress) -> List.of(target),
+                (read, progress) -> List.of(target),
                 base -> new SimulatedRunner(base, behavior));
         regressions.ifPresent(campaign::replayFirst);
         return campaign.run();
@@ -124,7 +134,11 @@ final class SimulatedCampaign {
         return CampaignDirectory.named(runs, "simulated");
     }
 
-    long count(Kind kind) {
+    Duration elapsed() {
+return Duration.ofNanos(clock.get());
+}
+
+long count(Kind kind) {
         return calls.stream().filter(call -> call.kind == kind).count();
     }
 
@@ -140,11 +154,15 @@ final class SimulatedCampaign {
 
         @Override
         public Outcome run(List<String> arguments, TestSpec test) {
-            clock.addAndGet(Duration.ofMinutes(1).toNanos());
+            clock.addAndGet(duration.apply(test).toNanos());
             if (!test.has(TestKey.TARGET_NAME) && !base.endsWith("trials")) {
-                return store(test, List.of(new Failure("replay", Anomaly.STALE_READ, "", 1, "The canary.")));
+                return store(test, missedCanaries-- > 0 ? List.of() : List.of(new Failure("replay", Anomaly.STALE_READ, "", 1, "The canary.")));
             }
-            Kind kind = arguments.get(0).equals(CampaignRun.REPLAY) ? Kind.REGRESSION : Kind.PLANNED;
+            Kind kind = switch (arguments.get(0)) {
+case CampaignRun.REPLAY -> Kind.REGRESSION;
+case CampaignRun.EXPLORE -> Kind.SEARCH;
+default -> Kind.PLANNED;
+};
             if (base.endsWith("trials")) {
                 kind = test.get(TestKey.BINARY).equals(REFERENCE) ? Kind.ON_REFERENCE : Kind.ON_BUILD;
             }
@@ -175,11 +193,12 @@ final class SimulatedCampaign {
                             each.message(),
                             Map.of())
                     .withEvidence(evidenceOf(each))));
-            CheckResult result = CheckResult.compose("run", parts);
+            parts.addAll(measurements);
+CheckResult result = CheckResult.compose("run", parts);
             long expected = failures.stream()
                     .filter(each -> Fingerprint.meets(new RunReproducer(test).expected(), each))
                     .count();
-            printed = Json.line(new FinishedRun.ReplayCounts(expected));
+            printed = Json.line(Map.of("failed", expected, "episodes", EPISODES));
             try {
                 Path run = Files.createTempDirectory(Files.createDirectories(base.resolve("runs")), "run");
                 Files.createFile(run.resolve("history.jsonl"));
@@ -204,7 +223,7 @@ final class SimulatedCampaign {
                             run.resolve("verdict.json"),
                             Json.line(Map.of("verdict", result.verdict(), "checkers", parts, "failures", failures)));
                 }
-                return new Outcome(result.verdict(), result.reason(), run, Duration.ofMinutes(1));
+                return new Outcome(result.verdict(), result.reason(), run, duration.apply(test));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
