@@ -1,7 +1,5 @@
 package io.schism.distribution;
 
-import io.schism.nightly.internal.report.CampaignMetrics;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -15,7 +13,7 @@ import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.stats.Statistics;
 import io.schism.core.internal.coverage.CoverageChecker;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.CampaignMetrics;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.RunVerdict;

@@ -36,11 +36,11 @@ public final class Campaign {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-/** After {@code budget / CANARY_BUDGET_DIVISOR}, further attempts of the canary wait for the end of the plan. */
-private static final int CANARY_BUDGET_DIVISOR = 10;
+    /** After {@code budget / CANARY_BUDGET_DIVISOR}, further attempts of the canary wait for the end of the plan. */
+    private static final int CANARY_BUDGET_DIVISOR = 10;
 
-/** The campaign ends when this many consecutive runs of the plan are too long for the remaining time. */
-private static final int MAX_OVERSIZED_RUNS = 8;
+    /** The campaign ends when this many consecutive runs of the plan are too long for the remaining time. */
+    private static final int MAX_OVERSIZED_RUNS = 8;
 
     private final CampaignDirectory campaignDirectory;
     private final Matrix matrix;
@@ -49,7 +49,7 @@ private static final int MAX_OVERSIZED_RUNS = 8;
     private final Gate gate;
     private final StoredPlan storedPlan;
     private final TimeBudget time;
-private final RunSizer sizer;
+    private final RunSizer sizer;
     private final DiskBudget disk;
     private final Consumer<String> progress;
     private final Runner process;
@@ -69,8 +69,8 @@ private final RunSizer sizer;
     private int completedRuns;
     /** The planned runs that were skipped because their target kept failing without a verdict. */
     private int skippedRuns;
-/** The consecutive planned runs that were not started because they could not finish. */
-private int oversizedRuns;
+    /** The consecutive planned runs that were not started because they could not finish. */
+    private int oversizedRuns;
 
     /**
      * Creates a campaign, or resumes the one in {@code campaignDirectory}. If that campaign had another matrix or build,
@@ -154,13 +154,13 @@ private int oversizedRuns;
                 clock,
                 startNanos);
         this.sizer = new RunSizer(time, targets);
-this.disk = new DiskBudget(this.campaignDirectory, keep, progress);
+        this.disk = new DiskBudget(this.campaignDirectory, keep, progress);
         this.progress = progress;
         this.process = runners.apply(this.campaignDirectory.path());
         this.triage = new Triage(plugins, schism, runners, targets, this.campaignDirectory, time, disk, progress);
         this.shrinker = new CampaignShrinker(plugins, schism, targets, this.campaignDirectory, time, progress);
-        this.executor =
-                new RunExecutor(this.matrix, targets, triage, this.campaignDirectory, process, time, sizer, disk, progress);
+        this.executor = new RunExecutor(
+                this.matrix, targets, triage, this.campaignDirectory, process, time, sizer, disk, progress);
     }
 
     /** Returns the first of a directory and its numbered siblings that has no runs of another matrix or build. */
@@ -305,16 +305,16 @@ this.disk = new DiskBudget(this.campaignDirectory, keep, progress);
                 continue;
             }
             if (!plan.isRerun() || planned.exploration()) {
-planned = steering.adjust(planned, campaignDirectory.runs());
-}
-Optional<PlannedRun> sized = nextAttempt(purpose, planned);
-if (sized.isEmpty()) {
-oversizedRuns++;
-continue;
-}
-oversizedRuns = 0;
-planned = sized.get();
-if (executor.isBackingOff(planned.target())) {
+                planned = steering.adjust(planned, campaignDirectory.runs());
+            }
+            Optional<PlannedRun> sized = nextAttempt(purpose, planned);
+            if (sized.isEmpty()) {
+                oversizedRuns++;
+                continue;
+            }
+            oversizedRuns = 0;
+            planned = sized.get();
+            if (executor.isBackingOff(planned.target())) {
                 skippedRuns++;
                 TimeBudget.pause(SECOND);
             } else {
@@ -331,22 +331,22 @@ if (executor.isBackingOff(planned.target())) {
             report = report(earlier, inProgressStatus(), true);
         }
         shrinker.shrinkRemainingFailures(report);
-if (campaignDirectory.runs().stream().anyMatch(CampaignRun::canary)) {
-executor.canary(gate, () -> time.fitsWithOverrun(time.neededForCanary()));
-}
+        if (campaignDirectory.runs().stream().anyMatch(CampaignRun::canary)) {
+            executor.canary(gate, () -> time.fitsWithOverrun(time.neededForCanary()));
+        }
         executor.removeLeakedContainers();
         disk.releaseData(gate);
         return report(earlier, missing(), time.stopped());
     }
 
     /** Returns the run with its time limit, or the retry that an interruption has left due; empty if it could not finish. */
-private Optional<PlannedRun> nextAttempt(Purpose purpose, PlannedRun planned) {
-List<CampaignRun> runs = campaignDirectory.runs();
-Optional<PlannedRun> retry = executor.retryOf(purpose);
-return retry.isPresent() ? retry.filter(run -> sizer.allowsRetry(run, runs)) : sizer.fit(planned, runs);
-}
+    private Optional<PlannedRun> nextAttempt(Purpose purpose, PlannedRun planned) {
+        List<CampaignRun> runs = campaignDirectory.runs();
+        Optional<PlannedRun> retry = executor.retryOf(purpose);
+        return retry.isPresent() ? retry.filter(run -> sizer.allowsRetry(run, runs)) : sizer.fit(planned, runs);
+    }
 
-/** Executes a run, or its replacement if it cannot be explored. Returns whether it counts. */
+    /** Executes a run, or its replacement if it cannot be explored. Returns whether it counts. */
     private boolean execute(Purpose purpose, PlannedRun planned, Steering steering) {
         boolean counts = executor.executeWithRetry(purpose, planned, gate);
         Optional<String> reason = executor.unexplorableReason(planned.target());
@@ -358,8 +358,8 @@ return retry.isPresent() ? retry.filter(run -> sizer.allowsRetry(run, runs)) : s
                 .toList();
         disk.retryIfFull(time, () -> CampaignTarget.write(targets, campaignDirectory));
         List<CampaignRun> runs = campaignDirectory.runs();
-Optional<PlannedRun> replacement = sizer.fit(steering.adjust(planned, runs), runs);
-return replacement.isPresent() && executor.executeWithRetry(purpose, replacement.get(), gate);
+        Optional<PlannedRun> replacement = sizer.fit(steering.adjust(planned, runs), runs);
+        return replacement.isPresent() && executor.executeWithRetry(purpose, replacement.get(), gate);
     }
 
     /** Returns the status of an unfinished campaign, which remains in the report if the process is killed. */
@@ -381,22 +381,24 @@ return replacement.isPresent() && executor.executeWithRetry(purpose, replacement
             if (oversizedRuns == 0) {
                 return "no run was executed: no planned run is left; increase --max-runs or choose a new --name";
             }
-            return "no run was executed: " + time.describeElapsed() + " elapsed, and no planned run could finish in the rest; increase --budget";
+            return "no run was executed: " + time.describeElapsed()
+                    + " elapsed, and no planned run could finish in the rest; increase --budget";
         }
         if (skippedRuns * 100.0 > gate.maxUnknown() * (completedRuns + skippedRuns)) {
             return "repeated harness errors made the campaign skip " + Formats.count(skippedRuns, "planned run");
         }
         return planOptions.shards() > 1 ? "" : matrix.untested(targets, campaignDirectory.runs(), isShort());
-}
+    }
 
-private boolean isShort() {
-return time.isShort(planOptions.shards());
+    private boolean isShort() {
+        return time.isShort(planOptions.shards());
     }
 
     /** Writes the report and the shard's progress. */
     private CampaignReport report(EarlierCampaigns earlier, String missing, boolean resumable) {
         List<String> omitted = isShort() ? matrix.omitted(targets, campaignDirectory.runs()) : List.of();
-CampaignReport report = new CampaignReport(campaignDirectory, earlier, CampaignTarget.scope(targets, missing, omitted), gate);
+        CampaignReport report =
+                new CampaignReport(campaignDirectory, earlier, CampaignTarget.scope(targets, missing, omitted), gate);
         disk.retryIfFull(time, () -> {
             campaignDirectory.write(report);
             share(missing, resumable).write(campaignDirectory);
@@ -410,7 +412,9 @@ CampaignReport report = new CampaignReport(campaignDirectory, earlier, CampaignT
                 planOptions.shards(),
                 time.spent().toMillis(),
                 missing,
-                resumable, storedPlan.digest(), isShort());
+                resumable,
+                storedPlan.digest(),
+                isShort());
     }
 
     /**

@@ -54,7 +54,8 @@ final class CampaignPlan {
             lines.add("  workloads  " + String.join(", ", target.workloads()));
             lines.add("  faults     " + faults(target));
             if (target.explores()) {
-                lines.add("  explore    the first and then every fifth run, if the machine and the settings allow lock-step");
+                lines.add(
+                        "  explore    the first and then every fifth run, if the machine and the settings allow lock-step");
             }
         }
         lines.add("");

@@ -21,7 +21,8 @@ import java.util.Optional;
  * @param plan the {@linkplain StoredPlan#digest digest} of the plan that the shard follows
  * @param shortBudget whether its budget makes the campaign {@linkplain TimeBudget#isShort short}
  */
-record CampaignShard(int part, int parts, long spentMs, String missing, boolean resumable, String plan, boolean shortBudget) {
+record CampaignShard(
+        int part, int parts, long spentMs, String missing, boolean resumable, String plan, boolean shortBudget) {
     static final String FILE = "shard.json";
 
     Duration spent() {

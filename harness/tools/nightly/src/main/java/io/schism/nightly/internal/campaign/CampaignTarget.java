@@ -117,7 +117,8 @@ record CampaignTarget(
                 Stream.concat(usable.stream().map(target -> target.builds.problem()), Stream.of(missing))
                         .filter(text -> !text.isEmpty())
                         .findFirst(),
-                omitted, describeLeftOut(targets),
+                omitted,
+                describeLeftOut(targets),
                 usable.stream().map(CampaignTarget::describeReference).toList());
     }
 

@@ -4,6 +4,7 @@ import io.schism.checkers.Verdict;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
+import io.schism.results.ChangeReport;
 import io.schism.results.Decision;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spi.file.DirectoryTree;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
  */
 final class DiskBudget {
     private static final Set<String> SUMMARY =
-            Set.of(TestFile.NAME, "run.json", "verdict.json", "faults.jsonl", "report.html");
+            Set.of(TestFile.NAME, "run.json", "verdict.json", "faults.jsonl", "report.html", ChangeReport.FILE);
 
     private final CampaignDirectory campaignDirectory;
     private final long maxBytes;
@@ -116,7 +117,9 @@ final class DiskBudget {
     private static long prune(Path run) throws IOException {
         long before = size(run);
         for (Path file : DirectoryTree.entries(run)) {
-            if (!SUMMARY.contains(String.valueOf(file.getFileName()))) {
+            String name = String.valueOf(file.getFileName());
+            // The report of the campaign refers to the schedules of old failures, fixes and differences.
+            if (!SUMMARY.contains(name) && !name.endsWith(".schedule")) {
                 DirectoryTree.remove(file);
             }
         }

@@ -1,7 +1,5 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.nightly.internal.report.CampaignMetrics;
-
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
@@ -9,6 +7,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignMetrics;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.CampaignRun.Explanation;
 import io.schism.nightly.internal.report.Purpose;
@@ -38,12 +37,17 @@ import org.jspecify.annotations.Nullable;
  * @param searched what a search has printed; empty for other runs
  */
 record FinishedRun(
-        Purpose purpose, PlannedRun planned, Instant started, Outcome outcome, Optional<ReplayCounts> replay, Optional<SearchCounts> searched) {
+        Purpose purpose,
+        PlannedRun planned,
+        Instant started,
+        Outcome outcome,
+        Optional<ReplayCounts> replay,
+        Optional<SearchCounts> searched) {
     /** The part of the output of {@code replay --json} that says whether the recorded bug showed. */
     record ReplayCounts(long failed) {}
 
-/** The part of the output of {@code explore --json} that a search without a reference may not have stored. */
-record SearchCounts(long episodes) {}
+    /** The part of the output of {@code explore --json} that a search without a reference may not have stored. */
+    record SearchCounts(long episodes) {}
 
     /**
      * Reads what the run has stored. The record does not depend on the baseline, which a merge may replace. A run with
@@ -86,7 +90,9 @@ record SearchCounts(long episodes) {}
         search.ifPresent(
                 found -> builds.reference().requireDigest(found.reference().sha256()));
         Map<String, Double> metrics = new HashMap<>(CampaignMetrics.of(result.orElse(null)));
-        search.map(ReferenceComparison::episodes).or(() -> searched.map(SearchCounts::episodes)).ifPresent(episodes -> metrics.put(CampaignMetrics.EPISODES, episodes.doubleValue()));
+        search.map(ReferenceComparison::episodes)
+                .or(() -> searched.map(SearchCounts::episodes))
+                .ifPresent(episodes -> metrics.put(CampaignMetrics.EPISODES, episodes.doubleValue()));
 
         CampaignRun run = new CampaignRun(
                 purpose,

@@ -90,7 +90,7 @@ record Matrix(
      *
      * @param isShort whether one real-time run suffices in place of the requirements
      */
-String untested(List<CampaignTarget> all, List<CampaignRun> runs, boolean isShort) {
+    String untested(List<CampaignTarget> all, List<CampaignRun> runs, boolean isShort) {
         List<String> missing = new ArrayList<>();
         if (!targets.isEmpty()) {
             all.stream()
@@ -122,26 +122,34 @@ String untested(List<CampaignTarget> all, List<CampaignRun> runs, boolean isShor
                     + " (not available on any target; see the start of the output for the reason)");
         }
         if (!parts.isEmpty()) {
-return "listed in the matrix but not tested: " + String.join("; ", parts);
-}
-if (isShort) {
-return runs.stream().anyMatch(run -> !run.canary() && !run.regression() && !run.exploration()) ? "" : "nothing was tested in real time; increase --budget";
-}
-List<String> unmet = unmetRequirements(all, runs);
-return unmet.isEmpty() ? "" : "required but not exercised: " + String.join("; ", unmet) + "; increase --budget, or list them under waive in nightly.yaml";
-}
+            return "listed in the matrix but not tested: " + String.join("; ", parts);
+        }
+        if (isShort) {
+            return runs.stream().anyMatch(run -> !run.canary() && !run.regression() && !run.exploration())
+                    ? ""
+                    : "nothing was tested in real time; increase --budget";
+        }
+        List<String> unmet = unmetRequirements(all, runs);
+        return unmet.isEmpty()
+                ? ""
+                : "required but not exercised: " + String.join("; ", unmet)
+                        + "; increase --budget, or list them under waive in nightly.yaml";
+    }
 
-/** Describes what a short campaign has left out: its unmet {@link Requirements}, and the searches that did not fit. */
-List<String> omitted(List<CampaignTarget> all, List<CampaignRun> runs) {
-List<String> omitted = new ArrayList<>(unmetRequirements(all, runs));
-all.stream().filter(target -> target.usable() && target.explores()).map(CampaignTarget::exploredAs)
-.filter(name -> runs.stream().noneMatch(run -> run.exploration() && run.target().equals(name)))
-.forEach(name -> omitted.add(CampaignRun.EXPLORE + " on " + name));
-return omitted;
-}
+    /** Describes what a short campaign has left out: its unmet {@link Requirements}, and the searches that did not fit. */
+    List<String> omitted(List<CampaignTarget> all, List<CampaignRun> runs) {
+        List<String> omitted = new ArrayList<>(unmetRequirements(all, runs));
+        all.stream()
+                .filter(target -> target.usable() && target.explores())
+                .map(CampaignTarget::exploredAs)
+                .filter(name -> runs.stream()
+                        .noneMatch(run -> run.exploration() && run.target().equals(name)))
+                .forEach(name -> omitted.add(CampaignRun.EXPLORE + " on " + name));
+        return omitted;
+    }
 
-private List<String> unmetRequirements(List<CampaignTarget> all, List<CampaignRun> runs) {
-Requirements selected = faults.isEmpty() || selectsAny("disk", faults)
+    private List<String> unmetRequirements(List<CampaignTarget> all, List<CampaignRun> runs) {
+        Requirements selected = faults.isEmpty() || selectsAny("disk", faults)
                 ? requirements
                 : requirements.waiving(Coverage.DISK_FAULT);
         return selected.unmet(plugins, all, runs);

@@ -23,6 +23,8 @@ public record MatrixOptions(
     /** The keys of a test that a matrix can set. A campaign chooses the workload, the faults, the seed and the files of each run. */
     public static final List<TestKey<?>> TEST_KEYS = TestKey.all().stream()
             .filter(key -> key.isOption() && key.section() != TestKey.Section.FAULTS)
+            // The other keys of a comparison have no meaning in real time.
+            .filter(key -> key.section() != TestKey.Section.COMPARISON || key.equals(TestKey.AGAINST))
             .filter(key -> !List.<TestKey<?>>of(
                             TestKey.WORKLOAD,
                             TestKey.SEED,

@@ -78,11 +78,17 @@ public final class MergedCampaign {
         CampaignTarget.write(all, campaign);
         matrix.file().write(campaign);
         plan.ifPresent(stored -> campaign.write(StoredPlan.FILE, stored.json()));
-        boolean isShort = shardDirectories.stream().allMatch(part -> CampaignShard.read(part).filter(CampaignShard::shortBudget).isPresent());
-CampaignReport report = new CampaignReport(
+        boolean isShort = shardDirectories.stream()
+                .allMatch(part -> CampaignShard.read(part)
+                        .filter(CampaignShard::shortBudget)
+                        .isPresent());
+        CampaignReport report = new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                CampaignTarget.scope(all, missing.orElseGet(() -> matrix.untested(all, runs, isShort)), isShort ? matrix.omitted(all, runs) : List.of()),
+                CampaignTarget.scope(
+                        all,
+                        missing.orElseGet(() -> matrix.untested(all, runs, isShort)),
+                        isShort ? matrix.omitted(all, runs) : List.of()),
                 matrix.gate(baseline));
         BaselineFile.store(baseline, campaign);
         campaign.write(report);

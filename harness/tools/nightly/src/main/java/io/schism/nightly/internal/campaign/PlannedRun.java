@@ -1,12 +1,11 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.nightly.internal.report.CampaignMetrics;
-
 import io.schism.api.system.TestDefaults;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.nightly.internal.report.CampaignMetrics;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.spec.FaultPlan;
 import io.schism.results.spec.TestKey;
@@ -40,9 +39,9 @@ record PlannedRun(
 
     private static final Duration SNAPSHOT_TIME_LIMIT = Duration.ofSeconds(42);
     private static final Duration RANDOM_FAULT_INTERVAL = Duration.ofSeconds(2);
-    
-/** The time limit of a run with random faults, which is the shortest kind. */
-static final Duration RANDOM_TIME_LIMIT = Duration.ofSeconds(20);
+
+    /** The time limit of a run with random faults, which is the shortest kind. */
+    static final Duration RANDOM_TIME_LIMIT = Duration.ofSeconds(20);
 
     /** A time limit that fits the scenarios of {@code --faults targeted} that provoke the main conditions. */
     private static final Duration TARGETED_TIME_LIMIT = Duration.ofSeconds(35);
@@ -217,15 +216,15 @@ static final Duration RANDOM_TIME_LIMIT = Duration.ofSeconds(20);
     }
 
     Duration timeLimit() {
-return test.get(TestKey.TIME_LIMIT);
-}
+        return test.get(TestKey.TIME_LIMIT);
+    }
 
-/** Returns this run with another time limit, in whole seconds, unless the user or a plan has fixed it. */
-PlannedRun withTimeLimit(Duration limit) {
-return extensible ? withTest(test.with(TestKey.TIME_LIMIT, Duration.ofSeconds(limit.toSeconds()))) : this;
-}
+    /** Returns this run with another time limit, in whole seconds, unless the user or a plan has fixed it. */
+    PlannedRun withTimeLimit(Duration limit) {
+        return extensible ? withTest(test.with(TestKey.TIME_LIMIT, Duration.ofSeconds(limit.toSeconds()))) : this;
+    }
 
-/** Estimates the wall time of a run, for a campaign that has none to measure yet. */
+    /** Estimates the wall time of a run, for a campaign that has none to measure yet. */
     static Duration expectedDuration(Duration budget) {
         return budget.compareTo(BUDGET_FOR_LONG_RUNS) < 0 ? Duration.ofSeconds(45) : LONG_TIME_LIMIT.plusSeconds(30);
     }

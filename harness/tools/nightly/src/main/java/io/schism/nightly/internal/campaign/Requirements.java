@@ -1,11 +1,10 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.nightly.internal.report.CampaignMetrics;
-
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.Coverage;
+import io.schism.nightly.internal.report.CampaignMetrics;
 import io.schism.nightly.internal.report.CampaignRun;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
@@ -61,7 +60,7 @@ record Requirements(List<String> waived) {
     }
 
     /** Describes the requirements that the runs of a campaign have not met, with one entry per target. */
-List<String> unmet(Plugins plugins, List<CampaignTarget> targets, List<CampaignRun> runs) {
+    List<String> unmet(Plugins plugins, List<CampaignTarget> targets, List<CampaignRun> runs) {
         return targets.stream()
                 .filter(CampaignTarget::usable)
                 .flatMap(target -> (target.provokesSnapshots(plugins) ? this : waiving(Coverage.SNAPSHOT_INSTALLED))

@@ -110,8 +110,8 @@ final class RunChooser {
      */
     PlannedRun next() {
         Optional<PlannedRun> due = afterExploration;
-afterExploration = Optional.empty();
-return due.orElseGet(this::choose);
+        afterExploration = Optional.empty();
+        return due.orElseGet(this::choose);
     }
 
     private PlannedRun choose() {
@@ -179,12 +179,12 @@ return due.orElseGet(this::choose);
         long count = campaignRuns.merge(target.name(), 1L, Long::sum);
         int runSeed = random.nextInt(1_000_000);
         PlannedRun test = PlannedRun.of(plugins, target, workload, faults, runSeed);
-// A search finds the most per second, so each target starts with one.
-if (target.explores() && count % EXPLORE_PERIOD == 1) {
-afterExploration = Optional.of(test);
-return PlannedRun.exploring(target, runSeed);
-}
-return test;
+        // A search finds the most per second, so each target starts with one.
+        if (target.explores() && count % EXPLORE_PERIOD == 1) {
+            afterExploration = Optional.of(test);
+            return PlannedRun.exploring(target, runSeed);
+        }
+        return test;
     }
 
     private double weightedRuns(CampaignTarget target) {

@@ -1,7 +1,5 @@
 package io.schism.nightly.internal.campaign;
 
-import java.util.function.BooleanSupplier;
-
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.OwnEnvironment;
@@ -30,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -54,7 +53,7 @@ final class RunExecutor {
     private final CampaignDirectory campaignDirectory;
     private final Runner process;
     private final TimeBudget time;
-private final RunSizer sizer;
+    private final RunSizer sizer;
     private final DiskBudget disk;
     private final Consumer<String> progress;
 
@@ -67,7 +66,8 @@ private final RunSizer sizer;
             Triage triage,
             CampaignDirectory campaignDirectory,
             Runner process,
-            TimeBudget time, RunSizer sizer,
+            TimeBudget time,
+            RunSizer sizer,
             DiskBudget disk,
             Consumer<String> progress) {
         this.matrix = matrix;
@@ -76,17 +76,17 @@ private final RunSizer sizer;
         this.campaignDirectory = campaignDirectory;
         this.process = process;
         this.time = time;
-this.sizer = sizer;
+        this.sizer = sizer;
         this.disk = disk;
         this.progress = progress;
     }
 
     /**
- * Verifies that the campaign can detect a bug, by retrying the canary until it is detected.
- *
- * @param mayRetry whether there is time for another attempt
- */
-void canary(Gate gate, BooleanSupplier mayRetry) {
+     * Verifies that the campaign can detect a bug, by retrying the canary until it is detected.
+     *
+     * @param mayRetry whether there is time for another attempt
+     */
+    void canary(Gate gate, BooleanSupplier mayRetry) {
         Optional<TestSpec> canary = BugCatalog.of(matrix.plugins()).canary(matrix);
         if (canary.isEmpty()) {
             progress.accept("no installed system has a canary, so the campaign cannot be valid");
@@ -131,15 +131,17 @@ void canary(Gate gate, BooleanSupplier mayRetry) {
         triage.comparePending(gate);
         List<CampaignRun> attempts = attempts().getOrDefault(purpose, List.of());
         return needsAttempt(attempts, gate)
-                && (attempts.size() == 1 || !triage.isInconclusiveOnReference(attempts.get(attempts.size() - 1), gate))
-                ;
+                && (attempts.size() == 1 || !triage.isInconclusiveOnReference(attempts.get(attempts.size() - 1), gate));
     }
 
     /** Returns the test that was attempted for a purpose before an interruption. Steering would now choose another. */
     Optional<PlannedRun> retryOf(Purpose purpose) {
         return attempts().getOrDefault(purpose, List.of()).stream()
                 .findFirst()
-                .flatMap(attempt -> Rerun.of(attempt).flatMap(rerun -> rerun.plan(matrix.plugins(), targets)).map(planned -> planned.withTimeLimit(attempt.test().find(TestKey.TIME_LIMIT).orElse(planned.timeLimit()))));
+                .flatMap(attempt -> Rerun.of(attempt)
+                        .flatMap(rerun -> rerun.plan(matrix.plugins(), targets))
+                        .map(planned -> planned.withTimeLimit(
+                                attempt.test().find(TestKey.TIME_LIMIT).orElse(planned.timeLimit()))));
     }
 
     private Map<Purpose, List<CampaignRun>> attempts() {
@@ -168,11 +170,8 @@ void canary(Gate gate, BooleanSupplier mayRetry) {
     private Optional<CampaignRun> executeAndRecord(Purpose purpose, PlannedRun planned, Gate gate) {
         process.stopAfter(time.untilDeadline());
         Instant started = Instant.now();
-        CampaignRun run = execute(
-                purpose,
-                planned.withAdaptedRate(matrix.plugins(), campaignDirectory.runs()),
-                started,
-                gate);
+        CampaignRun run =
+                execute(purpose, planned.withAdaptedRate(matrix.plugins(), campaignDirectory.runs()), started, gate);
         if (planned.exploration() && process.rejectedArguments() && !rejectsOnlyReference(planned)) {
             process.recorded();
             // The rest of a usage error is advice for those who typed the command.
@@ -300,8 +299,10 @@ void canary(Gate gate, BooleanSupplier mayRetry) {
         Optional<FinishedRun.ReplayCounts> replay = purpose instanceof Purpose.Regression && outcome.directory() != null
                 ? process.printed(FinishedRun.ReplayCounts.class)
                 : Optional.empty();
-        Optional<FinishedRun.SearchCounts> searched = planned.exploration() && outcome.directory() != null ? process.printed(FinishedRun.SearchCounts.class) : Optional.empty();
-FinishedRun finished = new FinishedRun(purpose, planned, started, outcome, replay, searched);
+        Optional<FinishedRun.SearchCounts> searched = planned.exploration() && outcome.directory() != null
+                ? process.printed(FinishedRun.SearchCounts.class)
+                : Optional.empty();
+        FinishedRun finished = new FinishedRun(purpose, planned, started, outcome, replay, searched);
         CampaignRun run = finished.read(
                 campaignDirectory,
                 matrix.plugins(),

@@ -232,7 +232,7 @@ public final class RunProcess implements Runner {
         Outcome ended = ended(startedRun.get());
         return startedRun.get().command().equals(command)
                         // A time limit depends on the budget that was left when the run started.
-&& startedRun.get().test().without(TestKey.TIME_LIMIT).equals(test.without(TestKey.TIME_LIMIT))
+                        && startedRun.get().test().without(TestKey.TIME_LIMIT).equals(test.without(TestKey.TIME_LIMIT))
                         && ended.verdict() != null
                 ? Optional.of(ended)
                 : Optional.empty();

@@ -13,100 +13,124 @@ import java.util.Optional;
  * gets most of a short budget, and leaves time for one real-time run. Thread-safe.
  */
 final class RunSizer {
-/** The time for the setup, the final phase and the checks of a real-time run, until its target has had one. */
-private static final Duration TEST_OVERHEAD = Duration.ofSeconds(25);
+    /** The time for the setup, the final phase and the checks of a real-time run, until its target has had one. */
+    private static final Duration TEST_OVERHEAD = Duration.ofSeconds(25);
 
-/** The same for a search, and the least that is assumed for any run. */
-private static final Duration MIN_OVERHEAD = Duration.ofSeconds(10);
+    /** The same for a search, and the least that is assumed for any run. */
+    private static final Duration MIN_OVERHEAD = Duration.ofSeconds(10);
 
-private static final Duration SHORTEST_TEST = PlannedRun.RANDOM_TIME_LIMIT.plus(TEST_OVERHEAD);
+    private static final Duration SHORTEST_TEST = PlannedRun.RANDOM_TIME_LIMIT.plus(TEST_OVERHEAD);
 
-/** The share of a target's budget for its first search. One long search warms up its JVM only once. */
-private static final int FIRST_SEARCH_PERCENT = 75;
+    /** The share of a target's budget for its first search. One long search warms up its JVM only once. */
+    private static final int FIRST_SEARCH_PERCENT = 75;
 
-private static final Duration MIN_FIRST_SEARCH = Duration.ofSeconds(20);
-private static final Duration MAX_FIRST_SEARCH = Duration.ofMinutes(5);
-private static final int RECENT_RUNS = 4;
+    private static final Duration MIN_FIRST_SEARCH = Duration.ofSeconds(20);
+    private static final Duration MAX_FIRST_SEARCH = Duration.ofMinutes(5);
+    private static final int RECENT_RUNS = 4;
 
-private final TimeBudget time;
-private final List<CampaignTarget> targets;
+    private final TimeBudget time;
+    private final List<CampaignTarget> targets;
 
-RunSizer(TimeBudget time, List<CampaignTarget> targets) {
-this.time = time;
-this.targets = targets.stream().filter(CampaignTarget::usable).toList();
-}
+    RunSizer(TimeBudget time, List<CampaignTarget> targets) {
+        this.time = time;
+        this.targets = targets.stream().filter(CampaignTarget::usable).toList();
+    }
 
-/**
- * Returns a run with the time limit that it gets; empty if it could not finish.
- *
- * @param runs the runs of the campaign so far
- */
-Optional<PlannedRun> fit(PlannedRun planned, List<CampaignRun> runs) {
-boolean first = plannedOn(planned.target(), runs).isEmpty();
-if (first && planned.exploration()) {
-PlannedRun search = planned.withTimeLimit(firstSearchLimit(runs));
-Duration needed = expectedDuration(search, runs);
-return time.fits(needed) && time.fitsWithOverrun(needed.plus(SHORTEST_TEST)) ? Optional.of(search) : Optional.empty();
-}
+    /**
+     * Returns a run with the time limit that it gets; empty if it could not finish.
+     *
+     * @param runs the runs of the campaign so far
+     */
+    Optional<PlannedRun> fit(PlannedRun planned, List<CampaignRun> runs) {
+        boolean first = plannedOn(planned.target(), runs).isEmpty();
+        if (first && planned.exploration()) {
+            PlannedRun search = planned.withTimeLimit(firstSearchLimit(runs));
+            Duration needed = expectedDuration(search, runs);
+            return time.fits(needed) && time.fitsWithOverrun(needed.plus(SHORTEST_TEST))
+                    ? Optional.of(search)
+                    : Optional.empty();
+        }
 
-Duration available = (first ? shareOfUntestedTarget(runs) : time.left()).minus(overhead(planned, runs));
-PlannedRun sized = planned.withTimeLimit(clamp(available, planned.timeLimit(), planned.lengthenedFor(time.perTarget()).timeLimit()));
-// Any time beyond the planned limit was available, so only that limit can be too long.
-Duration needed = expectedDuration(planned, runs);
-boolean fits = first ? time.fitsWithOverrun(needed) : time.fits(needed);
-return fits ? Optional.of(sized) : Optional.empty();
-}
+        Duration available = (first ? shareOfUntestedTarget(runs) : time.left()).minus(overhead(planned, runs));
+        PlannedRun sized = planned.withTimeLimit(clamp(
+                available,
+                planned.timeLimit(),
+                planned.lengthenedFor(time.perTarget()).timeLimit()));
+        // Any time beyond the planned limit was available, so only that limit can be too long.
+        Duration needed = expectedDuration(planned, runs);
+        boolean fits = first ? allowsFirstTest(planned.target(), needed, runs) : time.fits(needed);
+        return fits ? Optional.of(sized) : Optional.empty();
+    }
 
-/** Returns whether an inconclusive run can be repeated in full. A shorter retry could pass by testing less. */
-boolean allowsRetry(PlannedRun attempted, List<CampaignRun> runs) {
-return time.fitsWithOverrun(attempted.test().has(TestKey.TIME_LIMIT) ? expectedDuration(attempted, runs) : time.neededForRun());
-}
+    /** A search can take a further minute to examine what it found, which must not cost its target the shortest test. */
+    private boolean allowsFirstTest(String target, Duration needed, List<CampaignRun> runs) {
+        boolean searched = CampaignTarget.named(target, targets)
+                .filter(found -> !plannedOn(found.exploredAs(), runs).isEmpty())
+                .isPresent();
+        return searched && needed.compareTo(SHORTEST_TEST) <= 0
+                ? !time.stopped() && needed.compareTo(time.untilDeadline()) <= 0
+                : time.fitsWithOverrun(needed);
+    }
 
-/** Estimates how many more runs the budget allows. */
-long estimateRuns(List<CampaignRun> runs) {
-if (!time.hasTimeForRun(Duration.ZERO)) {
-return 0;
-}
-Duration search = firstSearchLimit(runs).plus(MIN_OVERHEAD);
-long unsearched = targets.stream().filter(target -> target.explores() && plannedOn(target.exploredAs(), runs).isEmpty()).count();
-long searches = Math.min(unsearched, time.left().plus(MIN_OVERHEAD).dividedBy(search.plus(SHORTEST_TEST)));
-Duration rest = time.left().minus(search.multipliedBy(searches));
-return searches + Math.max(1, rest.dividedBy(time.averageRunDuration()));
-}
+    /** Returns whether an inconclusive run can be repeated in full. A shorter retry could pass by testing less. */
+    boolean allowsRetry(PlannedRun attempted, List<CampaignRun> runs) {
+        return time.fitsWithOverrun(
+                attempted.test().has(TestKey.TIME_LIMIT) ? expectedDuration(attempted, runs) : time.neededForRun());
+    }
 
-private Duration firstSearchLimit(List<CampaignRun> runs) {
-Duration wanted = time.perTarget().multipliedBy(FIRST_SEARCH_PERCENT).dividedBy(100);
-Duration available = shareOfUntestedTarget(runs).minus(MIN_OVERHEAD).minus(SHORTEST_TEST);
-return clamp(Collections.min(List.of(wanted, available)), MIN_FIRST_SEARCH, MAX_FIRST_SEARCH);
-}
+    /** Estimates how many more runs the budget allows. */
+    long estimateRuns(List<CampaignRun> runs) {
+        if (!time.hasTimeForRun(Duration.ZERO)) {
+            return 0;
+        }
+        Duration search = firstSearchLimit(runs).plus(MIN_OVERHEAD);
+        long unsearched = targets.stream()
+                .filter(target -> target.explores()
+                        && plannedOn(target.exploredAs(), runs).isEmpty())
+                .count();
+        long searches = Math.min(unsearched, time.left().plus(MIN_OVERHEAD).dividedBy(search.plus(SHORTEST_TEST)));
+        Duration rest = time.left().minus(search.multipliedBy(searches));
+        return searches + Math.max(1, rest.dividedBy(time.averageRunDuration()));
+    }
 
-/** Divides the remaining time among the targets that have had no real-time run. */
-private Duration shareOfUntestedTarget(List<CampaignRun> runs) {
-long untested = targets.stream().filter(target -> plannedOn(target.name(), runs).isEmpty()).count();
-return time.left().dividedBy(Math.max(1, untested));
-}
+    private Duration firstSearchLimit(List<CampaignRun> runs) {
+        Duration wanted = time.perTarget().multipliedBy(FIRST_SEARCH_PERCENT).dividedBy(100);
+        Duration available = shareOfUntestedTarget(runs).minus(MIN_OVERHEAD).minus(SHORTEST_TEST);
+        return clamp(Collections.min(List.of(wanted, available)), MIN_FIRST_SEARCH, MAX_FIRST_SEARCH);
+    }
 
-private static Duration expectedDuration(PlannedRun planned, List<CampaignRun> runs) {
-return planned.timeLimit().plus(overhead(planned, runs));
-}
+    /** Divides the remaining time among the targets that have had no real-time run. */
+    private Duration shareOfUntestedTarget(List<CampaignRun> runs) {
+        long untested = targets.stream()
+                .filter(target -> plannedOn(target.name(), runs).isEmpty())
+                .count();
+        return time.left().dividedBy(Math.max(1, untested));
+    }
 
-/** Returns the most by which a recent run on the same target has outlasted its time limit, unless it hung or died. */
-private static Duration overhead(PlannedRun planned, List<CampaignRun> runs) {
-List<CampaignRun> own = plannedOn(planned.target(), runs);
-return own.stream()
-.skip(Math.max(0, own.size() - RECENT_RUNS))
-.filter(run -> run.verdict() != null)
-.flatMap(run -> run.test().find(TestKey.TIME_LIMIT).map(run.duration()::minus).stream())
-.max(Duration::compareTo)
-.map(longest -> Collections.max(List.of(longest, MIN_OVERHEAD)))
-.orElse(planned.exploration() ? MIN_OVERHEAD : TEST_OVERHEAD);
-}
+    private static Duration expectedDuration(PlannedRun planned, List<CampaignRun> runs) {
+        return planned.timeLimit().plus(overhead(planned, runs));
+    }
 
-private static List<CampaignRun> plannedOn(String target, List<CampaignRun> runs) {
-return runs.stream().filter(run -> run.purpose() instanceof Purpose.Planned && run.target().equals(target)).toList();
-}
+    /** Returns the most by which a recent run on the same target has outlasted its time limit, unless it hung or died. */
+    private static Duration overhead(PlannedRun planned, List<CampaignRun> runs) {
+        List<CampaignRun> own = plannedOn(planned.target(), runs);
+        return own.stream()
+                .skip(Math.max(0, own.size() - RECENT_RUNS))
+                .filter(run -> run.verdict() != null)
+                .flatMap(run -> run.test().find(TestKey.TIME_LIMIT).map(run.duration()::minus).stream())
+                .max(Duration::compareTo)
+                .map(longest -> Collections.max(List.of(longest, MIN_OVERHEAD)))
+                .orElse(planned.exploration() ? MIN_OVERHEAD : TEST_OVERHEAD);
+    }
 
-private static Duration clamp(Duration value, Duration least, Duration most) {
-return Collections.max(List.of(least, Collections.min(List.of(value, most))));
-}
+    private static List<CampaignRun> plannedOn(String target, List<CampaignRun> runs) {
+        return runs.stream()
+                .filter(run ->
+                        run.purpose() instanceof Purpose.Planned && run.target().equals(target))
+                .toList();
+    }
+
+    private static Duration clamp(Duration value, Duration least, Duration most) {
+        return Collections.max(List.of(least, Collections.min(List.of(value, most))));
+    }
 }

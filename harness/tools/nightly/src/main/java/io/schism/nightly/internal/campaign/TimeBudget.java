@@ -1,13 +1,12 @@
 package io.schism.nightly.internal.campaign;
 
-import java.util.Collections;
-
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -18,16 +17,16 @@ final class TimeBudget {
     private static final Duration MIN_RUN_DURATION = Duration.ofSeconds(25);
 
     /** How much longer than the recent runs the next one may take. */
-private static final Duration MARGIN = Duration.ofSeconds(10);
+    private static final Duration MARGIN = Duration.ofSeconds(10);
 
-/** How long after the budget a run that the verdict depends on may be expected to end, at most. */
-private static final Duration MAX_OVERRUN = Duration.ofMinutes(1);
+    /** How long after the budget a run that the verdict depends on may be expected to end, at most. */
+    private static final Duration MAX_OVERRUN = Duration.ofMinutes(1);
 
-/** How long after the budget a run is stopped. Stopping it any sooner would waste the time that it has had. */
-private static final Duration GRACE = Duration.ofMinutes(2);
+    /** How long after the budget a run is stopped. Stopping it any sooner would waste the time that it has had. */
+    private static final Duration GRACE = Duration.ofMinutes(2);
 
-/** The time per target, over all shards, from which a campaign must meet its {@link Requirements}. */
-private static final Duration LONG_CAMPAIGN = Duration.ofMinutes(20);
+    /** The time per target, over all shards, from which a campaign must meet its {@link Requirements}. */
+    private static final Duration LONG_CAMPAIGN = Duration.ofMinutes(20);
 
     /** The bounds of the overtime, which is a sixth of the budget. */
     private static final Duration MIN_OVERTIME = Duration.ofMinutes(4);
@@ -86,24 +85,24 @@ private static final Duration LONG_CAMPAIGN = Duration.ofMinutes(20);
     }
 
     /** Returns whether a campaign of this many shards is too short to be held to its {@link Requirements}. */
-boolean isShort(int shards) {
-// Resuming a long campaign with a small budget must not excuse what it has missed.
-Duration length = Collections.max(List.of(budget, spentBefore));
-return length.multipliedBy(shards).dividedBy(targets).compareTo(LONG_CAMPAIGN) < 0;
-}
+    boolean isShort(int shards) {
+        // Resuming a long campaign with a small budget must not excuse what it has missed.
+        Duration length = Collections.max(List.of(budget, spentBefore));
+        return length.multipliedBy(shards).dividedBy(targets).compareTo(LONG_CAMPAIGN) < 0;
+    }
 
-/** Returns whether work that starts now and takes this long ends within the budget. */
-boolean fits(Duration work) {
-return !stopped && work.compareTo(left()) <= 0;
-}
+    /** Returns whether work that starts now and takes this long ends within the budget. */
+    boolean fits(Duration work) {
+        return !stopped && work.compareTo(left()) <= 0;
+    }
 
-/** Like {@link #fits}, for work without which the campaign would be unknown. It may end a little late. */
-boolean fitsWithOverrun(Duration work) {
-Duration overrun = Collections.min(List.of(MAX_OVERRUN, budget.dividedBy(2)));
-return !stopped && spent().plus(work).compareTo(budget.plus(overrun)) <= 0;
-}
+    /** Like {@link #fits}, for work without which the campaign would be unknown. It may end a little late. */
+    boolean fitsWithOverrun(Duration work) {
+        Duration overrun = Collections.min(List.of(MAX_OVERRUN, budget.dividedBy(2)));
+        return !stopped && spent().plus(work).compareTo(budget.plus(overrun)) <= 0;
+    }
 
-String describeElapsed() {
+    String describeElapsed() {
         return Formats.duration(spent().toNanos()) + " of " + Formats.duration(budget.toNanos());
     }
 
@@ -149,11 +148,15 @@ String describeElapsed() {
     }
 
     /** Returns the time to allow for another attempt of the canary. */
-Duration neededForCanary() {
-return campaignDirectory.runs().stream().filter(CampaignRun::canary).map(CampaignRun::duration).min(Duration::compareTo).orElse(MIN_RUN_DURATION);
-}
+    Duration neededForCanary() {
+        return campaignDirectory.runs().stream()
+                .filter(CampaignRun::canary)
+                .map(CampaignRun::duration)
+                .min(Duration::compareTo)
+                .orElse(MIN_RUN_DURATION);
+    }
 
-/** Returns after how long a run that starts now must be stopped. */
+    /** Returns after how long a run that starts now must be stopped. */
     Duration untilDeadline() {
         return budget.plus(GRACE).minus(spent());
     }

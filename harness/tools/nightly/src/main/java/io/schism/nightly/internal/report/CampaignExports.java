@@ -3,7 +3,10 @@ package io.schism.nightly.internal.report;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
+import io.schism.results.SideBySide;
 import io.schism.results.spi.page.Page;
+import io.schism.results.spi.report.ChangeAnswer;
+import io.schism.results.spi.report.MarkdownText;
 import io.schism.results.spi.store.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Exports a campaign as console text, a Markdown build summary, JSON and Prometheus metrics. */
 final class CampaignExports {
@@ -23,34 +27,35 @@ final class CampaignExports {
     /** Returns a summary in GitHub-flavoured Markdown. */
     static String markdown(CampaignReport campaign) {
         StringBuilder text = new StringBuilder("## " + Page.glyph(campaign.verdict()) + " Nightly campaign "
-                + campaign.name() + ": " + campaign.status() + "\n\n" + escapeMarkdown(campaign.reason()) + ".\n");
+                + campaign.name() + ": " + campaign.status() + "\n\n" + MarkdownText.escape(campaign.reason()) + ".\n");
         if (!campaign.results().isEmpty()) {
             text.append("\n| result | verdict | reason |\n| --- | --- | --- |\n");
         }
         campaign.results()
                 .forEach(row -> text.append(
-                        "| %s | %s | %s |\n".formatted(row.name(), row.verdict(), escapeMarkdown(row.reason()))));
+                        "| %s | %s | %s |\n".formatted(row.name(), row.verdict(), MarkdownText.escape(row.reason()))));
         campaign.rejected().forEach(kind -> text.append(markdownCard(kind)));
+        campaign.changes().forEach(change -> text.append(markdownAnswers(change)));
         text.append(markdownTable("Undecided in lock-step", campaign.unclassified()));
         text.append(markdownTable("Old failures", campaign.old()));
-        campaign.fixed().forEach(fixed -> text.append("\nFixed: " + escapeMarkdown(fixed.describe()) + ".\n"));
+        campaign.fixed().forEach(fixed -> text.append("\nFixed: " + MarkdownText.escape(fixed.describe()) + ".\n"));
         campaign.accepted()
                 .forEach(kind -> text.append("\nAccepted: "
-                        + escapeMarkdown(kind.id() + " " + kind.heading() + ", " + kind.frequency()) + ".\n"));
+                        + MarkdownText.escape(kind.id() + " " + kind.heading() + ", " + kind.frequency()) + ".\n"));
         campaign.staleEntries()
                 .forEach(entry -> text.append(
-                        "\n" + escapeMarkdown("Baseline entry " + entry.id() + " " + entry.note()) + ".\n"));
+                        "\n" + MarkdownText.escape("Baseline entry " + entry.id() + " " + entry.note()) + ".\n"));
         campaign.completeness()
                 .groups()
-                .forEach(group -> text.append("\nInconclusive: " + escapeMarkdown(group.describe()) + "\n"));
+                .forEach(group -> text.append("\nInconclusive: " + MarkdownText.escape(group.describe()) + "\n"));
         if (!campaign.passing().isEmpty()) {
             text.append("\n| passed | runs |\n| --- | --: |\n");
             campaign.passing()
                     .forEach(line -> text.append("| %s on %s | %s |\n"
-                            .formatted(line.workload(), escapeMarkdown(line.target()), line.passed())));
+                            .formatted(line.workload(), MarkdownText.escape(line.target()), line.passed())));
         }
         Stream.concat(campaign.scope().references().stream(), campaign.missed().stream())
-                .forEach(line -> text.append("\n" + escapeMarkdown(line) + ".\n"));
+                .forEach(line -> text.append("\n" + MarkdownText.escape(line) + ".\n"));
         return text.toString();
     }
 
@@ -60,10 +65,28 @@ final class CampaignExports {
         for (ComparedFailure failure : failures) {
             text.append(
                     Stream.of(failure.status(), failure.title(), failure.rate(), failure.describeHarm(), failure.link())
-                            .map(CampaignExports::escapeMarkdown)
+                            .map(MarkdownText::escape)
                             .collect(Collectors.joining(" | ", "| ", " |\n")));
         }
         return failures.isEmpty() ? "" : text.toString();
+    }
+
+    private static String markdownAnswers(TargetChange change) {
+        StringBuilder text = new StringBuilder("\n### " + MarkdownText.escape(change.heading()) + "\n\n");
+        for (ChangeAnswer answer : change.answers()) {
+            text.append("- **" + answer.title() + ":** " + MarkdownText.escape(answer.text()) + "\n");
+            answer.items().forEach(item -> text.append("  - " + MarkdownText.escape(item) + "\n"));
+        }
+        return text.toString();
+    }
+
+    private static void listAnswers(TargetChange change, List<String> lines) {
+        lines.add(change.heading());
+        for (ChangeAnswer answer : change.answers()) {
+            lines.add("%-7s %s".formatted(answer.label(), answer.text()));
+            answer.items().forEach(item -> lines.add("        " + item));
+        }
+        lines.add("");
     }
 
     private static void list(String label, List<ComparedFailure> failures, List<String> lines) {
@@ -77,22 +100,23 @@ final class CampaignExports {
 
     private static String markdownCard(FailureKind kind) {
         Failure.Card card = kind.card();
-        StringBuilder text = new StringBuilder("\n### " + escapeMarkdown(kind.title()) + "\n\n**"
-                + escapeMarkdown(card.violation().strip()) + "**\n\n");
-        card.events().forEach(event -> text.append("- " + escapeMarkdown(event) + "\n"));
+        StringBuilder text = new StringBuilder("\n### " + MarkdownText.escape(kind.title()) + "\n\n**"
+                + MarkdownText.escape(card.violation().strip()) + "**\n\n");
+        card.events().forEach(event -> text.append("- " + MarkdownText.escape(event) + "\n"));
         if (!card.consequences().isEmpty()) {
-            text.append("- Also: " + escapeMarkdown(card.consequences()) + "\n");
+            text.append("- Also: " + MarkdownText.escape(card.consequences()) + "\n");
         }
         if (!card.build().isEmpty()) {
-            text.append("- Build: " + escapeMarkdown(card.build()) + "\n");
+            text.append("- Build: " + MarkdownText.escape(card.build()) + "\n");
         }
         if (!kind.comparison().isEmpty()) {
-            text.append("- Trials: " + escapeMarkdown(kind.comparison()) + "\n");
+            text.append("- Trials: " + MarkdownText.escape(kind.comparison()) + "\n");
         }
-        text.append("- " + escapeMarkdown(kind.frequency()) + "\n");
+        text.append("- " + MarkdownText.escape(kind.frequency()) + "\n");
         if (card.report().matches("[\\w./-]+")) {
-            text.append("- Report: [" + escapeMarkdown(card.report()) + "](./" + card.report() + ")\n");
+            text.append("- Report: [" + MarkdownText.escape(card.report()) + "](./" + card.report() + ")\n");
         }
+        kind.sideBySide().ifPresent(builds -> text.append("\n" + builds.markdown()));
         return text + "\n```sh\n" + card.command().replaceAll("[`\\r\\n]", " ") + "\n```\n";
     }
 
@@ -102,6 +126,7 @@ final class CampaignExports {
         for (FailureKind kind : campaign.rejected()) {
             lines.add(kind.title());
             lines.addAll(campaign.consoleCard(kind).lines());
+            kind.sideBySide().ifPresent(builds -> lines.addAll(builds.lines()));
             if (!kind.comparison().isEmpty()) {
                 lines.add("trials  " + kind.comparison());
             }
@@ -113,6 +138,7 @@ final class CampaignExports {
             lines.add("accept  " + kind.acceptCommand());
             lines.add("");
         }
+        campaign.changes().forEach(change -> listAnswers(change, lines));
         int notesFrom = lines.size();
         list("UNDECIDED", campaign.unclassified(), lines);
         list("old", campaign.old(), lines);
@@ -152,20 +178,25 @@ final class CampaignExports {
                         kind.report(),
                         kind.card().command(),
                         kind.comparison(),
-                        kind.card()))
+                        kind.card(),
+                        kind.builds()))
                 .toList();
         return Json.indented(new Summary(
                         campaign.status(),
                         campaign.reason(),
                         campaign.name(),
                         campaign.assessment(),
-                        campaign.scope().references(), CampaignMetrics.episodes(campaign.runs()), failures,
+                        campaign.scope().references(),
+                        CampaignMetrics.episodes(campaign.runs()),
+                        campaign.changes(),
+                        failures,
                         campaign.old(),
                         campaign.unclassified(),
                         campaign.fixed(),
                         campaign.completeness().groups(),
                         campaign.staleEntries(),
-                        campaign.scope().omitted(), campaign.scope().leftOut()))
+                        campaign.scope().omitted(),
+                        campaign.scope().leftOut()))
                 + "\n";
     }
 
@@ -174,14 +205,17 @@ final class CampaignExports {
             String reason,
             String name,
             Assessment results,
-            List<String> references, long episodes,
+            List<String> references,
+            long episodes,
+            List<TargetChange> changes,
             List<FailureSummary> failures,
             List<ComparedFailure> old,
             List<ComparedFailure> undecided,
             List<EarlierCampaigns.Fixed> fixed,
             List<Completeness.Group> inconclusive,
             List<CampaignReport.StaleEntry> staleEntries,
-            List<String> omitted, List<Scope.LeftOut> leftOut) {}
+            List<String> omitted,
+            List<Scope.LeftOut> leftOut) {}
 
     private record FailureSummary(
             String id,
@@ -196,7 +230,8 @@ final class CampaignExports {
             String report,
             String repeat,
             String comparison,
-            Failure.Card card) {}
+            Failure.Card card,
+            @Nullable SideBySide builds) {}
 
     /**
      * Returns metrics in the Prometheus text format, for the node exporter's textfile collector.
@@ -246,16 +281,6 @@ final class CampaignExports {
                 .append(campaign.completeness().canaryDetected() ? 1 : 0)
                 .append('\n');
         return text.toString();
-    }
-
-    /** Escapes Markdown and HTML, and defuses {@code @name} mentions, which would notify GitHub users. */
-    static String escapeMarkdown(String text) {
-        return text.replaceAll("\\s+", " ")
-                .replaceAll("[\\\\`*_{}\\[\\]#|~!]", "\\\\$0")
-                .replace("&", "&amp;")
-                .replace("<", "&lt;")
-                .replace(">", "&gt;")
-                .replace("@", "@\u200b");
     }
 
     private static void metric(StringBuilder text, String name, String help) {

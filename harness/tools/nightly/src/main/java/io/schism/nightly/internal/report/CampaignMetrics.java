@@ -1,44 +1,17 @@
 package io.schism.nightly.internal.report;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import com.fasterxml.jackson.databind.util.StdConverter;
-import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
-import io.schism.checkers.Verdict;
 import io.schism.checkers.availability.AvailabilityMetrics;
 import io.schism.checkers.stats.StatisticsMetrics;
-import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nemesis.Coverage;
-import io.schism.results.Failure;
-import io.schism.results.ReferenceComparison;
-import io.schism.results.ReferenceEvidence;
-import io.schism.results.RunInfo;
-import io.schism.results.Status;
-import io.schism.results.spec.TestKey;
-import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.CoverageSummary;
 import io.schism.results.spi.Thoroughness;
-import io.schism.results.spi.store.RunDirectory;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +44,7 @@ public final class CampaignMetrics {
     private static final String CHECKED = "checked.";
 
     /** The prefix of the metrics that count the episodes which an exploration passed over. A baseline id follows it. */
-    static final String ACCEPTED = "accepted.";
+    private static final String ACCEPTED = "accepted.";
 
     /** The part of an exploration's result that a campaign needs. */
     private record SearchDetails(Map<String, Long> accepted) {}
@@ -107,15 +80,26 @@ public final class CampaignMetrics {
     }
 
     /** Returns the episodes of all searches among some runs. */
-static long episodes(List<CampaignRun> runs) {
-return runs.stream().mapToLong(run -> run.metrics().getOrDefault(EPISODES, 0.0).longValue()).sum();
-}
+    static long episodes(List<CampaignRun> runs) {
+        return runs.stream()
+                .mapToLong(run -> run.metrics().getOrDefault(EPISODES, 0.0).longValue())
+                .sum();
+    }
 
-/** Returns what none of some runs exercised. */
+    /** Returns the ids of the accepted failures that a search has continued past. */
+    static List<String> accepted(CampaignRun run) {
+        return run.metrics().keySet().stream()
+                .filter(metric -> metric.startsWith(ACCEPTED))
+                .map(metric -> metric.substring(ACCEPTED.length()))
+                .toList();
+    }
+
+    /** Returns what none of some runs exercised. */
     public static Thoroughness thoroughness(List<CampaignRun> runs) {
         Map<Coverage, Double> totals = new EnumMap<>(Coverage.class);
-        runs.forEach(run -> run.metrics().forEach(
-                (metric, count) -> coverage(metric).ifPresent(item -> totals.merge(item, count, Double::sum))));
+        runs.forEach(run -> run.metrics()
+                .forEach(
+                        (metric, count) -> coverage(metric).ifPresent(item -> totals.merge(item, count, Double::sum))));
         return new Thoroughness(
                 Guarantee.merge(runs.stream()
                         .flatMap(CampaignMetrics::guarantees)
@@ -147,5 +131,4 @@ return runs.stream().mapToLong(run -> run.metrics().getOrDefault(EPISODES, 0.0).
             metrics.put(name, value);
         }
     }
-
 }

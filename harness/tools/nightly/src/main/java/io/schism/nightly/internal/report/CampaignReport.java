@@ -42,6 +42,7 @@ public final class CampaignReport {
     private final List<EarlierCampaigns.Fixed> fixed;
     private final List<ComparedFailure> old;
     private final List<ComparedFailure> unclassified;
+    private final List<TargetChange> changes;
     private final Scope scope;
     private final Completeness completeness;
 
@@ -57,6 +58,7 @@ public final class CampaignReport {
 
         this.kinds = FailureKind.of(campaign.path(), all, earlier, gate);
         this.fixed = earlier.fixedBy(runs, gate);
+        this.changes = TargetChange.of(directory, all, gate);
         this.old = ComparedFailure.old(directory, all, earlier, gate);
         this.unclassified = ComparedFailure.undecided(directory, runs);
         Optional<String> undecided = Stream.concat(
@@ -278,6 +280,10 @@ public final class CampaignReport {
                 .orElseGet(Instant::now);
     }
 
+    List<TargetChange> changes() {
+        return changes;
+    }
+
     Gate gate() {
         return gate;
     }
@@ -328,9 +334,9 @@ public final class CampaignReport {
             clauses.add(complete.reason());
         }
         if (complete.verdict() == Verdict.VALID && !scope.omitted().isEmpty()) {
-clauses.add("a short campaign, with partial coverage");
-}
-return String.join("; ", clauses);
+            clauses.add("a short campaign, with partial coverage");
+        }
+        return String.join("; ", clauses);
     }
 
     /** Returns the lines that end the console output: the failures, what was missed and the verdict. */
@@ -378,8 +384,8 @@ return String.join("; ", clauses);
         byTarget.forEach((target, own) -> CampaignMetrics.thoroughness(own)
                 .missed()
                 .ifPresent(missed -> lines.add("Missed on " + target + ": " + missed)));
-scope.omitted().forEach(omitted -> lines.add("Left out of this short campaign: " + omitted));
-return lines;
+        scope.omitted().forEach(omitted -> lines.add("Left out of this short campaign: " + omitted));
+        return lines;
     }
 
     /** A coverage condition, with its total count and the number of runs in which it occurred. */

@@ -10,13 +10,9 @@ import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.util.StdConverter;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.availability.AvailabilityMetrics;
-import io.schism.checkers.stats.StatisticsMetrics;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
-import io.schism.nemesis.Coverage;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
 import io.schism.results.ReferenceEvidence;
@@ -24,23 +20,17 @@ import io.schism.results.RunInfo;
 import io.schism.results.Status;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
-import io.schism.results.spi.CoverageSummary;
-import io.schism.results.spi.Thoroughness;
 import io.schism.results.spi.store.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -325,7 +315,7 @@ public record CampaignRun(
 
     /** Returns whether an exploration continued past a failure with this id, which is then not among its failures. */
     boolean passedOver(String id) {
-        return metrics.containsKey(CampaignMetrics.ACCEPTED + id);
+        return CampaignMetrics.accepted(this).contains(id);
     }
 
     /** Returns whether this is a canary with a consistency anomaly. A crash or a stall says nothing about the checkers. */

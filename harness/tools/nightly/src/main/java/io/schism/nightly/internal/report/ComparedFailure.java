@@ -224,7 +224,9 @@ record ComparedFailure(
                 .filter(run -> Fingerprint.series(run.target()).equals(Fingerprint.series(target)))
                 .filter(run -> !run.regression() || run.hasFailure())
                 .mapToLong(run -> run.exploration()
-                        ? run.metrics().getOrDefault(CampaignMetrics.EPISODES, 0.0).longValue()
+                        ? run.metrics()
+                                .getOrDefault(CampaignMetrics.EPISODES, 0.0)
+                                .longValue()
                         : 1)
                 .sum();
     }

@@ -2,13 +2,16 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.results.ChangeReport;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceEvidence;
+import io.schism.results.SideBySide;
 import io.schism.results.Status;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.report.SideBySideCard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param card what every output shows of it
  * @param reproducer the link to its schedule or its shrunk run, or empty
  * @param picture the diagram of the violation as a data URI, or empty
+ * @param builds both builds in the steps of a failure in lock-step; null if they were not compared
  * @param entry the entry in the baseline; null if there is none
  * @param decision the decision on the representative run
  * @param expired whether the entry has expired
@@ -52,6 +56,7 @@ record FailureKind(
         Failure.Card card,
         String reproducer,
         String picture,
+        @Nullable SideBySide builds,
         @Nullable KnownBug entry,
         Decision decision,
         boolean expired) {
@@ -125,6 +130,9 @@ record FailureKind(
                             CampaignReport.command(directory, representative, reproducer)),
                     reproducer.map(Path::toString).orElse(""),
                     leads(representative, id) ? picture(directory, representative) : "",
+                    TargetChange.storedBy(representative, directory)
+                            .map(ChangeReport::failure)
+                            .orElse(null),
                     entry,
                     decision,
                     entry != null && entry.expired(gate.today())));
@@ -193,6 +201,15 @@ record FailureKind(
         return failure.comparison() instanceof ReferenceEvidence.NoReference
                 ? ""
                 : failure.comparison().describe();
+    }
+
+    Optional<SideBySideCard> sideBySide() {
+        return Optional.ofNullable(builds).map(SideBySideCard::of);
+    }
+
+    /** Returns {@link #sideBySide} for the template of the page. */
+    List<SideBySideCard> sideBySideSection() {
+        return sideBySide().stream().toList();
     }
 
     boolean accepted() {

@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public record Scope(Optional<String> missing, List<String> omitted, List<LeftOut> leftOut, List<String> references) {
     public Scope {
-omitted = List.copyOf(omitted);
+        omitted = List.copyOf(omitted);
         leftOut = List.copyOf(leftOut);
         references = List.copyOf(references);
     }

@@ -31,125 +31,150 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks how simulated campaigns spend their budget. Their runs do too little work to meet the requirements. */
 class CampaignBudgetTest {
-@TempDir
-Path directory;
+    @TempDir
+    Path directory;
 
-private SimulatedCampaign campaign;
+    private SimulatedCampaign campaign;
 
-@BeforeEach
-void createCampaign() {
-campaign = new SimulatedCampaign(directory);
-campaign.budget = Duration.ofMinutes(5);
-campaign.plannedRuns = Integer.MAX_VALUE;
-campaign.explores = true;
-campaign.duration = test -> test.get(TestKey.TIME_LIMIT).plusSeconds(8);
-History oneWrite = History.of(List.of(
-new Operation(0, 0, 0, Operation.Type.INVOKE, "write", null, 1L, null),
-new Operation(1, 1_000_000, 0, Operation.Type.OK, "write", null, 1L, null)));
-campaign.measurements = List.of(new Statistics().check(oneWrite, Budget.ofDefaults()));
-}
+    @BeforeEach
+    void createCampaign() {
+        campaign = new SimulatedCampaign(directory);
+        campaign.budget = Duration.ofMinutes(5);
+        campaign.plannedRuns = Integer.MAX_VALUE;
+        campaign.explores = true;
+        campaign.duration = test -> test.get(TestKey.TIME_LIMIT).plusSeconds(8);
+        History oneWrite = History.of(List.of(
+                new Operation(0, 0, 0, Operation.Type.INVOKE, "write", null, 1L, null),
+                new Operation(1, 1_000_000, 0, Operation.Type.OK, "write", null, 1L, null)));
+        campaign.measurements = List.of(new Statistics().check(oneWrite, Budget.ofDefaults()));
+    }
 
-@Test
-void shortCampaignSearchesFirstAndSaysWhatItLeftOut() {
-CampaignReport report = runHealthy();
+    @Test
+    void shortCampaignSearchesFirstAndSaysWhatItLeftOut() {
+        CampaignReport report = runHealthy();
 
-assertThat(calls()).containsExactly("SEARCH 225", "PLANNED 20");
-assertThat(report.status()).isEqualTo("valid");
-assertThat(report.reason()).endsWith("a short campaign, with partial coverage");
-assertThat(report.consoleLines()).anyMatch(line -> line.startsWith("Left out of this short campaign: work"));
-for (String file : List.of("summary.md", "summary.json", "campaign.html")) {
-assertThat(campaign.directory().path().resolve(file)).content(StandardCharsets.UTF_8).contains("work (1 of 10,000");
-}
-}
+        assertThat(calls()).containsExactly("SEARCH 225", "PLANNED 20");
+        assertThat(report.status()).isEqualTo("valid");
+        assertThat(report.reason()).endsWith("a short campaign, with partial coverage");
+        assertThat(report.consoleLines()).anyMatch(line -> line.startsWith("Left out of this short campaign: work"));
+        for (String file : List.of("summary.md", "summary.json", "campaign.html")) {
+            assertThat(campaign.directory().path().resolve(file))
+                    .content(StandardCharsets.UTF_8)
+                    .contains("work (1 of 10,000");
+        }
+    }
 
-@ParameterizedTest
-@CsvSource({"90, valid", "600, valid", "1199, valid", "1200, unknown", "3000, unknown"})
-void usesItsBudgetAndNeedsFullCoverageOnlyIfItIsLong(int seconds, String status) {
-campaign.budget = Duration.ofSeconds(seconds);
+    @ParameterizedTest
+    @CsvSource({"90, valid", "600, valid", "1199, valid", "1200, unknown", "3000, unknown"})
+    void usesItsBudgetAndNeedsFullCoverageOnlyIfItIsLong(int seconds, String status) {
+        campaign.budget = Duration.ofSeconds(seconds);
 
-assertThat(runHealthy().status()).isEqualTo(status);
-assertThat(campaign.elapsed()).isBetween(campaign.budget.minusSeconds(30), campaign.budget);
-CampaignReport merged = MergedCampaign.of(Plugins.installed(), List.of(campaign.directory().path()), CampaignDirectory.named(directory, "merged"));
-assertThat(merged.status()).isEqualTo(status);
-}
+        assertThat(runHealthy().status()).isEqualTo(status);
+        assertThat(campaign.elapsed()).isBetween(campaign.budget.minusSeconds(30), campaign.budget);
+        CampaignReport merged = MergedCampaign.of(
+                Plugins.installed(),
+                List.of(campaign.directory().path()),
+                CampaignDirectory.named(directory, "merged"));
+        assertThat(merged.status()).isEqualTo(status);
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"faults: [kill]", "workloads: [register, set]"})
-void shortCampaignIsUnknownWithoutWhatTheUserNamed(String yaml) throws IOException {
-campaign.matrix = Optional.of(Files.writeString(directory.resolve("nightly.yaml"), yaml));
+    @ParameterizedTest
+    @ValueSource(strings = {"faults: [kill]", "workloads: [register, set]"})
+    void shortCampaignIsUnknownWithoutWhatTheUserNamed(String yaml) throws IOException {
+        campaign.matrix = Optional.of(Files.writeString(directory.resolve("nightly.yaml"), yaml));
 
-CampaignReport report = runHealthy();
+        CampaignReport report = runHealthy();
 
-assertThat(report.status()).isEqualTo("unknown");
-assertThat(report.reason()).startsWith("listed in the matrix but not tested");
-}
+        assertThat(report.status()).isEqualTo("unknown");
+        assertThat(report.reason()).startsWith("listed in the matrix but not tested");
+    }
 
-@Test
-void searchAloneIsUnknown() {
-campaign.plannedRuns = 1;
+    @Test
+    void searchThatEndsLateIsStillFollowedByATest() {
+        campaign.budget = Duration.ofSeconds(90);
+        campaign.duration = test -> test.get(TestKey.TIME_LIMIT).plusSeconds(test.has(TestKey.AGAINST) ? 70 : 8);
 
-assertThat(runHealthy().reason()).startsWith("nothing was tested in real time");
-}
+        assertThat(runHealthy().status()).isEqualTo("valid");
+        assertThat(calls()).containsExactly("SEARCH 20", "PLANNED 20");
+    }
 
-@Test
-void namesASearchThatDidNotFit() {
-campaign.budget = Duration.ofSeconds(50);
+    @Test
+    void searchAloneIsUnknown() {
+        campaign.plannedRuns = 1;
 
-assertThat(runHealthy().consoleLines()).contains("Left out of this short campaign: explore on etcd 3.7.5 custom, lock-step");
-}
+        assertThat(runHealthy().reason()).startsWith("nothing was tested in real time");
+    }
 
-@Test
-void startsNoRunThatCannotFinish() {
-campaign.budget = Duration.ofSeconds(30);
+    @Test
+    void namesASearchThatDidNotFit() {
+        campaign.budget = Duration.ofSeconds(50);
 
-assertThat(runHealthy().status()).isEqualTo("unknown");
-assertThat(calls()).isEmpty();
-}
+        assertThat(runHealthy().consoleLines())
+                .contains("Left out of this short campaign: explore on etcd 3.7.5 custom, lock-step");
+    }
 
-@Test
-void inconclusiveSearchIsRetriedOnlyInFull() {
-CampaignReport report = campaign.run(call -> call.kind() == Kind.SEARCH && call.number() == 1 ? List.of(INCONCLUSIVE) : List.of());
-assertThat(report.status()).isEqualTo("unknown");
+    @Test
+    void startsNoRunThatCannotFinish() {
+        campaign.budget = Duration.ofSeconds(30);
 
-campaign.budget = Duration.ofMinutes(9);
-assertThat(runHealthy().status()).isEqualTo("valid");
-assertThat(calls()).startsWith("SEARCH 225", "PLANNED 20", "SEARCH 225");
-}
+        assertThat(runHealthy().status()).isEqualTo("unknown");
+        assertThat(calls()).isEmpty();
+    }
 
-@Test
-void regressionInTheOnlyRealTimeRunIsDetected() {
-Failure lost = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
+    @Test
+    void inconclusiveSearchIsRetriedOnlyInFull() {
+        CampaignReport report = campaign.run(
+                call -> call.kind() == Kind.SEARCH && call.number() == 1 ? List.of(INCONCLUSIVE) : List.of());
+        assertThat(report.status()).isEqualTo("unknown");
 
-CampaignReport report = campaign.run(call -> call.kind() == Kind.PLANNED || call.kind() == Kind.ON_BUILD ? List.of(lost) : List.of());
+        campaign.budget = Duration.ofMinutes(9);
+        assertThat(runHealthy().status()).isEqualTo("valid");
+        assertThat(calls()).startsWith("SEARCH 225", "PLANNED 20", "SEARCH 225");
+    }
 
-assertThat(report.status()).isEqualTo("invalid");
-}
+    @Test
+    void regressionInTheOnlyRealTimeRunIsDetected() {
+        Failure lost = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
 
-@ParameterizedTest
-@CsvSource({"2, valid", "4, unknown"})
-void canaryThatKeepsMissingWaitsForTheEnd(int misses, String status) {
-campaign.missedCanaries = misses;
+        CampaignReport report = campaign.run(
+                call -> call.kind() == Kind.PLANNED || call.kind() == Kind.ON_BUILD ? List.of(lost) : List.of());
 
-assertThat(runHealthy().status()).isEqualTo(status);
-assertThat(campaign.directory().runs()).extracting(CampaignRun::canary).startsWith(true, true, false).endsWith(true);
-}
+        assertThat(report.status()).isEqualTo("invalid");
+    }
 
-@Test
-void summaryAddsUpTheEpisodes() {
-campaign.budget = Duration.ofHours(1);
-campaign.plannedRuns = 6;
+    @ParameterizedTest
+    @CsvSource({"2, valid", "4, unknown"})
+    void canaryThatKeepsMissingWaitsForTheEnd(int misses, String status) {
+        campaign.missedCanaries = misses;
 
-runHealthy();
+        assertThat(runHealthy().status()).isEqualTo(status);
+        assertThat(campaign.directory().runs())
+                .extracting(CampaignRun::canary)
+                .startsWith(true, true, false)
+                .endsWith(true);
+    }
 
-assertThat(campaign.directory().path().resolve("summary.json")).content(StandardCharsets.UTF_8).contains("\"episodes\" : " + 2 * SimulatedCampaign.EPISODES);
-}
+    @Test
+    void summaryAddsUpTheEpisodes() {
+        campaign.budget = Duration.ofHours(1);
+        campaign.plannedRuns = 6;
 
-private CampaignReport runHealthy() {
-return campaign.run(call -> List.of());
-}
+        runHealthy();
 
-/** Returns the kind of each run, and its time limit in seconds. */
-private List<String> calls() {
-return campaign.calls.stream().map(call -> call.kind() + " " + call.test().get(TestKey.TIME_LIMIT).toSeconds()).toList();
-}
+        assertThat(campaign.directory().path().resolve("summary.json"))
+                .content(StandardCharsets.UTF_8)
+                .contains("\"episodes\" : " + 2 * SimulatedCampaign.EPISODES);
+    }
+
+    private CampaignReport runHealthy() {
+        return campaign.run(call -> List.of());
+    }
+
+    /** Returns the kind of each run, and its time limit in seconds. */
+    private List<String> calls() {
+        return campaign.calls.stream()
+                .map(call ->
+                        call.kind() + " " + call.test().get(TestKey.TIME_LIMIT).toSeconds())
+                .toList();
+    }
 }

@@ -149,7 +149,8 @@ class RequirementsTest {
         PlannedRun steered = new Steering(Matrix.all(plugins), List.of(target), name -> Optional.empty())
                 .adjust(PlannedRun.of(plugins, target, "set", List.of("kill@one"), 3), runs);
 
-        assertThat(Matrix.all(plugins).untested(List.of(target), runs, false)).contains("not exercised: snapshot-installed");
+        assertThat(Matrix.all(plugins).untested(List.of(target), runs, false))
+                .contains("not exercised: snapshot-installed");
         assertThat(steered.arguments()).contains("builtin:node-left-behind");
         assertThat(steered.faults()).containsExactly("partition@one");
         assertThat(steered.test().get(TestKey.SET)).isNotEmpty().isEqualTo(target.frequentSnapshots(plugins));

@@ -37,9 +37,9 @@ final class SimulatedCampaign {
     static final String TARGET = "etcd 3.7.5 custom, local";
 
     /** The episodes of each search. */
-static final long EPISODES = 70;
+    static final long EPISODES = 70;
 
-/** Stands for a run that could not be checked completely. */
+    /** Stands for a run that could not be checked completely. */
     static final Failure INCONCLUSIVE = new Failure("nemesis", Anomaly.UNSPECIFIED, "", 1, "a fault was not healed");
 
     /** Stands for a run that another checker left undecided. */
@@ -55,8 +55,8 @@ static final long EPISODES = 70;
     /** The kinds of run, apart from the canary. */
     enum Kind {
         PLANNED,
-SEARCH,
-REGRESSION,
+        SEARCH,
+        REGRESSION,
         ON_BUILD,
         ON_REFERENCE
     }
@@ -83,14 +83,14 @@ REGRESSION,
     Optional<String> nodeLog = Optional.empty();
 
     Optional<Path> matrix = Optional.empty();
-boolean explores;
-int missedCanaries;
-Function<TestSpec, Duration> duration = test -> Duration.ofMinutes(1);
+    boolean explores;
+    int missedCanaries;
+    Function<TestSpec, Duration> duration = test -> Duration.ofMinutes(1);
 
-/** The results that every run has besides its failures. */
-List<CheckResult> measurements = List.of();
+    /** The results that every run has besides its failures. */
+    List<CheckResult> measurements = List.of();
 
-private final Path runs;
+    private final Path runs;
     private final AtomicLong clock = new AtomicLong();
 
     SimulatedCampaign(Path runs) {
@@ -135,10 +135,10 @@ private final Path runs;
     }
 
     Duration elapsed() {
-return Duration.ofNanos(clock.get());
-}
+        return Duration.ofNanos(clock.get());
+    }
 
-long count(Kind kind) {
+    long count(Kind kind) {
         return calls.stream().filter(call -> call.kind == kind).count();
     }
 
@@ -156,13 +156,18 @@ long count(Kind kind) {
         public Outcome run(List<String> arguments, TestSpec test) {
             clock.addAndGet(duration.apply(test).toNanos());
             if (!test.has(TestKey.TARGET_NAME) && !base.endsWith("trials")) {
-                return store(test, missedCanaries-- > 0 ? List.of() : List.of(new Failure("replay", Anomaly.STALE_READ, "", 1, "The canary.")));
+                return store(
+                        test,
+                        missedCanaries-- > 0
+                                ? List.of()
+                                : List.of(new Failure("replay", Anomaly.STALE_READ, "", 1, "The canary.")));
             }
-            Kind kind = switch (arguments.get(0)) {
-case CampaignRun.REPLAY -> Kind.REGRESSION;
-case CampaignRun.EXPLORE -> Kind.SEARCH;
-default -> Kind.PLANNED;
-};
+            Kind kind =
+                    switch (arguments.get(0)) {
+                        case CampaignRun.REPLAY -> Kind.REGRESSION;
+                        case CampaignRun.EXPLORE -> Kind.SEARCH;
+                        default -> Kind.PLANNED;
+                    };
             if (base.endsWith("trials")) {
                 kind = test.get(TestKey.BINARY).equals(REFERENCE) ? Kind.ON_REFERENCE : Kind.ON_BUILD;
             }
@@ -194,7 +199,7 @@ default -> Kind.PLANNED;
                             Map.of())
                     .withEvidence(evidenceOf(each))));
             parts.addAll(measurements);
-CheckResult result = CheckResult.compose("run", parts);
+            CheckResult result = CheckResult.compose("run", parts);
             long expected = failures.stream()
                     .filter(each -> Fingerprint.meets(new RunReproducer(test).expected(), each))
                     .count();

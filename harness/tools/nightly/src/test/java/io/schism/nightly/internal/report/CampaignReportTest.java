@@ -8,6 +8,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.Failure;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.report.MarkdownText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -179,7 +180,7 @@ class CampaignReportTest {
 
     @Test
     void escapesMarkdown() {
-        assertThat(CampaignExports.escapeMarkdown("partition n3 | rest by @someone"))
+        assertThat(MarkdownText.escape("partition n3 | rest by @someone"))
                 .isEqualTo("partition n3 \\| rest by @\u200bsomeone");
     }
 

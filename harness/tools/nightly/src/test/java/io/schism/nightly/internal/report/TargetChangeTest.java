@@ -1,0 +1,180 @@
+package io.schism.nightly.internal.report;
+
+import static io.schism.nightly.internal.report.SampleRuns.CRASH;
+import static io.schism.nightly.internal.report.SampleRuns.LEASE;
+import static io.schism.nightly.internal.report.SampleRuns.LOST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.results.ChangeCoverage;
+import io.schism.results.ChangeReport;
+import io.schism.results.ChangeReport.Difference;
+import io.schism.results.ChangeReport.Fix;
+import io.schism.results.Failure;
+import io.schism.results.ReferenceComparison;
+import io.schism.results.ReferenceEvidence;
+import io.schism.results.SideBySide;
+import io.schism.results.Trials;
+import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.store.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TargetChangeTest {
+    private static final SideBySide BUILDS = new SideBySide(
+            "3 nodes",
+            Map.of(),
+            List.of(),
+            List.of(new SideBySide.StepRow(1, "tick n1", List.of("vote granted"), List.of("vote refused"))));
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void lineIsMissedOnlyIfEverySearchThatMeasuredHasMissedIt() throws IOException {
+        ChangeCoverage none = ChangeCoverage.notMeasured("no coverage");
+        for (ChangeCoverage coverage : List.of(none, missing(1, 2, 3), none, missing(3, 4))) {
+            add(search(Verdict.VALID, Map.of()), coverage, List.of(), List.of());
+        }
+
+        assertThat(merged().change()).isEqualTo(missing(3));
+        assertThat(merged().comparedEpisodes()).isEqualTo(40);
+    }
+
+    @Test
+    void listsEachKindOfDifferenceOnceWithItsShortestSchedule() throws IOException {
+        add(
+                search(Verdict.VALID, Map.of()),
+                missing(1),
+                List.of(difference("rare", 4), difference("common", 9)),
+                List.of());
+        add(search(Verdict.VALID, Map.of()), missing(1), List.of(difference("common", 5)), List.of());
+
+        assertThat(merged().differences())
+                .containsExactly(
+                        new Difference("common", 4, "runs/2/a.schedule", 5, 2, BUILDS),
+                        new Difference("rare", 2, "runs/1/a.schedule", 4, 1, BUILDS));
+    }
+
+    @Test
+    void failureIsFixedOnlyIfNoRunHadIt() throws IOException {
+        add(search(Verdict.VALID, Map.of()), missing(1), List.of(), List.of(fix(LOST), fix(CRASH), fix(LEASE)));
+        campaign().add(SampleRuns.run(2, "", CRASH.causedBy("another-bug")));
+        assertThat(merged().fixed()).hasSize(3);
+
+        campaign().add(SampleRuns.run(3, "", LOST));
+        assertThat(merged().fixed()).extracting(Fix::bug).containsExactly(CRASH.bug(), LEASE.bug());
+
+        campaign().add(search(Verdict.VALID, Map.of("accepted." + CRASH.bug(), 1.0)));
+        assertThat(merged().fixed()).extracting(Fix::bug).containsExactly(LEASE.bug());
+
+        ReferenceComparison.Finding old = new ReferenceComparison.Finding(
+                LEASE.anomaly(), 1, "", "", 1, List.of(), "", new ReferenceEvidence.Reproduced());
+        campaign()
+                .add(search(Verdict.VALID, Map.of())
+                        .withSearch(new ReferenceComparison(
+                                new ReferenceComparison.Build("etcd", "", false, ""),
+                                1,
+                                1,
+                                0,
+                                0,
+                                List.of(old),
+                                List.of())));
+        assertThat(merged().fixed()).isEmpty();
+    }
+
+    @Test
+    void inconclusiveSearchLeavesOpenWhetherAnythingIsNew() throws IOException {
+        add(search(Verdict.VALID, Map.of(CampaignMetrics.EPISODES, 12.0)), missing(1), List.of(), List.of());
+        assertThat(report().consoleLines()).contains("new     no new failure in 12 episodes");
+
+        campaign().add(search(Verdict.UNKNOWN, Map.of()));
+        assertThat(report().consoleLines()).contains("new     unknown: a search was inconclusive");
+    }
+
+    @Test
+    void everyOutputHasTheAnswersAndBothBuilds() throws IOException {
+        add(search(Verdict.INVALID, Map.of()), missing(1), List.of(difference("another vote", 1)), List.of(fix(LEASE)));
+        CampaignReport report = report();
+
+        assertThat(List.of(String.join("\n", report.consoleLines()), CampaignExports.markdown(report), report.html()))
+                .allSatisfy(text -> assertThat(text)
+                        .contains(
+                                "5 of 6 changed lines ran",
+                                "1 new failure",
+                                LEASE.bug(),
+                                "another vote",
+                                "vote refused"));
+        assertThat(CampaignExports.json(report)).contains("\"reached\" : 5", LEASE.bug(), "another vote");
+    }
+
+    private static ChangeCoverage missing(Integer... lines) {
+        return new ChangeCoverage(
+                6, 6 - lines.length, List.of(new ChangeCoverage.SourceLines("raft.go", List.of(lines))), "");
+    }
+
+    private static Difference difference(String kind, int steps) {
+        return new Difference(kind, 2, "a.schedule", steps, 1, BUILDS);
+    }
+
+    private static Fix fix(Failure failure) {
+        return new Fix(failure.anomaly().id(), failure.bug(), "", "b.schedule", new Trials(5, 5), new Trials(0, 5));
+    }
+
+    private CampaignRun search(Verdict verdict, Map<String, Double> metrics) {
+        int number = campaign().runs().size() + 1;
+        return new CampaignRun(
+                Purposes.of(number),
+                "etcd 3.7.5, lock-step",
+                CampaignRun.EXPLORE,
+                List.of(),
+                List.of(),
+                "",
+                TestSpec.EMPTY,
+                Instant.EPOCH,
+                1,
+                verdict,
+                "simulated",
+                List.of(),
+                "",
+                false,
+                "runs/" + number,
+                metrics,
+                List.of(),
+                CampaignRun.Explanation.NONE);
+    }
+
+    private void add(CampaignRun search, ChangeCoverage coverage, List<Difference> differences, List<Fix> fixed)
+            throws IOException {
+        Files.writeString(
+                Files.createDirectories(directory.resolve(search.directory())).resolve(ChangeReport.FILE),
+                Json.line(
+                        new ChangeReport(coverage, 10, 0, differences, fixed, 0, search.hasFailure() ? BUILDS : null)));
+        campaign().add(search);
+    }
+
+    private CampaignDirectory campaign() {
+        return CampaignDirectory.at(directory);
+    }
+
+    private ChangeReport merged() {
+        return report().changes().get(0).report();
+    }
+
+    private CampaignReport report() {
+        return new CampaignReport(
+                campaign(),
+                new EarlierCampaigns(List.of()),
+                new Scope(Optional.empty(), List.of(), List.of(), List.of()),
+                new Gate(Baseline.EMPTY, LocalDate.EPOCH, 5));
+    }
+}
