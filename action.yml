@@ -1,6 +1,9 @@
-name: Schism nightly
-description: Run a Schism campaign as a CI gate, keep its history between runs, and upload the report.
+name: Schism
+description: Gate CI on a nightly campaign or on the search of a pull request, write the job summary, and upload the report.
 inputs:
+  command:
+    description: nightly runs a campaign, and keeps its history between runs. explore compares two builds in lock-step.
+    default: nightly
   version:
     description: The release of Schism to install.
     default: 0.1.0
@@ -17,32 +20,35 @@ inputs:
     description: The path of your build of that system, as for --binary.
     default: ""
   against:
-    description: The reference build, as for --against. By default, the release that your build derives from; for etcd, install it with the input etcd.
+    description: The reference build, as for --against; required for explore. By default, the release that your build derives from; for etcd, install it with the input etcd.
+    default: ""
+  diff:
+    description: For explore, the path of the diff between the two builds, as for --diff. Java builds need none.
     default: ""
   matrix:
-    description: The path of a nightly.yaml. By default, everything that is installed is tested.
+    description: For nightly, the path of a nightly.yaml. By default, everything that is installed is tested.
     default: ""
   baseline:
-    description: Baselines, one per line. Each is a file or builtin:known-bugs. Without a file, schism-baseline.yaml is used if it exists.
+    description: Baselines, one per line. Each is a file or builtin:known-bugs. Without a file, nightly uses schism-baseline.yaml if it exists.
     default: ""
   plugin:
     description: The jar or class directory of your own system, as for --plugin.
     default: ""
   budget:
-    description: The time limit of the campaign. Leave 30 minutes to the job's timeout.
-    default: 1h
+    description: The time limit of the campaign (by default, 1h) or of the search (5m). Leave 30 minutes to the job's timeout.
+    default: ""
   args:
-    description: Further arguments of schism nightly, separated by spaces.
+    description: Further arguments of the command, separated by spaces.
     default: ""
   id:
     description: Names the artifact and the history. Give each campaign of a repository its own.
     default: schism
 outputs:
   verdict:
-    description: valid, accepted (only old failures), invalid or unknown; error if Schism could not run the campaign.
-    value: ${{ steps.campaign.outputs.verdict }}
+    description: valid, accepted (only old failures), invalid or unknown; error if Schism could not run.
+    value: ${{ steps.schism.outputs.verdict }}
   directory:
-    description: The campaign's directory, with campaign.html, junit.xml and summary.json.
+    description: The campaign's directory, with campaign.html, junit.xml and summary.json; for explore, the run directory.
     value: ${{ steps.results.outputs.directory }}
 
 # Inputs reach the scripts only through the environment, so that they are never interpreted as code.
@@ -83,6 +89,7 @@ runs:
         fi
 
     - name: Restore earlier campaigns
+      if: inputs.command == 'nightly'
       uses: actions/cache/restore@v4
       with:
         path: |
@@ -91,14 +98,16 @@ runs:
         key: ${{ inputs.id }}-history-${{ github.run_id }}-${{ github.run_attempt }}
         restore-keys: ${{ inputs.id }}-history-
 
-    - name: Run the campaign
-      id: campaign
+    - name: Run Schism
+      id: schism
       shell: bash
       env:
+        SUBCOMMAND: ${{ inputs.command }}
         ID: ${{ inputs.id }}
         SYSTEM: ${{ inputs.system }}
         BINARY: ${{ inputs.binary }}
         AGAINST: ${{ inputs.against }}
+        DIFF: ${{ inputs.diff }}
         MATRIX: ${{ inputs.matrix }}
         BASELINE: ${{ inputs.baseline }}
         PLUGIN: ${{ inputs.plugin }}
@@ -106,29 +115,47 @@ runs:
         ARGS: ${{ inputs.args }}
       run: |
         runs=$RUNNER_TEMP/$ID-runs
-        # Keep the history of the last 60 campaigns. Their names sort by date.
-        shopt -s nullglob
-        earlier=("$runs"/campaigns/*)
-        if [ ${#earlier[@]} -gt 60 ]; then
-          rm -rf -- "${earlier[@]:0:${#earlier[@]}-60}"
-        fi
-
-        name=$(date -u +%F).$GITHUB_RUN_NUMBER.$GITHUB_RUN_ATTEMPT
-        command=(schism ${PLUGIN:+--plugin "$PLUGIN"} nightly --name "$name" --runs "$runs" --budget "$BUDGET")
+        command=(schism ${PLUGIN:+--plugin "$PLUGIN"} "$SUBCOMMAND")
+        case $SUBCOMMAND in
+          nightly)
+            # Keep the history of the last 60 campaigns. Their names sort by date.
+            shopt -s nullglob
+            earlier=("$runs"/campaigns/*)
+            if [ ${#earlier[@]} -gt 60 ]; then
+              rm -rf -- "${earlier[@]:0:${#earlier[@]}-60}"
+            fi
+            name=$(date -u +%F).$GITHUB_RUN_NUMBER.$GITHUB_RUN_ATTEMPT
+            directory=$runs/campaigns/$name
+            command+=(--name "$name" --runs "$runs" --budget "${BUDGET:-1h}")
+            [[ $ARGS == *--keep* ]] || command+=(--keep 2GB)
+            ;;
+          explore)
+            if [ -z "$AGAINST" ]; then
+              echo "::error::explore needs a reference; set the input against to the build of the merge base"
+              exit 64
+            fi
+            directory=$runs/explore/latest
+            rm -f -- "$directory"
+            command+=(--runs "$runs" --time-limit "${BUDGET:-5m}")
+            ;;
+          *)
+            echo "::error::the input command must be nightly or explore"
+            exit 64
+            ;;
+        esac
         command+=(${SYSTEM:+--system "$SYSTEM"} ${BINARY:+--binary "$BINARY"} ${MATRIX:+--matrix "$MATRIX"})
-        command+=(${AGAINST:+--against "$AGAINST"})
+        command+=(${AGAINST:+--against "$AGAINST"} ${DIFF:+--diff "$DIFF"})
         while read -r baseline; do
           command+=(${baseline:+--baseline "$baseline"})
         done <<<"$BASELINE"
         read -r -d '' -a extra <<<"$ARGS" || true
-        [[ $ARGS == *--keep* ]] || command+=(--keep 2GB)
 
         # Later steps write the job summary and report the result, even if this one is cancelled.
-        echo "directory=$runs/campaigns/$name" >>"$GITHUB_OUTPUT"
+        echo "directory=$directory" >>"$GITHUB_OUTPUT"
         status=0
         GITHUB_STEP_SUMMARY='' "${command[@]}" "${extra[@]}" || status=$?
         case $status in
-          0) grep -qs '^  "verdict" : "accepted"' "$runs/campaigns/$name/summary.json" && verdict=accepted || verdict=valid ;;
+          0) grep -qs -E '^  "(verdict|status)" : "accepted"' "$directory"/{summary,verdict}.json && verdict=accepted || verdict=valid ;;
           1) verdict=invalid ;;
           2) verdict=unknown ;;
           *) verdict=error ;;
@@ -137,14 +164,17 @@ runs:
 
     - name: Collect the results
       id: results
-      if: always() && steps.campaign.outputs.directory != ''
+      if: always() && steps.schism.outputs.directory != ''
       shell: bash
       env:
-        DIRECTORY: ${{ steps.campaign.outputs.directory }}
-        STATUS: ${{ steps.campaign.outputs.status }}
+        DIRECTORY: ${{ steps.schism.outputs.directory }}
+        STATUS: ${{ steps.schism.outputs.status }}
         BINARY: ${{ inputs.binary }}
       run: |
         [ -d "$DIRECTORY" ] || exit 0
+        if [ -L "$DIRECTORY" ]; then
+          DIRECTORY=${DIRECTORY%/*}/$(basename -- "$(readlink -- "$DIRECTORY")")
+        fi
         echo "directory=$DIRECTORY" >>"$GITHUB_OUTPUT"
         # Proving a fix takes the failing build. An artifact keeps no permissions, but an archive does.
         if [ "$STATUS" != 0 ] && [ -e "$BINARY" ]; then
@@ -155,7 +185,7 @@ runs:
         fi
 
     - name: Save the history
-      if: always() && steps.results.outputs.directory != ''
+      if: always() && steps.results.outputs.directory != '' && inputs.command == 'nightly'
       uses: actions/cache/save@v4
       with:
         path: |
@@ -188,7 +218,7 @@ runs:
         cat >>"$GITHUB_STEP_SUMMARY" <<END
         ${summary//"$DIRECTORY"/schism-report}
 
-        Tested at commit $GITHUB_SHA. The commands above need [the artifact]($URL), which has the reports and, after a failure, your build as build.tar.gz:
+        The workflow ran for commit $GITHUB_SHA. The commands above need [the artifact]($URL), which has the reports and, after a failure, your build as build.tar.gz:
 
             gh run download $GITHUB_RUN_ID --repo $GITHUB_REPOSITORY --name $ARTIFACT --dir schism-report
         END
@@ -196,12 +226,12 @@ runs:
     - name: Report the verdict
       shell: bash
       env:
-        STATUS: ${{ steps.campaign.outputs.status }}
-        VERDICT: ${{ steps.campaign.outputs.verdict }}
+        STATUS: ${{ steps.schism.outputs.status }}
+        VERDICT: ${{ steps.schism.outputs.verdict }}
       run: |
         if [ "$VERDICT" = error ]; then
-          echo "::error::Schism could not run the campaign (exit code $STATUS); see the log above"
+          echo "::error::Schism could not run (exit code $STATUS); see the log above"
         elif [ "$STATUS" != 0 ]; then
-          echo "::error::The campaign is $VERDICT; see the job summary, or campaign.html in the artifact"
+          echo "::error::The verdict is $VERDICT; see the job summary, or the report in the artifact"
         fi
         exit "$STATUS"

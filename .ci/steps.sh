@@ -64,7 +64,7 @@ step_lint() {
   has actionlint || install_from_conda actionlint actionlint
   PATH=$PATH:$conda/actionlint/bin
   if has actionlint; then
-    actionlint .github/workflows/*.yml || status=1
+    .ci/lint-workflows || status=1
   else
     echo "ci: there is no actionlint to check the workflows with"
   fi

@@ -1,4 +1,5 @@
 package io.schism.distribution;
+import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,8 +36,11 @@ class GitHubActionIT {
             while [ $# -gt 0 ]; do case $1 in --name) name=$2;; --runs) runs=$2;; esac; shift; done
             status=$(cat status)
             [ "$status" -gt 2 ] && exit "$status"
-            mkdir -p "$runs/campaigns/$name"
-            printf '%s\\n' "- Report: [r](./r.html)" "replay $runs/campaigns/$name/r" >"$runs/campaigns/$name/summary.md"
+            directory=$runs/campaigns/$name
+            [ -n "$name" ] || directory=$runs/explore/1
+            mkdir -p "$directory"
+            [ -n "$name" ] || ln -s 1 "$runs/explore/latest"
+            printf '%s\\n' "- Report: [r](./r.html)" "replay $directory/r" >"$directory/summary.md"
             exit "$status"
             """;
 
@@ -91,8 +95,8 @@ class GitHubActionIT {
         assertThat(calls.get(0)).isEqualTo("[fetch][etcd][3.6][3.7]");
         assertThat(calls.get(1))
                 .startsWith("[--plugin][target/my system.jar][nightly][--name][")
-                .endsWith("[--budget][1h][--matrix][my dir/$(touch injected).yaml][--baseline][builtin:known-bugs]"
-                        + "[--baseline][ours.yaml][--keep][2GB][--seed][7][--max-runs][*]");
+                .endsWith("[--budget][1h][--keep][2GB][--matrix][my dir/$(touch injected).yaml][--baseline][builtin:known-bugs]"
+                        + "[--baseline][ours.yaml][--seed][7][--max-runs][*]");
         assertThat(workspace.resolve("injected")).doesNotExist();
     }
 
@@ -103,7 +107,7 @@ class GitHubActionIT {
 
         assertThat(runSteps()).as(log()).isEqualTo(status);
 
-        assertThat(context).containsEntry("steps.campaign.outputs.verdict", verdict);
+        assertThat(context).containsEntry("steps.schism.outputs.verdict", verdict);
         assertThat(context.containsKey("uploaded")).isEqualTo(uploads);
     }
 
@@ -129,7 +133,27 @@ class GitHubActionIT {
     }
 
     @Test
-    void keepsTheNewestHistory() throws Exception {
+    void searchesAPullRequestWithoutTouchingTheCache() throws Exception {
+context.putAll(Map.of("inputs.command", "explore", "inputs.binary", "head", "inputs.against", "base", "inputs.diff", "a b.diff"));
+
+assertThat(runSteps()).as(log()).isZero();
+
+assertThat(Files.readString(workspace.resolve("calls"))).startsWith("[explore][--runs]").endsWith("[--time-limit][5m][--binary][head][--against][base][--diff][a b.diff]\n");
+assertThat(Files.readString(workspace.resolve("summary"))).contains("[r](https://example.com/7)", "replay schism-report/r");
+assertThat(context).containsKey("uploaded").doesNotContainKey("cached");
+}
+
+@ParameterizedTest
+@CsvSource({"explore, needs a reference", "clean, must be nightly or explore"})
+void rejectsACommandThatCannotGate(String command, String error) throws Exception {
+context.put("inputs.command", command);
+
+assertThat(runSteps()).isEqualTo(64);
+assertThat(log()).contains(error);
+}
+
+@Test
+void keepsTheNewestHistory() throws Exception {
         Path campaigns = workspace.resolve("schism-runs/campaigns");
         for (int year = 1900; year <= 1960; year++) {
             Files.createDirectories(campaigns.resolve(year + "-01-01.1.1"));
@@ -139,6 +163,7 @@ class GitHubActionIT {
 
         assertThat(campaigns.resolve("1900-01-01.1.1")).doesNotExist();
         assertThat(campaigns.resolve("1901-01-01.1.1")).exists();
+assertThat(context).containsKey("cached");
     }
 
     @ParameterizedTest
@@ -158,14 +183,8 @@ class GitHubActionIT {
         Path path = Files.createFile(workspace.resolve("github-path"));
         Path output = workspace.resolve("github-output");
         for (JsonNode step : action.at("/runs/steps")) {
-            if (step.has("if")) {
-                assertThat(step.path("if").asText())
-                        .as("a cancelled job keeps its results")
-                        .matches("always\\(\\) && \\S+ != ''");
-                if (!context.containsKey(step.path("if").asText().split(" ", -1)[2])) {
-                    continue;
-                }
-            }
+            if (step.has("if") && !holds(step.path("if").asText())) { continue; }
+if (step.path("uses").asText().startsWith("actions/cache")) { context.put("cached", step.at("/with/path").asText()); }
             if (step.path("uses").asText().startsWith("actions/upload-artifact")) {
                 context.put("uploaded", step.at("/with/path").asText());
             }
@@ -206,7 +225,16 @@ class GitHubActionIT {
         return 0;
     }
 
-    private String evaluate(String text) {
+    private boolean holds(String condition) {
+if (condition.contains("steps.")) { assertThat(condition).as("a cancelled job keeps its results").startsWith("always() && "); }
+return Stream.of(condition.replace("always() && ", "").split(" && ", -1)).allMatch(comparison -> {
+String[] words = comparison.split(" ", -1);
+boolean equal = words[2].equals("'" + context.getOrDefault(words[0], "") + "'");
+return words[1].equals("==") ? equal : !equal;
+});
+}
+
+private String evaluate(String text) {
         return EXPRESSION
                 .matcher(text)
                 .replaceAll(match ->
