@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param missed the changed lines that never ran, by file
  * @param note why nothing was measured, or what the numbers leave out; otherwise empty
  */
-public record ChangeCoverage(@Nullable Integer lines, @Nullable Integer reached, List<SourceLines> missed, String note) {
+public record ChangeCoverage(
+        @Nullable Integer lines, @Nullable Integer reached, List<SourceLines> missed, String note) {
     public ChangeCoverage {
         missed = List.copyOf(missed);
     }

@@ -1,5 +1,4 @@
 package io.schism.distribution;
-import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -95,8 +95,9 @@ class GitHubActionIT {
         assertThat(calls.get(0)).isEqualTo("[fetch][etcd][3.6][3.7]");
         assertThat(calls.get(1))
                 .startsWith("[--plugin][target/my system.jar][nightly][--name][")
-                .endsWith("[--budget][1h][--keep][2GB][--matrix][my dir/$(touch injected).yaml][--baseline][builtin:known-bugs]"
-                        + "[--baseline][ours.yaml][--seed][7][--max-runs][*]");
+                .endsWith(
+                        "[--budget][1h][--keep][2GB][--matrix][my dir/$(touch injected).yaml][--baseline][builtin:known-bugs]"
+                                + "[--baseline][ours.yaml][--seed][7][--max-runs][*]");
         assertThat(workspace.resolve("injected")).doesNotExist();
     }
 
@@ -134,26 +135,37 @@ class GitHubActionIT {
 
     @Test
     void searchesAPullRequestWithoutTouchingTheCache() throws Exception {
-context.putAll(Map.of("inputs.command", "explore", "inputs.binary", "head", "inputs.against", "base", "inputs.diff", "a b.diff"));
+        context.putAll(Map.of(
+                "inputs.command",
+                "explore",
+                "inputs.binary",
+                "head",
+                "inputs.against",
+                "base",
+                "inputs.diff",
+                "a b.diff"));
 
-assertThat(runSteps()).as(log()).isZero();
+        assertThat(runSteps()).as(log()).isZero();
 
-assertThat(Files.readString(workspace.resolve("calls"))).startsWith("[explore][--runs]").endsWith("[--time-limit][5m][--binary][head][--against][base][--diff][a b.diff]\n");
-assertThat(Files.readString(workspace.resolve("summary"))).contains("[r](https://example.com/7)", "replay schism-report/r");
-assertThat(context).containsKey("uploaded").doesNotContainKey("cached");
-}
+        assertThat(Files.readString(workspace.resolve("calls")))
+                .startsWith("[explore][--runs]")
+                .endsWith("[--time-limit][5m][--binary][head][--against][base][--diff][a b.diff]\n");
+        assertThat(Files.readString(workspace.resolve("summary")))
+                .contains("[r](https://example.com/7)", "replay schism-report/r");
+        assertThat(context).containsKey("uploaded").doesNotContainKey("cached");
+    }
 
-@ParameterizedTest
-@CsvSource({"explore, needs a reference", "clean, must be nightly or explore"})
-void rejectsACommandThatCannotGate(String command, String error) throws Exception {
-context.put("inputs.command", command);
+    @ParameterizedTest
+    @CsvSource({"explore, needs a reference", "clean, must be nightly or explore"})
+    void rejectsACommandThatCannotGate(String command, String error) throws Exception {
+        context.put("inputs.command", command);
 
-assertThat(runSteps()).isEqualTo(64);
-assertThat(log()).contains(error);
-}
+        assertThat(runSteps()).isEqualTo(64);
+        assertThat(log()).contains(error);
+    }
 
-@Test
-void keepsTheNewestHistory() throws Exception {
+    @Test
+    void keepsTheNewestHistory() throws Exception {
         Path campaigns = workspace.resolve("schism-runs/campaigns");
         for (int year = 1900; year <= 1960; year++) {
             Files.createDirectories(campaigns.resolve(year + "-01-01.1.1"));
@@ -163,7 +175,7 @@ void keepsTheNewestHistory() throws Exception {
 
         assertThat(campaigns.resolve("1900-01-01.1.1")).doesNotExist();
         assertThat(campaigns.resolve("1901-01-01.1.1")).exists();
-assertThat(context).containsKey("cached");
+        assertThat(context).containsKey("cached");
     }
 
     @ParameterizedTest
@@ -183,8 +195,12 @@ assertThat(context).containsKey("cached");
         Path path = Files.createFile(workspace.resolve("github-path"));
         Path output = workspace.resolve("github-output");
         for (JsonNode step : action.at("/runs/steps")) {
-            if (step.has("if") && !holds(step.path("if").asText())) { continue; }
-if (step.path("uses").asText().startsWith("actions/cache")) { context.put("cached", step.at("/with/path").asText()); }
+            if (step.has("if") && !holds(step.path("if").asText())) {
+                continue;
+            }
+            if (step.path("uses").asText().startsWith("actions/cache")) {
+                context.put("cached", step.at("/with/path").asText());
+            }
             if (step.path("uses").asText().startsWith("actions/upload-artifact")) {
                 context.put("uploaded", step.at("/with/path").asText());
             }
@@ -226,15 +242,18 @@ if (step.path("uses").asText().startsWith("actions/cache")) { context.put("cache
     }
 
     private boolean holds(String condition) {
-if (condition.contains("steps.")) { assertThat(condition).as("a cancelled job keeps its results").startsWith("always() && "); }
-return Stream.of(condition.replace("always() && ", "").split(" && ", -1)).allMatch(comparison -> {
-String[] words = comparison.split(" ", -1);
-boolean equal = words[2].equals("'" + context.getOrDefault(words[0], "") + "'");
-return words[1].equals("==") ? equal : !equal;
-});
-}
+        if (condition.contains("steps.")) {
+            assertThat(condition).as("a cancelled job keeps its results").startsWith("always() && ");
+        }
+        return Stream.of(condition.replace("always() && ", "").split(" && ", -1))
+                .allMatch(comparison -> {
+                    String[] words = comparison.split(" ", -1);
+                    boolean equal = words[2].equals("'" + context.getOrDefault(words[0], "") + "'");
+                    return words[1].equals("==") ? equal : !equal;
+                });
+    }
 
-private String evaluate(String text) {
+    private String evaluate(String text) {
         return EXPRESSION
                 .matcher(text)
                 .replaceAll(match ->

@@ -270,11 +270,14 @@ public final class TestKey<T> {
                     "Reference build, named as for --binary. It runs without --set, and the failures that it has too do not fail the run.");
 
     public static final TestKey<Map<String, String>> SET_BOTH = key(Section.COMPARISON, "set-both", ValueTypes.MAPPING)
-.label("KEY=VALUE").byDefault(Map.of()).declare("A setting of both the tested build and the reference, for every episode of explore; repeatable.");
-public static final TestKey<Boolean> EXPECT_SAME = key(Section.COMPARISON, "expect-same", ValueTypes.SWITCH)
-.declare("Fail explore if the tested build behaves differently from the reference, as a refactoring must not.");
+            .label("KEY=VALUE")
+            .byDefault(Map.of())
+            .declare("A setting of both the tested build and the reference, for every episode of explore; repeatable.");
+    public static final TestKey<Boolean> EXPECT_SAME = key(Section.COMPARISON, "expect-same", ValueTypes.SWITCH)
+            .declare(
+                    "Fail explore if the tested build behaves differently from the reference, as a refactoring must not.");
 
-public static final TestKey<List<String>> STEPS = key(Section.REPRODUCER, "steps", ValueTypes.TEXTS)
+    public static final TestKey<List<String>> STEPS = key(Section.REPRODUCER, "steps", ValueTypes.TEXTS)
             .declare("The lines of a schedule, which replay plays in lock-step.");
     public static final TestKey<String> CASE =
             key(Section.REPRODUCER, "case", ValueTypes.TEXT).declare("The case of the Raft lab that replay runs.");

@@ -1,5 +1,4 @@
 package io.schism.api.system;
-import java.util.Map;
 
 import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.UsageException;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -65,7 +65,9 @@ public interface EmbeddedNode extends Replicator {
      * in a fixed order. It is empty by default, so that only messages, responses and files are compared. Schism calls this
      * after each input from outside the node's threads, while those are idle; it must neither block nor change anything.
      */
-    default Map<String, String> state() { return Map.of(); }
+    default Map<String, String> state() {
+        return Map.of();
+    }
 
     /**
      * Changes the membership, transfers the leadership or compacts the log. An exception leaves the outcome open.
@@ -136,9 +138,9 @@ public interface EmbeddedNode extends Replicator {
         void configured(long applied, List<String> voters, List<String> oldVoters);
 
         /** Reports an error or a delay that the node injects on its own, so that a failure's report can mention it. */
-void injected(String description);
+        void injected(String description);
 
-/** Closes a resource of native code, such as a database connection, at the crash. It must not flush. */
+        /** Closes a resource of native code, such as a database connection, at the crash. It must not flush. */
         void closeOnCrash(AutoCloseable resource);
     }
 

@@ -1,5 +1,4 @@
 package io.schism.explore;
-import java.util.concurrent.atomic.AtomicInteger;
 
 import io.schism.api.process.ProcessNode;
 import io.schism.api.process.StateMachineCluster;
@@ -23,6 +22,7 @@ import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A durable store on one node, for fast tests of lock-step. The setting {@code flaw} seeds a bug or a quirk. */
 public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
@@ -96,17 +96,19 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
     public static class Server implements EmbeddedNode {
         private static final AtomicInteger STARTS = new AtomicInteger();
 
-private final KeyValueStateMachine store = new KeyValueStateMachine();
+        private final KeyValueStateMachine store = new KeyValueStateMachine();
         private String flaw = "";
         private Context context;
-private FileChannel log;
+        private FileChannel log;
         private long index;
         private int reads;
-private boolean firstStart;
+        private boolean firstStart;
 
         @Override
         public void start(Context context) throws IOException {
-            this.context = context; flaw = context.setting("flaw"); firstStart = STARTS.incrementAndGet() == 1;
+            this.context = context;
+            flaw = context.setting("flaw");
+            firstStart = STARTS.incrementAndGet() == 1;
             Path file = context.data().resolve("log");
             if (flaw.startsWith("unreadable_") && Files.exists(file)) {
                 throw new IllegalStateException("cannot open the log", new IOException(flaw + " at offset 12"));
@@ -144,8 +146,10 @@ private boolean firstStart;
             if (flaw.startsWith("unlucky_") && flaw.equals("unlucky_" + new Random().nextInt(UNLUCKY_NUMBERS))) {
                 respawn();
             }
-            if (flaw.equals("incompatible")) { throw new NoSuchMethodError("toy.Log.append()"); }
-if (flaw.contains("memory")) {
+            if (flaw.equals("incompatible")) {
+                throw new NoSuchMethodError("toy.Log.append()");
+            }
+            if (flaw.contains("memory")) {
                 try {
                     throw new OutOfMemoryError("Java heap space");
                 } catch (Throwable swallowed) {
@@ -178,7 +182,7 @@ if (flaw.contains("memory")) {
         public synchronized CompletableFuture<byte[]> read(byte[] query) {
             if (reads++ == 0 && flaw.contains("hesitant")) {
                 context.injected("a failed read");
-return CompletableFuture.failedFuture(new IllegalStateException("try again"));
+                return CompletableFuture.failedFuture(new IllegalStateException("try again"));
             }
             boolean stale = (flaw.contains("stale") && index == 3) || (flaw.contains("second") && reads == 2);
             return CompletableFuture.completedFuture((stale ? new KeyValueStateMachine() : store).read(query));
@@ -194,13 +198,14 @@ return CompletableFuture.failedFuture(new IllegalStateException("try again"));
 
         @Override
         public Map<String, String> state() {
-// A quirk that no client sees, and one that differs even between two runs of one build.
-long counted = flaw.contains("miscount") && index > 1 ? index + 1 : index;
-boolean glitch = flaw.contains("glitch") && index == 1 && firstStart;
-return Map.of("applied", glitch ? "?" : Long.toString(counted)); }
+            // A quirk that no client sees, and one that differs even between two runs of one build.
+            long counted = flaw.contains("miscount") && index > 1 ? index + 1 : index;
+            boolean glitch = flaw.contains("glitch") && index == 1 && firstStart;
+            return Map.of("applied", glitch ? "?" : Long.toString(counted));
+        }
 
-@Override
-public Collection<String> members() {
+        @Override
+        public Collection<String> members() {
             return List.of("n1");
         }
 

@@ -51,8 +51,11 @@ public final class RunOptions {
             throw new UsageException(
                     "one real-time run cannot compare builds; remove the key against, or use explore or nightly");
         }
-        if (test.has(TestKey.SET_BOTH) || test.has(TestKey.EXPECT_SAME)) { throw new UsageException("set-both and expect-same compare builds in lock-step; remove them, or use explore"); }
-Plugins registry = Objects.requireNonNullElseGet(plugins, Plugins::installed);
+        if (test.has(TestKey.SET_BOTH) || test.has(TestKey.EXPECT_SAME)) {
+            throw new UsageException(
+                    "set-both and expect-same compare builds in lock-step; remove them, or use explore");
+        }
+        Plugins registry = Objects.requireNonNullElseGet(plugins, Plugins::installed);
         DatabaseProvider system = selectedSystem(registry);
         SessionWorkload workload = selectedWorkload(registry, system);
         EnvironmentProvider environment = selectedEnvironment(registry);

@@ -54,13 +54,21 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
     private static final Map<RatisBuild, Path> LINKED = new ConcurrentHashMap<>();
 
     /** The latest build of each {@code --binary}, which a search asks for in most episodes. */
-private static final Map<String, Found> FOUND = new ConcurrentHashMap<>();
+    private static final Map<String, Found> FOUND = new ConcurrentHashMap<>();
 
-private static @Nullable RatisBuild current;
+    private static @Nullable RatisBuild current;
 
-/** A build with the sizes and modification times of its jars. */
-private record Found(RatisBuild build, List<Long> attributes) {
-static Found now(RatisBuild build) { return new Found(build, build.jars().stream().map(Path::toFile).flatMap(jar -> Stream.of(jar.length(), jar.lastModified())).toList()); } }
+    /** A build with the sizes and modification times of its jars. */
+    private record Found(RatisBuild build, List<Long> attributes) {
+        static Found now(RatisBuild build) {
+            return new Found(
+                    build,
+                    build.jars().stream()
+                            .map(Path::toFile)
+                            .flatMap(jar -> Stream.of(jar.length(), jar.lastModified()))
+                            .toList());
+        }
+    }
 
     /** Returns the build on Schism's own class path. */
     static synchronized RatisBuild current() {
@@ -77,19 +85,26 @@ static Found now(RatisBuild build) { return new Found(build, build.jars().stream
      * @throws EnvironmentException if a release cannot be downloaded
      */
     static RatisBuild select(Optional<String> program, Consumer<String> progress) {
-RatisBuild build = find(program, progress);
-if (!build.jars().isEmpty()) { var unused = LINKED.computeIfAbsent(build, first -> first.link("--binary: " + program.orElseThrow())); }
-return build; }
+        RatisBuild build = find(program, progress);
+        if (!build.jars().isEmpty()) {
+            var unused = LINKED.computeIfAbsent(build, first -> first.link("--binary: " + program.orElseThrow()));
+        }
+        return build;
+    }
 
-/** Like {@link #select(Optional, Consumer)}, but starts no JVM to link the build. Lock-step notices an incompatible one itself. */
-static RatisBuild find(Optional<String> program, Consumer<String> progress) {
-if (program.isEmpty() || (current().isRelease() && program.get().equals(current().version()))) { return current(); }
-Found found = FOUND.get(program.get());
-if (found == null || !found.equals(Found.now(found.build()))) {
-found = Found.now(of(RatisJars.select(program.get(), progress)));
-FOUND.put(program.get(), found);
-}
-return found.build(); }
+    /** Like {@link #select(Optional, Consumer)}, but starts no JVM to link the build. Lock-step notices an incompatible one itself. */
+    static RatisBuild find(Optional<String> program, Consumer<String> progress) {
+        if (program.isEmpty()
+                || (current().isRelease() && program.get().equals(current().version()))) {
+            return current();
+        }
+        Found found = FOUND.get(program.get());
+        if (found == null || !found.equals(Found.now(found.build()))) {
+            found = Found.now(of(RatisJars.select(program.get(), progress)));
+            FOUND.put(program.get(), found);
+        }
+        return found.build();
+    }
 
     /** Like {@link #select(Optional, Consumer)}, with the classes of an application. Its own Ratis is the default. */
     static RatisBuild select(ClassLoader application, Optional<String> program, Consumer<String> progress) {

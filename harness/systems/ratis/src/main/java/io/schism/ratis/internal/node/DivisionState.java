@@ -1,20 +1,19 @@
 package io.schism.ratis.internal.node;
-import java.util.stream.LongStream;
-import org.apache.ratis.protocol.RaftPeer;
+
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
 import java.util.Locale;
-import org.apache.ratis.server.RaftServer;
+import java.util.Map;
 import java.util.Objects;
-
 import java.util.stream.Collectors;
-
+import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
 /** The Raft state of a server, as far as Ratis' public API returns it without taking the lock of the log. */
 final class DivisionState {
     private DivisionState() {}
@@ -46,12 +45,16 @@ final class DivisionState {
     }
 
     private static String names(Collection<RaftPeer> peers) {
-        return peers.isEmpty() ? "none" : peers.stream().map(peer -> peer.getId().toString()).sorted().collect(Collectors.joining(","));
+        return peers.isEmpty()
+                ? "none"
+                : peers.stream().map(peer -> peer.getId().toString()).sorted().collect(Collectors.joining(","));
     }
 
     private static String indexes(long @Nullable ... indexes) {
         return indexes == null || indexes.length == 0
                 ? "none"
-                : LongStream.of(indexes).mapToObj(index -> Long.toString(index + 1)).collect(Collectors.joining(","));
+                : LongStream.of(indexes)
+                        .mapToObj(index -> Long.toString(index + 1))
+                        .collect(Collectors.joining(","));
     }
 }

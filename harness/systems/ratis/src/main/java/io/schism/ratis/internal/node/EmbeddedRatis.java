@@ -240,9 +240,11 @@ public final class EmbeddedRatis implements EmbeddedNode {
     }
 
     @Override
-public Map<String, String> state() { return DivisionState.of(division); }
+    public Map<String, String> state() {
+        return DivisionState.of(division);
+    }
 
-private List<RaftPeer> peers(RaftPeerRole role) {
+    private List<RaftPeer> peers(RaftPeerRole role) {
         return new ArrayList<>(division.getRaftConf().getCurrentPeers(role));
     }
 

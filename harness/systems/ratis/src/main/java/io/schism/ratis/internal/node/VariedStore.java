@@ -95,9 +95,12 @@ final class VariedStore extends ReplicatedStore {
     }
 
     private boolean rejects(String stage, RaftClientRequest request) {
-        boolean rejects = rejections && oneIn(10, stage, request.getMessage().getContent().hashCode());
-if (rejects) { context.injected("a rejected command"); }
-return rejects;
+        boolean rejects =
+                rejections && oneIn(10, stage, request.getMessage().getContent().hashCode());
+        if (rejects) {
+            context.injected("a rejected command");
+        }
+        return rejects;
     }
 
     @Override
@@ -141,7 +144,7 @@ return rejects;
                 && oneIn(3, "stall", number)
                 && stalls.incrementAndGet() <= MAX_FAULTS) {
             context.injected("a stall of the state machine");
-stall = new CompletableFuture<Boolean>().completeOnTimeout(true, STALL.toMillis(), TimeUnit.MILLISECONDS);
+            stall = new CompletableFuture<Boolean>().completeOnTimeout(true, STALL.toMillis(), TimeUnit.MILLISECONDS);
             stall.join();
         }
     }
@@ -187,8 +190,11 @@ stall = new CompletableFuture<Boolean>().completeOnTimeout(true, STALL.toMillis(
                 && failedReads.size() < MAX_FAULTS
                 && oneIn(2, "read", entry.getIndex())
                 && failedReads.add(entry.getIndex());
-        if (fails) { context.injected("a failed read of state machine data"); }
-return fails ? CompletableFuture.failedFuture(new IOException("the state machine data is temporarily unavailable"))
+        if (fails) {
+            context.injected("a failed read of state machine data");
+        }
+        return fails
+                ? CompletableFuture.failedFuture(new IOException("the state machine data is temporarily unavailable"))
                 : CompletableFuture.completedFuture(
                         dataOf(entry.getStateMachineLogEntry().getLogData()));
     }

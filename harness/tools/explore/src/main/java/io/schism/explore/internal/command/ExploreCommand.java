@@ -1,10 +1,7 @@
 package io.schism.explore.internal.command;
-import io.schism.explore.internal.run.ReferenceOptions;
-import io.schism.results.ChangeReport;
-
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.cli.spi.console.HelpPosition;
@@ -16,10 +13,12 @@ import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.InconclusiveEpisodes;
 import io.schism.explore.internal.run.Investigation;
 import io.schism.explore.internal.run.LockStepTarget;
+import io.schism.explore.internal.run.ReferenceOptions;
 import io.schism.explore.internal.run.SavedSchedule;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.search.ExtraSteps;
 import io.schism.explore.internal.search.SearchFocus;
+import io.schism.results.ChangeReport;
 import io.schism.results.Decision;
 import io.schism.results.ReferenceComparison;
 import io.schism.results.spec.TestKey;
@@ -88,7 +87,14 @@ public final class ExploreCommand extends LockStepCommand {
                 command, TestKey.TIME_LIMIT, "Duration of the search, such as 60 (seconds) or 5m (default: 60s).");
         TestOptions.add(command, TestKey.WORKLOAD, "Run only store or only list-append (default: both).");
         TestOptions.add(command, TestKey.SET, "A setting of the tested build, for every episode; repeatable.");
-        Stream.of(TestKey.BINARY, TestKey.AGAINST, TestKey.SET_BOTH, TestKey.EXPECT_SAME, TestKey.SEED, TestKey.TARGET_NAME, TestKey.RUNS)
+        Stream.of(
+                        TestKey.BINARY,
+                        TestKey.AGAINST,
+                        TestKey.SET_BOTH,
+                        TestKey.EXPECT_SAME,
+                        TestKey.SEED,
+                        TestKey.TARGET_NAME,
+                        TestKey.RUNS)
                 .forEach(key -> TestOptions.add(command, key));
     }
 
@@ -101,8 +107,11 @@ public final class ExploreCommand extends LockStepCommand {
                         key + " has no effect in lock-step; remove it from the file, or use schism test");
             }
         }
-        if (test.find(TestKey.EXPECT_SAME).orElse(false) && !test.has(TestKey.AGAINST)) { throw new UsageException("--expect-same needs a build to compare with; name it with --against"); }
-return test; }
+        if (test.find(TestKey.EXPECT_SAME).orElse(false) && !test.has(TestKey.AGAINST)) {
+            throw new UsageException("--expect-same needs a build to compare with; name it with --against");
+        }
+        return test;
+    }
 
     @Override
     RunOutcome run() throws IOException {
@@ -124,7 +133,11 @@ return test; }
                 shrinkLimit,
                 drawnSeed,
                 SearchFocus.of(test.find(TestKey.WORKLOAD)),
-                new ReferenceOptions(test.find(TestKey.AGAINST), test.has(TestKey.AGAINST) || acceptsKnownBugs(), test.get(TestKey.SET_BOTH), test.find(TestKey.EXPECT_SAME).orElse(false)),
+                new ReferenceOptions(
+                        test.find(TestKey.AGAINST),
+                        test.has(TestKey.AGAINST) || acceptsKnownBugs(),
+                        test.get(TestKey.SET_BOTH),
+                        test.find(TestKey.EXPECT_SAME).orElse(false)),
                 extraSteps.map(ExtraSteps::parse));
         Exploration.Result result;
         try (ProgressLine line = ProgressLine.onErr(json ? new PrintWriter(Writer.nullWriter()) : err())) {
@@ -170,7 +183,8 @@ return test; }
             @Nullable Integer confirmedReplays,
             @Nullable String harm,
             String status,
-            @Nullable ReferenceComparison comparison, @JsonUnwrapped @Nullable ChangeReport answers) {
+            @Nullable ReferenceComparison comparison,
+            @JsonUnwrapped @Nullable ChangeReport answers) {
         static JsonOutput of(Exploration.Result result) {
             RunOutcome outcome = result.outcome();
             Optional<SavedSchedule> saved = result.found().map(Investigation::reproducer);
@@ -203,7 +217,8 @@ return test; }
                             .map(harm -> harm.file().toString())
                             .orElse(null),
                     outcome.verdict().status(),
-                    result.comparison().orElse(null), result.change().orElse(null));
+                    result.comparison().orElse(null),
+                    result.change().orElse(null));
         }
     }
 }

@@ -1,6 +1,4 @@
 package io.schism.explore.internal.command;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
@@ -19,7 +17,9 @@ import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Option;
 
 /** The options and the target of a command in lock-step. */
@@ -66,8 +66,9 @@ abstract class LockStepCommand extends Subcommand {
         command.addAll(drawn);
         Baseline baseline = BaselineReader.load(plugins(), baselines, json ? line -> {} : err()::println)
                 .orElse(Baseline.EMPTY);
-        Map<String, String> settings = new LinkedHashMap<>(test.get(TestKey.SET_BOTH)); settings.putAll(test.get(TestKey.SET));
-return new LockStepTarget(
+        Map<String, String> settings = new LinkedHashMap<>(test.get(TestKey.SET_BOTH));
+        settings.putAll(test.get(TestKey.SET));
+        return new LockStepTarget(
                 system,
                 test.find(TestKey.BINARY),
                 settings,

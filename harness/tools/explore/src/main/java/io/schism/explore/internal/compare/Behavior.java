@@ -1,19 +1,20 @@
 package io.schism.explore.internal.compare;
-import java.util.stream.Stream;
-import java.util.Set;
-import io.schism.explore.internal.engine.Episode;
-import java.util.List;
-import java.util.LinkedHashSet;
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Map;
-import io.schism.checkers.raft.RaftEvent;
-import java.util.HashSet;
-import java.util.function.IntUnaryOperator;
 
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Observation;
 import io.schism.explore.internal.engine.Observation.Aspect;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
+
 /**
  * What the nodes of one build did in each step of a schedule. The order and the repetitions of outputs within a step are
  * left out, and so are intermediate states, because threads of a native server may race for them. Immutable.
@@ -32,7 +33,8 @@ final class Behavior {
     Behavior(Episode episode, IntUnaryOperator numbering) {
         Stream.concat(episode.observations().stream(), onDisks(episode.trace()).stream())
                 .forEach(observation -> steps.computeIfAbsent(
-                                numbering.applyAsInt(episode.stepOfEvent(observation.time())), first -> new ArrayList<>())
+                                numbering.applyAsInt(episode.stepOfEvent(observation.time())),
+                                first -> new ArrayList<>())
                         .add(observation));
     }
 
@@ -45,7 +47,8 @@ final class Behavior {
                 states.add(stored(event, written.member(), contentOf(written)));
                 // A commit index need not be synced, and whether it shares a write with entries is a matter of timing.
                 if (!written.entries().isEmpty()) {
-                    unsynced.computeIfAbsent(written.member(), first -> new HashSet<>()).add(written.file());
+                    unsynced.computeIfAbsent(written.member(), first -> new HashSet<>())
+                            .add(written.file());
                     states.add(stored(event, written.member(), Map.of("entries", "unsynced")));
                 }
             } else if (event instanceof RaftEvent.Synced synced) {
@@ -85,12 +88,13 @@ final class Behavior {
     /** Updates the state before a step to that after it, and returns the variables that the step has set. */
     Set<Variable> advance(int step, Map<Variable, String> state) {
         Set<Variable> set = new LinkedHashSet<>();
-        all(step, Aspect.STATE).forEach(observation -> observation.fields().forEach((name, value) -> {
-            Variable variable = new Variable(observation.subject(), name);
-            if (!value.equals(state.put(variable, value))) {
-                set.add(variable);
-            }
-        }));
+        all(step, Aspect.STATE)
+                .forEach(observation -> observation.fields().forEach((name, value) -> {
+                    Variable variable = new Variable(observation.subject(), name);
+                    if (!value.equals(state.put(variable, value))) {
+                        set.add(variable);
+                    }
+                }));
         return set;
     }
 

@@ -1,5 +1,4 @@
 package io.schism.explore.internal.compare;
-import java.util.function.Consumer;
 
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.engine.Episode;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -64,7 +64,7 @@ public final class BuildComparison {
     private Optional<Hit> ofApplication = Optional.empty();
 
     private Consumer<Hit> mismatchListener = hit -> {};
-private int nextIndex;
+    private int nextIndex;
     private int ordinals;
     private boolean previousMismatched;
 
@@ -123,7 +123,7 @@ private int nextIndex;
      * @param violations those of its violations that no baseline accepts, in order
      * @param guided whether it was chosen for what the tested build did, which would bias a comparison of failure rates
      */
-public Optional<NewFailure> add(Episode episode, List<Occurrence> violations, boolean guided) throws IOException {
+    public Optional<NewFailure> add(Episode episode, List<Occurrence> violations, boolean guided) throws IOException {
         int index = nextIndex++;
         if (reference.build().unchanged()) {
             countReproduced(index, episode, violations, new ReferenceEvidence.SameBuild());
@@ -153,9 +153,11 @@ public Optional<NewFailure> add(Episode episode, List<Occurrence> violations, bo
     }
 
     /** Sets the receiver of each violation that the reference lacks in the same steps, before its schedule is shrunk. */
-public void onMismatch(Consumer<Hit> listener) { mismatchListener = listener; }
+    public void onMismatch(Consumer<Hit> listener) {
+        mismatchListener = listener;
+    }
 
-/** Gathers evidence after the search until no failure is undecided or the budget is spent, and returns a new one. */
+    /** Gathers evidence after the search until no failure is undecided or the budget is spent, and returns a new one. */
     public Optional<NewFailure> finish() throws IOException {
         for (int i = 0; i < GUARANTEED_EPISODES && !foundNew() && any(Suspect::needsEpisodes); i++) {
             compareFurtherEpisode(limits.running());
@@ -216,7 +218,7 @@ public void onMismatch(Consumer<Hit> listener) { mismatchListener = listener; }
             suspect.addMismatch(index, hit);
             if (outcome.followed(hit) && suspect.hasScheduleToCompare() && !foundNew()) {
                 mismatchListener.accept(hit);
-compareSchedule(suspect, outcome, limits.perShrink());
+                compareSchedule(suspect, outcome, limits.perShrink());
             }
         }
     }

@@ -1,26 +1,26 @@
 package io.schism.explore.internal.compare;
-import java.util.random.RandomGenerator;
-import io.schism.explore.internal.schedule.ClusterShape;
 
-import io.schism.explore.internal.engine.Episode;
-import java.util.Comparator;
-import java.util.Optional;
-import java.util.Map;
 import io.schism.api.system.EmbeddedServers;
-import io.schism.explore.internal.search.ScheduleShrinker;
-import io.schism.results.Failure;
-import io.schism.explore.internal.search.EpisodePool;
-import io.schism.explore.internal.search.SearchGuide;
-import io.schism.explore.internal.engine.Stepper;
-import java.util.function.BooleanSupplier;
-import java.util.List;
-import java.util.function.Supplier;
 import io.schism.checkers.Anomaly;
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
-import java.io.IOException;
-
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.explore.internal.search.ScheduleShrinker;
+import io.schism.explore.internal.search.SearchGuide;
+import io.schism.results.Failure;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
 /**
  * Finds, confirms and groups the differences in behavior between two builds, and continues from them in search of harm.
  * This is differential testing (McKeeman, 1998). Only the first difference of an episode counts, because the others may
@@ -93,7 +93,10 @@ public final class Differences implements SearchGuide {
         /** Returns the difference as the failure that it is if the user expects equal behavior. */
         public Hit hit() {
             String place = step == 0 ? "while the cluster forms" : "in step " + step;
-            return new Hit(episode, new Failure(CHECKER, ANOMALY, "", 1, "Behavior differs " + place + ": " + kind + "."), step);
+            return new Hit(
+                    episode,
+                    new Failure(CHECKER, ANOMALY, "", 1, "Behavior differs " + place + ": " + kind + "."),
+                    step);
         }
     }
 
@@ -126,7 +129,7 @@ public final class Differences implements SearchGuide {
             group = new Group(confirmed.get());
             groups.put(kind, group);
         }
-        
+
         group.episodes++;
         group.earliest = hit.step() < group.earliest.step() ? hit : group.earliest;
         // Every random episode continues from a difference in the setup.
@@ -152,14 +155,17 @@ public final class Differences implements SearchGuide {
         Optional<Example> same;
         do {
             Optional<Episode> replay = tested.run(shape, Stepper.Script.of(hit.steps()), proceed);
-            same = replay.isEmpty() ? Optional.empty() : find(replay.get(), kind).filter(found -> found.hit().step() == hit.step());
+            same = replay.isEmpty()
+                    ? Optional.empty()
+                    : find(replay.get(), kind).filter(found -> found.hit().step() == hit.step());
         } while (same.isPresent() && --replays > 0);
         return same;
     }
 
     /** Shrinks the example of a group. The result replaces it only if it is confirmed too. */
     public void shrink(Group group, BooleanSupplier shrinkTime, BooleanSupplier running) throws IOException {
-        Hit shrunk = ScheduleShrinker.shrink(tested, group.earliest, trial -> find(trial, group.kind).map(Example::hit), shrinkTime);
+        Hit shrunk = ScheduleShrinker.shrink(
+                tested, group.earliest, trial -> find(trial, group.kind).map(Example::hit), shrinkTime);
         group.example = confirm(shrunk, group.kind, running).orElse(group.example);
     }
 
@@ -169,7 +175,9 @@ public final class Differences implements SearchGuide {
     /** Gives each kind the same share, so that a rare difference is followed up as often as a frequent one. */
     @Override
     public Optional<Proposal> propose(ClusterShape drawn, Supplier<ClusterShape> others, RandomGenerator random) {
-        List<Group> open = groups.values().stream().filter(group -> !group.starts.isEmpty()).toList();
+        List<Group> open = groups.values().stream()
+                .filter(group -> !group.starts.isEmpty())
+                .toList();
         if (open.isEmpty() || random.nextInt(CONTINUED) > 0) {
             return Optional.empty();
         }
@@ -179,14 +187,18 @@ public final class Differences implements SearchGuide {
 
     /** Counts an episode that has started with a proposal, and returns whether it continued from a difference. */
     public boolean countContinuation(Proposal start) {
-        Optional<Group> origin = groups.values().stream().filter(group -> group.starts.contains(start)).findFirst();
+        Optional<Group> origin = groups.values().stream()
+                .filter(group -> group.starts.contains(start))
+                .findFirst();
         origin.ifPresent(group -> group.continuations++);
         return origin.isPresent();
     }
 
     /** Returns the confirmed differences, the most frequent first. */
     public List<Group> groups() {
-        return groups.values().stream().sorted(Comparator.comparing(Group::episodes).reversed()).toList();
+        return groups.values().stream()
+                .sorted(Comparator.comparing(Group::episodes).reversed())
+                .toList();
     }
 
     /** Returns the number of episodes that were compared. */

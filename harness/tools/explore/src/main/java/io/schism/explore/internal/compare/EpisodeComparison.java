@@ -1,27 +1,28 @@
 package io.schism.explore.internal.compare;
-import java.util.stream.Stream;
-import java.util.Set;
-import java.util.TreeSet;
-import io.schism.explore.internal.engine.Episode;
-import java.util.List;
-import io.schism.results.SideBySide;
-import io.schism.explore.internal.schedule.Occurrence;
-import java.util.Optional;
-import io.schism.checkers.spi.Formats;
-import io.schism.explore.internal.schedule.ClusterShape;
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.Map;
-import io.schism.api.spi.process.CrashReport;
-import java.util.Objects;
 
-import io.schism.explore.internal.engine.Observation;
-import io.schism.explore.internal.engine.Observation.Aspect;
+import io.schism.api.spi.process.CrashReport;
+import io.schism.checkers.spi.Formats;
 import io.schism.explore.internal.compare.Behavior.Variable;
 import io.schism.explore.internal.compare.StepComparison.Reaction;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Observation;
+import io.schism.explore.internal.engine.Observation.Aspect;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.Occurrence;
+import io.schism.results.SideBySide;
 import io.schism.results.SideBySide.StepRow;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
 /** An episode of the tested build beside its replay on the reference. Immutable. */
 public final class EpisodeComparison {
     /** How many equal steps precede the first difference in a {@link SideBySide}. */
@@ -67,7 +68,10 @@ public final class EpisodeComparison {
 
     /** Returns the first step that differs, unless the builds have received different inputs by then. */
     Optional<StepComparison> firstDifference() {
-        return steps.stream().takeWhile(step -> isComparable(step.number())).filter(StepComparison::differs).findFirst();
+        return steps.stream()
+                .takeWhile(step -> isComparable(step.number()))
+                .filter(StepComparison::differs)
+                .findFirst();
     }
 
     /** A thread that parks elsewhere is another input, and the outputs of a stuck step are incomplete. */
@@ -75,7 +79,9 @@ public final class EpisodeComparison {
         return Stream.of(episode, replay.episode())
                         .flatMap(played -> played.stuck().stream())
                         .allMatch(stuck -> step < stuck.step())
-                && ofBuild.in(step, Aspect.PARK).keySet().equals(ofReference.in(step, Aspect.PARK).keySet())
+                && ofBuild.in(step, Aspect.PARK)
+                        .keySet()
+                        .equals(ofReference.in(step, Aspect.PARK).keySet())
                 && replay.episode().parkedLike(episode, step);
     }
 
@@ -86,8 +92,15 @@ public final class EpisodeComparison {
      */
     public SideBySide sideBySide(int lastStep, Map<String, String> settings) {
         List<Occurrence> violations = episode.violations();
-        List<StepRow> rows = steps.stream().limit(lastStep + 1L).map(step -> rowOf(step, violations)).toList();
-        int first = rows.stream().filter(StepRow::differs).mapToInt(StepRow::number).findFirst().orElse(lastStep);
+        List<StepRow> rows = steps.stream()
+                .limit(lastStep + 1L)
+                .map(step -> rowOf(step, violations))
+                .toList();
+        int first = rows.stream()
+                .filter(StepRow::differs)
+                .mapToInt(StepRow::number)
+                .findFirst()
+                .orElse(lastStep);
         List<String> injected = rows.stream()
                 .flatMap(row -> ofBuild.in(row.number(), Aspect.INJECTED).keySet().stream()
                         .map(error -> (row.number() == 0 ? "setup" : "step " + row.number()) + ": " + error))
@@ -113,13 +126,18 @@ public final class EpisodeComparison {
         if (Math.max(own.outputs().size(), other.outputs().size()) <= MAX_OUTPUTS) {
             lines.addAll(new TreeSet<>(own.outputs().keySet()));
         } else {
-            own.outputsMissingFrom(other).stream().limit(MAX_OUTPUTS).map(Observation::describe).forEach(lines::add);
+            own.outputsMissingFrom(other).stream()
+                    .limit(MAX_OUTPUTS)
+                    .map(Observation::describe)
+                    .forEach(lines::add);
             if (own.outputs().size() > lines.size()) {
                 lines.add("(" + Formats.count(own.outputs().size() - lines.size(), "output") + " not shown)");
             }
         }
         Map<String, String> states = new LinkedHashMap<>();
-        own.state().forEach((variable, value) -> states.merge(variable.owner(), " " + variable.name() + "=" + value, String::concat));
+        own.state()
+                .forEach((variable, value) ->
+                        states.merge(variable.owner(), " " + variable.name() + "=" + value, String::concat));
         states.forEach((owner, values) -> lines.add(owner + values));
         violations.stream()
                 .filter(violation -> violation.step() == number)

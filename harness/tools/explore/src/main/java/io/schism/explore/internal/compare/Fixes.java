@@ -1,24 +1,25 @@
 package io.schism.explore.internal.compare;
-import java.util.random.RandomGenerator;
-import java.util.function.BooleanSupplier;
-import java.util.Set;
-import io.schism.explore.internal.schedule.ScheduleFile;
-import io.schism.explore.internal.engine.Episode;
-import java.time.Duration;
-import java.util.List;
-import java.util.Comparator;
-import io.schism.results.Trials;
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
-import java.io.IOException;
-import java.util.Map;
-import io.schism.explore.internal.search.EpisodeSource;
-import io.schism.explore.internal.search.ScheduleShrinker;
-import io.schism.explore.internal.search.Deadline;
-import java.util.HashSet;
-import java.util.SplittableRandom;
 
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.ScheduleFile;
+import io.schism.explore.internal.search.Deadline;
+import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.explore.internal.search.ScheduleShrinker;
+import io.schism.results.Trials;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
 /**
  * Finds the failures of the reference that the tested build no longer has. Not thread-safe.
  *
@@ -58,8 +59,9 @@ public final class Fixes {
         tested = reference.reversed();
         unplayed = new LinkedHashMap<>(catalog.schedules());
         tested.observe(this::addOfBuild);
-        reference.observe(episode -> catalog.symptomsIn(episode).forEach((symptom, hit) ->
-                ofReference.merge(symptom, hit, (first, latest) -> latest.step() < first.step() ? latest : first)));
+        reference.observe(episode -> catalog.symptomsIn(episode)
+                .forEach((symptom, hit) -> ofReference.merge(
+                        symptom, hit, (first, latest) -> latest.step() < first.step() ? latest : first)));
     }
 
     /** Notes the symptoms in an episode of the tested build, none of which is fixed. */
@@ -72,7 +74,8 @@ public final class Fixes {
         for (Map.Entry<String, ScheduleFile> known : new LinkedHashMap<>(unplayed).entrySet()) {
             String bug = known.getKey();
             ScheduleFile schedule = known.getValue();
-            if (buildHas(bug) || (play(tested, schedule, proceed) && (buildHas(bug) || play(reference, schedule, proceed)))) {
+            if (buildHas(bug)
+                    || (play(tested, schedule, proceed) && (buildHas(bug) || play(reference, schedule, proceed)))) {
                 unplayed.remove(bug);
             }
         }
@@ -80,7 +83,9 @@ public final class Fixes {
 
     private static boolean play(Reference build, ScheduleFile schedule, BooleanSupplier proceed) throws IOException {
         return build.pool().supports(schedule)
-                && build.run(schedule.shape(), ReplayScript.lenient(schedule.steps(), 0), proceed).filter(Episode::conclusive).isPresent();
+                && build.run(schedule.shape(), ReplayScript.lenient(schedule.steps(), 0), proceed)
+                        .filter(Episode::conclusive)
+                        .isPresent();
     }
 
     /**
@@ -89,13 +94,16 @@ public final class Fixes {
      * @param perShrink the time for shrinking a candidate that no known bug explains
      */
     public void verify(Deadline deadline, Duration perShrink) throws IOException {
-        List<Hit> candidates = ofReference.values().stream().sorted(Comparator.comparingInt(Hit::step)).toList();
+        List<Hit> candidates = ofReference.values().stream()
+                .sorted(Comparator.comparingInt(Hit::step))
+                .toList();
         for (Hit hit : candidates) {
             Symptom symptom = catalog.symptomOf(hit);
             if (deadline.getAsBoolean() && isOpen(symptom)) {
                 Hit shrunk = symptom.explained()
                         ? hit
-                        : ScheduleShrinker.shrink(reference.pool(), hit, catalog.sameSymptomAs(hit), deadline.within(perShrink));
+                        : ScheduleShrinker.shrink(
+                                reference.pool(), hit, catalog.sameSymptomAs(hit), deadline.within(perShrink));
                 verify(symptom, shrunk, deadline);
             }
         }
@@ -114,7 +122,10 @@ public final class Fixes {
                 return;
             }
             ofNew = ofNew.plus(false);
-            ofOld = ofOld.plus(reference.run(failing.shape(), ReplayScript.lenient(failing.steps(), seed), () -> true).flatMap(hit::in).isPresent());
+            ofOld = ofOld.plus(reference
+                    .run(failing.shape(), ReplayScript.lenient(failing.steps(), seed), () -> true)
+                    .flatMap(hit::in)
+                    .isPresent());
         }
         // A failure that the reference has only with the recorded random numbers says little about another build.
         if (ofOld.failed() < ofOld.passed()) {
@@ -141,12 +152,17 @@ public final class Fixes {
 
     /** Returns whether the tested build has played a script to the end without the symptom. */
     private boolean passes(Symptom symptom, Hit hit, ReplayScript script, Deadline deadline) throws IOException {
-        return tested.run(hit.episode(), script, deadline).filter(Episode::conclusive).isPresent() && !buildHas(symptom);
+        return tested.run(hit.episode(), script, deadline)
+                        .filter(Episode::conclusive)
+                        .isPresent()
+                && !buildHas(symptom);
     }
 
     private boolean isOpen(Symptom symptom) {
         return !buildHas(symptom)
-                && !(symptom.explained() && verified.keySet().stream().anyMatch(fixed -> fixed.bug().equals(symptom.bug())));
+                && !(symptom.explained()
+                        && verified.keySet().stream()
+                                .anyMatch(fixed -> fixed.bug().equals(symptom.bug())));
     }
 
     /** A change can alter the evidence of a known bug, so that it is no longer recognized, or the other way round. */
@@ -162,7 +178,10 @@ public final class Fixes {
 
     /** Returns the fixes that no episode of the tested build has contradicted. */
     public List<Verified> verified() {
-        return verified.entrySet().stream().filter(fix -> !buildHas(fix.getKey())).map(Map.Entry::getValue).toList();
+        return verified.entrySet().stream()
+                .filter(fix -> !buildHas(fix.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     /** Returns the number of known schedules that were not played, for lack of time or of a feature. */

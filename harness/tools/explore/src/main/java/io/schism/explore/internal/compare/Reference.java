@@ -1,7 +1,4 @@
 package io.schism.explore.internal.compare;
-import java.util.concurrent.Future;
-import java.util.IdentityHashMap;
-import java.util.Collections;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.LockStep;
@@ -17,7 +14,6 @@ import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.process.SiteAlignment;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Occurrence;
-import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
@@ -25,9 +21,12 @@ import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.results.ReferenceComparison;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -41,11 +40,9 @@ public final class Reference implements AutoCloseable {
     private Consumer<Episode> observer = episode -> {};
     private Optional<EpisodePool> tested = Optional.empty();
     private Optional<SiteAlignment> alignment = Optional.empty();
-private final Map<Episode, Prefetch> prefetched = Collections.synchronizedMap(new IdentityHashMap<>());
+    private final Map<Episode, Prefetch> prefetched = Collections.synchronizedMap(new IdentityHashMap<>());
 
-
-
-private record Prefetch(ReplayScript script, Future<Optional<Episode>> episode) {}
+    private record Prefetch(ReplayScript script, Future<Optional<Episode>> episode) {}
 
     /**
      * What the reference did with the steps of an episode.
@@ -91,7 +88,8 @@ private record Prefetch(ReplayScript script, Future<Optional<Episode>> episode) 
     }
 
     /** Like {@link #Reference(LockStep, Optional, Map, Map)}, on a new pool that it closes. */
-public Reference(EpisodePool pool, Optional<String> program, Map<String, String> defaults, Map<String, String> tested) {
+    public Reference(
+            EpisodePool pool, Optional<String> program, Map<String, String> defaults, Map<String, String> tested) {
         this.pool = pool;
         this.defaults = defaults;
         try {
@@ -187,11 +185,17 @@ public Reference(EpisodePool pool, Optional<String> program, Map<String, String>
         pool.onStuck(listener);
     }
 
-/** Adds a receiver of every later episode. */
-void observe(Consumer<Episode> receiver) { observer = observer.andThen(receiver); }
+    /** Adds a receiver of every later episode. */
+    void observe(Consumer<Episode> receiver) {
+        observer = observer.andThen(receiver);
+    }
 
-/** Returns the tested build as a reference that replays the episodes of this one. It is open, and must not be closed. */
-Reference reversed() { Reference reversed = new Reference(tested.orElseThrow(), Optional.empty(), defaults, Map.of()); reversed.compareWith(pool); return reversed; }
+    /** Returns the tested build as a reference that replays the episodes of this one. It is open, and must not be closed. */
+    Reference reversed() {
+        Reference reversed = new Reference(tested.orElseThrow(), Optional.empty(), defaults, Map.of());
+        reversed.compareWith(pool);
+        return reversed;
+    }
 
     String version() {
         return description.getOrDefault("version", "");
@@ -202,28 +206,37 @@ Reference reversed() { Reference reversed = new Reference(tested.orElseThrow(), 
         return pool.servers(settings).description();
     }
 
-/** Returns the pool that runs this build. */
-public EpisodePool pool() { return pool; }
+    /** Returns the pool that runs this build. */
+    public EpisodePool pool() {
+        return pool;
+    }
 
     /** Starts the replay of an episode in the background, so that a later call of {@link #replay} need not wait for it. */
-public void prefetch(Episode episode, BooleanSupplier proceed) {
-ReplayScript script = ReplayScript.exact(episode.steps(), 0);
-prefetched.put(episode, new Prefetch(script, pool.submit(episode.shape(), translate(episode, script), proceed)));
-}
+    public void prefetch(Episode episode, BooleanSupplier proceed) {
+        ReplayScript script = ReplayScript.exact(episode.steps(), 0);
+        prefetched.put(
+                episode, new Prefetch(script, pool.submit(episode.shape(), translate(episode, script), proceed)));
+    }
 
-/** Frees the replay of an episode that was {@linkplain #prefetch prefetched}. */
-public void release(Episode episode) { prefetched.remove(episode); }
+    /** Frees the replay of an episode that was {@linkplain #prefetch prefetched}. */
+    public void release(Episode episode) {
+        prefetched.remove(episode);
+    }
 
-private Outcome playExactly(Episode episode) throws IOException {
-Prefetch started = prefetched.get(episode);
-if (started != null) {
-Optional<Episode> played = observed(() -> EpisodePool.await(started.episode()));
-if (played.isPresent()) { return new Outcome(played.get(), started.script(), started.script().violationsOf(played.get())); }
-}
-return play(episode, ReplayScript.exact(episode.steps(), 0));
-}
+    private Outcome playExactly(Episode episode) throws IOException {
+        Prefetch started = prefetched.get(episode);
+        if (started != null) {
+            Optional<Episode> played = observed(() -> EpisodePool.await(started.episode()));
+            if (played.isPresent()) {
+                return new Outcome(
+                        played.get(), started.script(), started.script().violationsOf(played.get()));
+            }
+        }
+        return play(episode, ReplayScript.exact(episode.steps(), 0));
+    }
 
-Outcome replay(Episode episode) throws IOException { Outcome outcome = playExactly(episode);
+    Outcome replay(Episode episode) throws IOException {
+        Outcome outcome = playExactly(episode);
         boolean agrees = episode.conclusive() && outcome.violations().containsAll(episode.violations());
         boolean skipsUnseen = episode.parks().stream()
                 .anyMatch(park -> park.stop().skipped().size() < park.stop().skip());
@@ -247,11 +260,14 @@ Outcome replay(Episode episode) throws IOException { Outcome outcome = playExact
     }
 
     Optional<Episode> run(Episode original, Stepper.Script script, BooleanSupplier proceed) throws IOException {
-        return run(original.shape(), translate(original, script), proceed); }
+        return run(original.shape(), translate(original, script), proceed);
+    }
 
-private Stepper.Script translate(Episode original, Stepper.Script script) {
-if (isControl()) { return new WithRejections(original, script); }
-return alignment.isPresent() ? new ParkTranslation(alignment.get(), original, script) : script;
+    private Stepper.Script translate(Episode original, Stepper.Script script) {
+        if (isControl()) {
+            return new WithRejections(original, script);
+        }
+        return alignment.isPresent() ? new ParkTranslation(alignment.get(), original, script) : script;
     }
 
     /** Keeps the commands out of the control's log that the application kept out of its own. */

@@ -81,12 +81,16 @@ final class ReplayScript implements Stepper.Script {
     }
 
     /** Returns whether an original step applied. */
-boolean applied(int step) { return origins.contains(step); }
+    boolean applied(int step) {
+        return origins.contains(step);
+    }
 
-/** Returns the number of the original step from which a step of the resulting episode derives. */
-int originOf(int played) { return origins.get(Math.min(played, origins.size() - 1)); }
+    /** Returns the number of the original step from which a step of the resulting episode derives. */
+    int originOf(int played) {
+        return origins.get(Math.min(played, origins.size() - 1));
+    }
 
-/** Returns the violations of the resulting episode, with the numbers of the original steps. */
+    /** Returns the violations of the resulting episode, with the numbers of the original steps. */
     List<Occurrence> violationsOf(Episode played) {
         return played.violations().stream()
                 .map(found -> new Occurrence(originOf(found.step()), found.anomaly()))

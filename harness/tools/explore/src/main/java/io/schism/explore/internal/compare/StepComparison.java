@@ -1,13 +1,14 @@
 package io.schism.explore.internal.compare;
-import java.util.Map;
-import java.util.stream.Stream;
-import java.util.List;
-import java.util.Objects;
-import java.util.Comparator;
-import java.util.regex.Pattern;
 
-import io.schism.explore.internal.engine.Observation;
 import io.schism.explore.internal.compare.Behavior.Variable;
+import io.schism.explore.internal.engine.Observation;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
 /**
  * One step on the tested build and on the reference. Immutable.
  *
@@ -33,7 +34,8 @@ record StepComparison(int number, Reaction build, Reaction reference) {
     }
 
     boolean differs() {
-        return !build.outputs().keySet().equals(reference.outputs().keySet()) || !build.state().isEmpty();
+        return !build.outputs().keySet().equals(reference.outputs().keySet())
+                || !build.state().isEmpty();
     }
 
     /** Names the first thing that {@linkplain #differs differs}, without node names and values. */
@@ -44,13 +46,16 @@ record StepComparison(int number, Reaction build, Reaction reference) {
             Variable first = build.state().keySet().iterator().next();
             return "a node " + withoutValues(first.owner()) + " a different value of " + first.name();
         }
-        boolean isAdded = removed.isEmpty() || (!added.isEmpty() && added.get(0).time() <= removed.get(0).time());
+        boolean isAdded = removed.isEmpty()
+                || (!added.isEmpty() && added.get(0).time() <= removed.get(0).time());
         Observation first = (isAdded ? added : removed).get(0);
-        return (isAdded ? removed : added).stream()
-                .filter(other -> nameOf(other).equals(nameOf(first)))
-                .min(Comparator.comparing(other -> !other.subject().equals(first.subject())))
-                .map(other -> nameOf(first) + " with a different " + differingField(first, other))
-                .orElseGet(() -> "only on the " + (isAdded ? "tested build" : "reference") + ", " + nameOf(first));
+        return (isAdded ? removed : added)
+                .stream()
+                        .filter(other -> nameOf(other).equals(nameOf(first)))
+                        .min(Comparator.comparing(other -> !other.subject().equals(first.subject())))
+                        .map(other -> nameOf(first) + " with a different " + differingField(first, other))
+                        .orElseGet(
+                                () -> "only on the " + (isAdded ? "tested build" : "reference") + ", " + nameOf(first));
     }
 
     private static String nameOf(Observation output) {
@@ -63,7 +68,8 @@ record StepComparison(int number, Reaction build, Reaction reference) {
 
     private static String differingField(Observation one, Observation other) {
         return Stream.concat(one.fields().keySet().stream(), other.fields().keySet().stream())
-                .filter(name -> !Objects.equals(one.fields().get(name), other.fields().get(name)))
+                .filter(name ->
+                        !Objects.equals(one.fields().get(name), other.fields().get(name)))
                 .findFirst()
                 .map(name -> "value of " + name)
                 .orElse("value or node");

@@ -316,7 +316,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
             EmbeddedNode server = started;
             if (server != null && process.exitStatus().isEmpty()) {
                 streams.forEach(stream -> stream.poll(name(), server::readLocal));
-cluster.log.observed(Observation.Aspect.STATE, node + " has", server.state());
+                cluster.log.observed(Observation.Aspect.STATE, node + " has", server.state());
             }
         }
 
@@ -431,10 +431,12 @@ cluster.log.observed(Observation.Aspect.STATE, node + " has", server.state());
         }
 
         @Override
-        public void injected(String description) { cluster.log.observed(Observation.Aspect.INJECTED, description + " on " + node, Map.of()); }
+        public void injected(String description) {
+            cluster.log.observed(Observation.Aspect.INJECTED, description + " on " + node, Map.of());
+        }
 
-@Override
-public void closeOnCrash(AutoCloseable resource) {
+        @Override
+        public void closeOnCrash(AutoCloseable resource) {
             process.own(resource);
         }
     }

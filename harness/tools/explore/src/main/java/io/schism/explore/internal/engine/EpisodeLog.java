@@ -1,5 +1,4 @@
 package io.schism.explore.internal.engine;
-import java.util.LinkedHashMap;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.LockStep.Message;
@@ -20,6 +19,7 @@ import io.schism.results.RoleChange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +41,7 @@ final class EpisodeLog {
     final List<RoleChange> roles = new ArrayList<>();
     final List<Episode.Milestone> milestones = new ArrayList<>();
     final List<Observation> observations = new ArrayList<>();
-final List<FaultPeriod> powerFailures = new ArrayList<>();
+    final List<FaultPeriod> powerFailures = new ArrayList<>();
 
     /** See {@link Episode#shutdowns}. */
     int shutdowns;
@@ -110,15 +110,20 @@ final List<FaultPeriod> powerFailures = new ArrayList<>();
     }
 
     /** Adds to the recording of the current step. */
-    void reacted(String reaction) { reacted(reaction, Observation.Aspect.OUTPUT, Map.of()); }
+    void reacted(String reaction) {
+        reacted(reaction, Observation.Aspect.OUTPUT, Map.of());
+    }
 
-/** Adds to the recording, with details that only the comparison with another build sees. */
-void reacted(String reaction, Observation.Aspect aspect, Map<String, String> details) {
-reactions.add(reaction); observed(aspect, reaction, details); }
+    /** Adds to the recording, with details that only the comparison with another build sees. */
+    void reacted(String reaction, Observation.Aspect aspect, Map<String, String> details) {
+        reactions.add(reaction);
+        observed(aspect, reaction, details);
+    }
 
-/** Records an observation, which is not a part of the recording. */
-void observed(Observation.Aspect aspect, String subject, Map<String, String> fields) {
-observations.add(new Observation(time, aspect, subject, fields)); }
+    /** Records an observation, which is not a part of the recording. */
+    void observed(Observation.Aspect aspect, String subject, Map<String, String> fields) {
+        observations.add(new Observation(time, aspect, subject, fields));
+    }
 
     /** Returns whether the rules of Raft apply to a type of message. */
     boolean traces(MessageType type) {
@@ -163,9 +168,9 @@ observations.add(new Observation(time, aspect, subject, fields)); }
     long sent(Message message) {
         long sentTime = now();
         String subject = message.kind() + " to " + message.to();
-Map<String, String> fields = message.raft().map(EpisodeLog::fieldsOf).orElse(Map.of());
-reactions.add(subject + Observation.describe(fields));
-observed(Observation.Aspect.OUTPUT, message.from() + " sends " + subject, fields);
+        Map<String, String> fields = message.raft().map(EpisodeLog::fieldsOf).orElse(Map.of());
+        reactions.add(subject + Observation.describe(fields));
+        observed(Observation.Aspect.OUTPUT, message.from() + " sends " + subject, fields);
         message.raft().filter(raft -> traces(raft.type())).ifPresent(raft -> {
             trace.add(new RaftEvent.Sent(sentTime, raft, 0));
             boolean leads = raft.type() == MessageType.APPEND || raft.type() == MessageType.HEARTBEAT;
@@ -177,7 +182,8 @@ observed(Observation.Aspect.OUTPUT, message.from() + " sends " + subject, fields
         return sentTime;
     }
 
-    private static Map<String, String> fieldsOf(RaftMessage message) { Map<String, String> fields = new LinkedHashMap<>();
+    private static Map<String, String> fieldsOf(RaftMessage message) {
+        Map<String, String> fields = new LinkedHashMap<>();
         addField(fields, "term", message.term());
         addField(fields, "index", message.index());
         addField(fields, "log-term", message.logTerm());

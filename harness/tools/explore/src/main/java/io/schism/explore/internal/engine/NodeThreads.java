@@ -1,5 +1,4 @@
 package io.schism.explore.internal.engine;
-import java.util.Map;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
@@ -13,6 +12,7 @@ import io.schism.explore.internal.schedule.StepKind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -23,10 +23,12 @@ final class NodeThreads {
     private final SteppedCluster cluster;
 
     /** See {@link Stepper#parkWhere}. */
-    @Nullable Function<SteppedNode, Preemption.Chooser> choosers;
+    @Nullable
+    Function<SteppedNode, Preemption.Chooser> choosers;
 
     /** Set if the steps name the sites of another build. */
-    @Nullable ParkTranslation translation;
+    @Nullable
+    ParkTranslation translation;
 
     NodeThreads(SteppedCluster cluster) {
         this.cluster = cluster;

@@ -1,4 +1,5 @@
 package io.schism.explore.internal.engine;
+
 import java.util.Map;
 import java.util.stream.Collectors;
 

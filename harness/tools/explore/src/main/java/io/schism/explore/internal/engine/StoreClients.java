@@ -262,10 +262,13 @@ public final class StoreClients {
             revisions.put(attempt.node(), response.revision());
             call.listClient.accept(new Response(Optional.empty(), elements(response)));
         } else {
-            cluster.log.reacted(call.request.f()
-                    + (response instanceof LeaseResponse leased
-                            ? " returns TTL=" + leased.seconds()
-                            : " returns revision " + response.revision()), Observation.Aspect.OUTPUT, Map.of("response", OperationJson.text(response.json())));
+            cluster.log.reacted(
+                    call.request.f()
+                            + (response instanceof LeaseResponse leased
+                                    ? " returns TTL=" + leased.seconds()
+                                    : " returns revision " + response.revision()),
+                    Observation.Aspect.OUTPUT,
+                    Map.of("response", OperationJson.text(response.json())));
             if (!call.request.readOnly()) {
                 cluster.log.milestone(attempt.node() + " acknowledged " + call.request);
             }

@@ -1,7 +1,5 @@
 package io.schism.explore.internal.process;
 
-import java.util.stream.Stream;
-
 import io.schism.checkers.spi.Formats;
 import io.schism.linux.spi.disk.InProcessDisk;
 import java.io.ByteArrayOutputStream;
@@ -27,6 +25,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +73,8 @@ public final class VirtualProcess implements ControlledProcess {
     /** The channels on its disk, by the descriptors of their streams. */
     final Map<FileDescriptor, FileChannel> channels = new HashMap<>();
 
-    @Nullable InProcessDisk disk;
+    @Nullable
+    InProcessDisk disk;
 
     /** See {@link #setApplicationClasses}. */
     List<String> applicationClasses = List.of();
@@ -196,20 +196,30 @@ public final class VirtualProcess implements ControlledProcess {
         }
     }
 
-/**
- * Stops the process after an error that must not count against the node. The heap is shared, so the node that fails to
- * allocate need not be the one that filled it. And a build that lacks a method which Schism calls is only incompatible.
- */
-public void abortIfNotAtFault(Throwable thrown) {
-Throwable error = thrown instanceof Error || thrown.getCause() == null ? thrown : thrown.getCause();
-if (error instanceof OutOfMemoryError || thrown.getCause() instanceof OutOfMemoryError) { abort(thrown); } else if (isIncompatibility(error)) { abort(error); }
-}
+    /**
+     * Stops the process after an error that must not count against the node. The heap is shared, so the node that fails to
+     * allocate need not be the one that filled it. And a build that lacks a method which Schism calls is only incompatible.
+     */
+    public void abortIfNotAtFault(Throwable thrown) {
+        Throwable error = thrown instanceof Error || thrown.getCause() == null ? thrown : thrown.getCause();
+        if (error instanceof OutOfMemoryError || thrown.getCause() instanceof OutOfMemoryError) {
+            abort(thrown);
+        } else if (isIncompatibility(error)) {
+            abort(error);
+        }
+    }
 
-private static boolean isIncompatibility(Throwable error) {
-boolean missing = error instanceof IncompatibleClassChangeError || (error instanceof NoClassDefFoundError && error.getCause() instanceof ClassNotFoundException);
-// Libraries probe for optional classes, so only Schism's own calls count, and calls of a method that its classes lack.
-return error instanceof AbstractMethodError || (missing && Stream.of(error.getStackTrace()).limit(1).anyMatch(frame -> frame.getClassName().startsWith("io.schism.")));
-}
+    private static boolean isIncompatibility(Throwable error) {
+        boolean missing = error instanceof IncompatibleClassChangeError
+                || (error instanceof NoClassDefFoundError && error.getCause() instanceof ClassNotFoundException);
+        // Libraries probe for optional classes, so only Schism's own calls count, and calls of a method that its
+        // classes lack.
+        return error instanceof AbstractMethodError
+                || (missing
+                        && Stream.of(error.getStackTrace())
+                                .limit(1)
+                                .anyMatch(frame -> frame.getClassName().startsWith("io.schism.")));
+    }
 
     /** Returns the control of its threads. */
     public Preemption preemption() {
@@ -231,7 +241,8 @@ return error instanceof AbstractMethodError || (missing && Stream.of(error.getSt
         this.node = node;
     }
 
-    @Nullable Object node() {
+    @Nullable
+    Object node() {
         return node;
     }
 
@@ -278,7 +289,8 @@ return error instanceof AbstractMethodError || (missing && Stream.of(error.getSt
     }
 
     /** Removes and returns the strand whose turn it is, or returns null if it is the engine's. */
-    @Nullable Strand next() {
+    @Nullable
+    Strand next() {
         if (unwinding()) {
             waiting.removeIf(strand -> !strand.begun());
             // Latest first: a strand that crashed in a file operation may hold the real lock of a stream.
@@ -332,8 +344,13 @@ return error instanceof AbstractMethodError || (missing && Stream.of(error.getSt
         if (uncontrolled != null) {
             throw new IOException(uncontrolled + "; test it in real time");
         }
-        if (abortCause instanceof LinkageError) { throw new IOException("the build is incompatible with Schism's node (" + abortCause + "); use a build with the API of the supported release", abortCause); }
-if (abortCause != null) {
+        if (abortCause instanceof LinkageError) {
+            throw new IOException(
+                    "the build is incompatible with Schism's node (" + abortCause
+                            + "); use a build with the API of the supported release",
+                    abortCause);
+        }
+        if (abortCause != null) {
             throw new IOException("a thread failed with " + abortCause, abortCause);
         }
         if (turns >= MAX_TURNS) {

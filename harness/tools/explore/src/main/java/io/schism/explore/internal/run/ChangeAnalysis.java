@@ -1,27 +1,28 @@
 package io.schism.explore.internal.run;
-import io.schism.explore.internal.search.EpisodePool;
-import io.schism.results.ChangeReport;
-import io.schism.explore.internal.engine.Episode;
-import java.time.Duration;
-import java.util.List;
-import io.schism.results.SideBySide;
-import io.schism.results.ChangeCoverage;
-import java.nio.file.Path;
-import java.util.Optional;
+
+import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.explore.internal.compare.Differences;
-import java.util.ArrayList;
-import io.schism.explore.internal.compare.Reference;
-import java.io.IOException;
-import java.util.HashMap;
-import io.schism.explore.internal.search.RandomSearch;
-import java.util.Map;
-import io.schism.explore.internal.compare.Fixes;
 import io.schism.explore.internal.compare.EpisodeComparison;
+import io.schism.explore.internal.compare.Fixes;
+import io.schism.explore.internal.compare.Reference;
+import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.search.Deadline;
-import io.schism.checkers.Verdict;
-
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.results.ChangeCoverage;
+import io.schism.results.ChangeReport;
+import io.schism.results.SideBySide;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
 /** Gathers the {@link ChangeReport} of a search whose builds differ. Not thread-safe. */
 final class ChangeAnalysis {
     /** How many episodes are all compared. Most differences show in them, and a replay costs about one episode. */
@@ -80,7 +81,8 @@ final class ChangeAnalysis {
     /** Takes the next episode of the search. */
     void add(Episode episode, RandomSearch.Origin origin) throws IOException {
         fixes.addOfBuild(episode);
-        boolean continued = origin.proposal().filter(differences::countContinuation).isPresent();
+        boolean continued =
+                origin.proposal().filter(differences::countContinuation).isPresent();
         if (!isCompared(episode, origin)) {
             return;
         }
@@ -88,8 +90,10 @@ final class ChangeAnalysis {
             // Its difference is known, but the reference may fail after it.
             var unused = reference.violationsIn(episode);
         } else {
-            differences.add(episode, running).ifPresent(kind -> progress.log(
-                    "confirmed a difference after " + Formats.count(origin.index() + 1, "episode") + ": " + kind));
+            differences
+                    .add(episode, running)
+                    .ifPresent(kind -> progress.log("confirmed a difference after "
+                            + Formats.count(origin.index() + 1, "episode") + ": " + kind));
         }
     }
 
@@ -122,14 +126,19 @@ final class ChangeAnalysis {
 
     /** Returns the difference that fails the run because the user expects none. */
     Optional<Hit> unexpectedDifference() {
-        return differences.groups().stream().filter(group -> expectsSame).findFirst().map(group -> group.example().hit());
+        return differences.groups().stream()
+                .filter(group -> expectsSame)
+                .findFirst()
+                .map(group -> group.example().hit());
     }
 
     /** Returns why the search cannot claim equal behavior although it has confirmed no difference. */
     Optional<String> doubt() {
         return expectsSame && 2 * differences.unconfirmed() >= differences.compared()
-                ? Optional.of(Formats.count(differences.unconfirmed()) + " of " + Formats.count(differences.compared(), "episode")
-                        + " differed from the reference, but not in every replay; search for longer, or remove --expect-same")
+                ? Optional.of(
+                        Formats.count(differences.unconfirmed()) + " of "
+                                + Formats.count(differences.compared(), "episode")
+                                + " differed from the reference, but not in every replay; search for longer, or remove --expect-same")
                 : Optional.empty();
     }
 
@@ -139,7 +148,11 @@ final class ChangeAnalysis {
         for (Differences.Group group : differences.groups()) {
             Differences.Example example = group.example();
             Path file = run.save(
-                    "difference-" + (listed.size() + 1), example.episode(), example.hit().failure().message(), List.of(), Optional.empty());
+                    "difference-" + (listed.size() + 1),
+                    example.episode(),
+                    example.hit().failure().message(),
+                    List.of(),
+                    Optional.empty());
             listed.add(new ChangeReport.Difference(
                     example.kind(),
                     group.episodes(),
@@ -153,7 +166,12 @@ final class ChangeAnalysis {
             String message = FailureStory.of(fix.hit()).violation();
             Path file = run.saveOfReference("fixed-" + (fixed.size() + 1), fix.hit(), reference);
             fixed.add(new ChangeReport.Fix(
-                    fix.hit().failure().anomaly().id(), fix.bug(), message, file.getFileName().toString(), fix.reference(), fix.build()));
+                    fix.hit().failure().anomaly().id(),
+                    fix.bug(),
+                    message,
+                    file.getFileName().toString(),
+                    fix.reference(),
+                    fix.build()));
         }
         ChangeReport report = new ChangeReport(
                 ChangeCoverage.notMeasured("the system reports no coverage"),

@@ -1,6 +1,4 @@
 package io.schism.explore.internal.run;
-import io.schism.explore.internal.search.EpisodeSource;
-import io.schism.explore.internal.compare.Fixes;
 
 import io.schism.api.system.SettingSpace;
 import io.schism.checkers.Verdict;
@@ -12,11 +10,13 @@ import io.schism.explore.internal.compare.BuildComparison;
 import io.schism.explore.internal.compare.BuildComparison.NewFailure;
 import io.schism.explore.internal.compare.Catalog;
 import io.schism.explore.internal.compare.FailureGroup;
+import io.schism.explore.internal.compare.Fixes;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.search.Deadline;
 import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
@@ -55,7 +55,7 @@ final class FailureSearch {
     private Optional<Investigation> found = Optional.empty();
     private Optional<FailureListing> listing = Optional.empty();
     private Optional<ChangeAnalysis> change = Optional.empty();
-private Duration searchTime = Duration.ZERO;
+    private Duration searchTime = Duration.ZERO;
 
     /**
      * Creates a search.
@@ -83,21 +83,25 @@ private Duration searchTime = Duration.ZERO;
 
     /** Searches until the first failure that the baseline does not accept. */
     void searchAlone(RandomSearch search, SettingSpace variants) throws IOException {
-        Optional<Hit> first = search(search, variants, (episode, origin) -> { Optional<Hit> hit = count(episode).stream().findFirst().map(violation -> Hit.of(episode, violation));
+        Optional<Hit> first = search(search, variants, (episode, origin) -> {
+            Optional<Hit> hit = count(episode).stream().findFirst().map(violation -> Hit.of(episode, violation));
             return hit.isPresent() && confirm(hit.get()) ? hit : Optional.empty();
         });
         if (first.isPresent()) {
-            Hit hit = first.get(); announce(hit);
+            Hit hit = first.get();
+            announce(hit);
             shrinkAndInvestigate(
                     hit, hit::in, new ReferenceEvidence.NoReference(), running.within(shrinkShare(3)), search);
         }
     }
 
-    private void announce(Hit hit) { progress.log("found " + hit.failure().anomaly() + " after "
-                    + Formats.count(progress.totals().episodes(), "episode") + "; shrinking "
-                    + Formats.count(hit.episode().lines().size(), "step")); }
+    private void announce(Hit hit) {
+        progress.log("found " + hit.failure().anomaly() + " after "
+                + Formats.count(progress.totals().episodes(), "episode") + "; shrinking "
+                + Formats.count(hit.episode().lines().size(), "step"));
+    }
 
-/** Searches for a new failure. An old one must not hide it, so it ends no search. */
+    /** Searches for a new failure. An old one must not hide it, so it ends no search. */
     void searchAgainst(Reference reference, RandomSearch search, SettingSpace variants) throws IOException {
         reference.open(options.voters().orElse(3));
         if (options.reference().acceptsOld() && !reference.build().unchanged() && !reference.isControl()) {
@@ -108,7 +112,7 @@ private Duration searchTime = Duration.ZERO;
         Deadline shrinking = running.within(options.timeLimit().plus(shrinkShare(3)));
         Catalog catalog = new Catalog(target.system(), pool, reference);
         EpisodeSource source = search.episodes(options.voters(), variants);
-BuildComparison comparison = new BuildComparison(
+        BuildComparison comparison = new BuildComparison(
                 pool,
                 reference,
                 catalog,
@@ -116,11 +120,19 @@ BuildComparison comparison = new BuildComparison(
                 new BuildComparison.Limits(running, budget, shrinking, shrinkShare(3)),
                 episode -> episode.result().verdict() == Verdict.INVALID ? rejectedIn(episode) : List.of());
         comparison.onMismatch(this::announce);
-if (!reference.build().unchanged() && !reference.isControl() && sought.isEmpty()) {
-change = Optional.of(new ChangeAnalysis(target, pool, reference, new Fixes(reference, catalog, source), run, progress, options.reference().expectsSame()));
-change.get().attachTo(search);
-}
-try { if (search(search, variants, (episode, origin) -> compare(episode, origin, comparison, reference))
+        if (!reference.build().unchanged() && !reference.isControl() && sought.isEmpty()) {
+            change = Optional.of(new ChangeAnalysis(
+                    target,
+                    pool,
+                    reference,
+                    new Fixes(reference, catalog, source),
+                    run,
+                    progress,
+                    options.reference().expectsSame()));
+            change.get().attachTo(search);
+        }
+        try {
+            if (search(search, variants, (episode, origin) -> compare(episode, origin, comparison, reference))
                     .isEmpty()) {
                 progress.enter("comparing");
                 keepIfConfirmed(comparison.finish());
@@ -128,8 +140,11 @@ try { if (search(search, variants, (episode, origin) -> compare(episode, origin,
         } finally {
             list(reference, comparison.summary(), FailureGroup::example);
         }
-        if (newFailure.isEmpty() && change.isPresent()) { change.get().finish(budget, followUpLimit()); }
-if (newFailure.isPresent()) { reportNew(newFailure.get(), reference, catalog, search);
+        if (newFailure.isEmpty() && change.isPresent()) {
+            change.get().finish(budget, followUpLimit());
+        }
+        if (newFailure.isPresent()) {
+            reportNew(newFailure.get(), reference, catalog, search);
         } else if (!reference.intact()) {
             throw new IOException("the reference was replaced during the search; run it again");
         } else if (options.reference().acceptsOld()) {
@@ -139,20 +154,20 @@ if (newFailure.isPresent()) { reportNew(newFailure.get(), reference, catalog, se
         }
     }
 
-    private void reportNew(NewFailure failure, Reference reference, Catalog catalog, RandomSearch search) throws IOException {
-            // Kept first, so that the failure stands even if the reference breaks now.
-            found = Optional.of(
-                    new Investigation(run, failure.hit(), failure.originalSteps(), failure.comparison(), List.of()));
-            Episode episode = failure.hit().episode();
-            List<Occurrence> old = reference.isControl()
-                    ? List.copyOf(Attribution.of(episode, reference, catalog)
-                            .ofLibrary()
-                            .keySet())
-                    : reference.violationsIn(episode);
-            investigate(failure.hit(), failure.originalSteps(), failure.comparison(), old, search);
-}
+    private void reportNew(NewFailure failure, Reference reference, Catalog catalog, RandomSearch search)
+            throws IOException {
+        // Kept first, so that the failure stands even if the reference breaks now.
+        found = Optional.of(
+                new Investigation(run, failure.hit(), failure.originalSteps(), failure.comparison(), List.of()));
+        Episode episode = failure.hit().episode();
+        List<Occurrence> old = reference.isControl()
+                ? List.copyOf(
+                        Attribution.of(episode, reference, catalog).ofLibrary().keySet())
+                : reference.violationsIn(episode);
+        investigate(failure.hit(), failure.originalSteps(), failure.comparison(), old, search);
+    }
 
-private Optional<Hit> search(RandomSearch search, SettingSpace variants, RandomSearch.Examiner examiner)
+    private Optional<Hit> search(RandomSearch search, SettingSpace variants, RandomSearch.Examiner examiner)
             throws IOException {
         progress.enter("searching");
         long start = System.nanoTime();
@@ -192,19 +207,27 @@ private Optional<Hit> search(RandomSearch search, SettingSpace variants, RandomS
         return verdict.rejected().isEmpty() ? List.of() : violations;
     }
 
-    private Optional<Hit> compare(Episode episode, RandomSearch.Origin origin, BuildComparison comparison, Reference reference) throws IOException {
-List<Occurrence> violations = count(episode);
-Optional<Path> unclassified = Optional.empty();
-if (!violations.isEmpty()) {
-progress.enter("comparing");
-// Comparing can take as long as shrinking, and the episode must survive whatever happens to this process.
-unclassified = Optional.of(run.save("unclassified", Hit.of(episode, violations.get(0)), List.of()).file());
-}
-if (change.isPresent()) { change.get().add(episode, origin); }
-keepIfConfirmed(comparison.add(episode, violations, origin.proposal().isPresent()));
-reference.release(episode);
-if (unclassified.isPresent()) { Files.delete(unclassified.get()); progress.enter("searching"); }
-return newFailure.map(NewFailure::hit);
+    private Optional<Hit> compare(
+            Episode episode, RandomSearch.Origin origin, BuildComparison comparison, Reference reference)
+            throws IOException {
+        List<Occurrence> violations = count(episode);
+        Optional<Path> unclassified = Optional.empty();
+        if (!violations.isEmpty()) {
+            progress.enter("comparing");
+            // Comparing can take as long as shrinking, and the episode must survive whatever happens to this process.
+            unclassified = Optional.of(run.save("unclassified", Hit.of(episode, violations.get(0)), List.of())
+                    .file());
+        }
+        if (change.isPresent()) {
+            change.get().add(episode, origin);
+        }
+        keepIfConfirmed(comparison.add(episode, violations, origin.proposal().isPresent()));
+        reference.release(episode);
+        if (unclassified.isPresent()) {
+            Files.delete(unclassified.get());
+            progress.enter("searching");
+        }
+        return newFailure.map(NewFailure::hit);
     }
 
     private void keepIfConfirmed(Optional<NewFailure> failure) throws IOException {
@@ -230,7 +253,7 @@ return newFailure.map(NewFailure::hit);
     private void shrinkUnexplained(
             Reference reference, BuildComparison.Summary summary, Catalog catalog, Deadline budget) throws IOException {
         Duration limit = followUpLimit().dividedBy(2);
-ShrunkFailures shrunk = new ShrunkFailures(target, pool);
+        ShrunkFailures shrunk = new ShrunkFailures(target, pool);
         Deadline deadline = budget.within(limit);
         list(reference, summary, group -> {
             Hit example = group.example();
@@ -280,8 +303,10 @@ ShrunkFailures shrunk = new ShrunkFailures(target, pool);
         Deadline deadline = running.within(shrinkShare(1));
         Investigation investigation = new Investigation(run, shrunk, originalSteps, comparison, old);
         found = Optional.of(investigation);
-        if (change.isPresent()) { change.get().show(shrunk); }
-investigation.replay(pool, deadline);
+        if (change.isPresent()) {
+            change.get().show(shrunk);
+        }
+        investigation.replay(pool, deadline);
         if (shrunk.failure().checker().equals(ProtocolReport.NAME)) {
             progress.enter("looking for harm");
             Optional<Hit> harm = search.extend(
@@ -293,9 +318,11 @@ investigation.replay(pool, deadline);
     }
 
     /** Returns the time for each kind of result that does not fail the run. */
-private Duration followUpLimit() { return Collections.min(List.of(shrinkShare(2), options.timeLimit().dividedBy(4))); }
+    private Duration followUpLimit() {
+        return Collections.min(List.of(shrinkShare(2), options.timeLimit().dividedBy(4)));
+    }
 
-private Duration shrinkShare(int quarters) {
+    private Duration shrinkShare(int quarters) {
         return options.shrinkLimit().multipliedBy(quarters).dividedBy(4);
     }
 
@@ -310,9 +337,11 @@ private Duration shrinkShare(int quarters) {
     }
 
     /** Returns the analysis of the change; empty unless there is a reference that differs from the tested build. */
-Optional<ChangeAnalysis> change() { return change; }
+    Optional<ChangeAnalysis> change() {
+        return change;
+    }
 
-Optional<Episode> lastPassed() {
+    Optional<Episode> lastPassed() {
         return lastPassed;
     }
 

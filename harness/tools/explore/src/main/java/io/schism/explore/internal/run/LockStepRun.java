@@ -1,5 +1,4 @@
 package io.schism.explore.internal.run;
-import io.schism.explore.internal.compare.Reference;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -18,6 +17,7 @@ import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.EpisodeWorkload;
 import io.schism.explore.internal.schedule.Occurrence;
@@ -26,7 +26,6 @@ import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Failure;
-import io.schism.results.ReferenceComparison;
 import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -40,7 +39,6 @@ import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -104,8 +102,14 @@ final class LockStepRun {
     /** Stores the test that repeats a search. */
     void storeTest(Exploration.Options search) {
         ReferenceOptions reference = search.reference();
-directory.writeTest(info.test()
-.with(TestKey.SET, reference.unshared(target.settings())).withOptional(TestKey.SET_BOTH, Optional.of(reference.sharedSettings()).filter(shared -> !shared.isEmpty())).withOptional(TestKey.EXPECT_SAME, Optional.of(reference.expectsSame()).filter(Boolean::booleanValue))
+        directory.writeTest(info.test()
+                .with(TestKey.SET, reference.unshared(target.settings()))
+                .withOptional(
+                        TestKey.SET_BOTH,
+                        Optional.of(reference.sharedSettings()).filter(shared -> !shared.isEmpty()))
+                .withOptional(
+                        TestKey.EXPECT_SAME,
+                        Optional.of(reference.expectsSame()).filter(Boolean::booleanValue))
                 .with(TestKey.SYSTEM, info.system())
                 .withOptional(TestKey.NODES, search.voters().stream().boxed().findFirst())
                 .with(TestKey.TIME_LIMIT, search.timeLimit())
@@ -142,7 +146,9 @@ directory.writeTest(info.test()
                 episode.lines(),
                 old,
                 shows);
-        return write(directory.path().resolve(name + ".schedule"), reproducer.format(List.of("Recorded on " + info.software() + ".", failure)));
+        return write(
+                directory.path().resolve(name + ".schedule"),
+                reproducer.format(List.of("Recorded on " + info.software() + ".", failure)));
     }
 
     /** Returns the violations that the baseline accepts. */
@@ -158,19 +164,38 @@ directory.writeTest(info.test()
         return episode.violations().stream().filter(violation -> accepted.contains(violation.anomaly()));
     }
 
-/** Writes the schedule of a failure of the reference, and returns its path. */
-Path saveOfReference(String name, Hit hit, Reference reference) throws IOException {
-Episode episode = hit.episode();
-ScheduleFile schedule = new ScheduleFile(info.system(), episode.shape().withSettings(reference.pool().overridden(episode.shape().settings())), episode.lines(), List.of(), Optional.of(hit.occurrence()));
-return write(directory.path().resolve(name + ".schedule"), schedule.format(List.of("Recorded on the reference, " + reference.build().describe() + ".", FailureStory.of(hit).violation())));
-}
+    /** Writes the schedule of a failure of the reference, and returns its path. */
+    Path saveOfReference(String name, Hit hit, Reference reference) throws IOException {
+        Episode episode = hit.episode();
+        ScheduleFile schedule = new ScheduleFile(
+                info.system(),
+                episode.shape()
+                        .withSettings(
+                                reference.pool().overridden(episode.shape().settings())),
+                episode.lines(),
+                List.of(),
+                Optional.of(hit.occurrence()));
+        return write(
+                directory.path().resolve(name + ".schedule"),
+                schedule.format(List.of(
+                        "Recorded on the reference, " + reference.build().describe() + ".",
+                        FailureStory.of(hit).violation())));
+    }
 
-/** Stores a value as a JSON file of the run. */
-void store(String file, Record value) throws IOException { var unused = write(directory.path().resolve(file), Json.indented(value)); }
+    /** Stores a value as a JSON file of the run. */
+    void store(String file, Record value) throws IOException {
+        var unused = write(directory.path().resolve(file), Json.indented(value));
+    }
 
-/** Replaces a file atomically, and returns it. */
-static Path write(Path file, String text) throws IOException {
-try { AtomicFile.write(file, text); return file; } catch (RunStoreException e) { throw new IOException(e.getMessage(), e); } }
+    /** Replaces a file atomically, and returns it. */
+    static Path write(Path file, String text) throws IOException {
+        try {
+            AtomicFile.write(file, text);
+            return file;
+        } catch (RunStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
 
     /** Returns comparisons in which the reference has each anomaly whose violations are all among the given ones. */
     static Function<Failure, ReferenceEvidence> reproduced(Optional<Episode> episode, List<Occurrence> old) {

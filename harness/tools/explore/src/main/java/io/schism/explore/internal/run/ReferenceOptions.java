@@ -1,7 +1,8 @@
 package io.schism.explore.internal.run;
-import java.util.TreeMap;
+
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * How a search uses a reference build. Immutable.
@@ -23,9 +24,13 @@ public record ReferenceOptions(
     }
 
     /** Returns those of the tested build's settings that the reference does not get. */
-Map<String, String> unshared(Map<String, String> settings) { Map<String, String> own = new TreeMap<>(settings); own.entrySet().removeAll(sharedSettings.entrySet()); return own; }
+    Map<String, String> unshared(Map<String, String> settings) {
+        Map<String, String> own = new TreeMap<>(settings);
+        own.entrySet().removeAll(sharedSettings.entrySet());
+        return own;
+    }
 
-ReferenceOptions acceptingOld() {
+    ReferenceOptions acceptingOld() {
         return new ReferenceOptions(against, true, sharedSettings, expectsSame);
     }
 }

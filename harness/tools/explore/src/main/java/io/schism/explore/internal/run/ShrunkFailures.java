@@ -1,20 +1,21 @@
 package io.schism.explore.internal.run;
-import java.nio.charset.CharacterCodingException;
-import io.schism.explore.internal.search.EpisodePool;
-import io.schism.explore.internal.engine.Stepper;
-import java.nio.file.Files;
-import io.schism.explore.internal.schedule.ScheduleFile;
-import io.schism.explore.internal.engine.Episode;
-import java.util.List;
-import io.schism.api.spi.process.Sha256;
-import java.nio.file.Path;
-import io.schism.checkers.UsageException;
-import java.util.Optional;
-import java.io.IOException;
-import io.schism.explore.internal.search.ScheduleShrinker;
-import io.schism.explore.internal.search.Deadline;
 
+import io.schism.api.spi.process.Sha256;
+import io.schism.checkers.UsageException;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ScheduleFile;
+import io.schism.explore.internal.search.Deadline;
+import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.explore.internal.search.ScheduleShrinker;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * Remembers the shrunk schedules of old failures in the directory for runs, so that later searches need not shrink them
  * again. A remembered schedule counts only if it still shows the failure, so the files may be deleted at any time.

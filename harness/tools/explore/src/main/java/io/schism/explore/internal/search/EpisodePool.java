@@ -1,6 +1,4 @@
 package io.schism.explore.internal.search;
-import io.schism.explore.internal.engine.StoreLimits;
-import io.schism.explore.internal.schedule.ScheduleFile;
 
 import io.schism.api.application.Application;
 import io.schism.api.spi.process.Sha256;
@@ -15,8 +13,10 @@ import io.schism.explore.internal.engine.ClassLoading;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.SteppedApplication;
 import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.engine.Workspace;
 import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
@@ -104,7 +104,6 @@ public final class EpisodePool implements AutoCloseable {
             servers.clear();
         }
         return servers.computeIfAbsent(settings, first -> {
-            
             LockStep.Servers selected = system.lockStep(SystemOptions.local(overridden(settings), program));
             Optional<String> unsupported = SteppedProcess.unsupportedReason();
             if (unsupported.isPresent() && !(selected instanceof EmbeddedServers)) {
@@ -149,10 +148,14 @@ public final class EpisodePool implements AutoCloseable {
     }
 
     /** Returns other settings, overridden by the user's. */
-public Map<String, String> overridden(Map<String, String> settings) { Map<String, String> merged = new HashMap<>(settings); merged.putAll(overrides); return merged; }
+    public Map<String, String> overridden(Map<String, String> settings) {
+        Map<String, String> merged = new HashMap<>(settings);
+        merged.putAll(overrides);
+        return merged;
+    }
 
-/** Returns whether this build and this machine have the settings, requests and disks that a schedule needs. */
-public boolean supports(ScheduleFile schedule) {
+    /** Returns whether this build and this machine have the settings, requests and disks that a schedule needs. */
+    public boolean supports(ScheduleFile schedule) {
         ClusterShape shape = schedule.shape();
         try {
             StoreLimits.require(servers(shape.settings()), shape.kind(), schedule.steps());
@@ -160,9 +163,9 @@ public boolean supports(ScheduleFile schedule) {
             return false;
         }
         return !shape.disks() || disksUnsupportedReason.isEmpty();
-}
+    }
 
-/** Returns why episodes cannot run on disks, or empty if they can. */
+    /** Returns why episodes cannot run on disks, or empty if they can. */
     public Optional<String> disksUnsupportedReason() {
         return disksUnsupportedReason;
     }
@@ -191,7 +194,7 @@ public boolean supports(ScheduleFile schedule) {
     }
 
     /** Returns how many episodes run at once. */
-public int size() {
+    public int size() {
         return size;
     }
 
@@ -222,11 +225,18 @@ public int size() {
      * @param proceed is asked before each step, on another thread; the result is empty once it returns false
      */
     public Future<Optional<Episode>> submit(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed) {
-return submit(shape, script, proceed, episode -> {}); }
+        return submit(shape, script, proceed, episode -> {});
+    }
 
-/** Queues an episode, and passes it to a listener on its own thread before the result is available. */
-Future<Optional<Episode>> submit(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed, Consumer<Episode> listener) {
-return threads.submit(() -> { Optional<Episode> episode = play(shape, script, loading, proceed); episode.ifPresent(listener); return episode; }); }
+    /** Queues an episode, and passes it to a listener on its own thread before the result is available. */
+    Future<Optional<Episode>> submit(
+            ClusterShape shape, Stepper.Script script, BooleanSupplier proceed, Consumer<Episode> listener) {
+        return threads.submit(() -> {
+            Optional<Episode> episode = play(shape, script, loading, proceed);
+            episode.ifPresent(listener);
+            return episode;
+        });
+    }
 
     /** Runs an episode, and returns empty if {@code proceed} abandons it. See {@link Stepper#run}. */
     public Optional<Episode> run(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed)

@@ -1,14 +1,14 @@
 package io.schism.explore.internal.search;
-import java.util.random.RandomGenerator;
-import io.schism.explore.internal.schedule.ClusterShape;
 
 import io.schism.explore.internal.engine.Episode;
-import java.util.List;
-import java.util.function.Supplier;
-import java.util.Optional;
+import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.results.Trials;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /** Makes a search avoid the settings with which clusters fail before their first step. Not thread-safe. */
 final class FailingSettings implements SearchGuide {
@@ -21,10 +21,12 @@ final class FailingSettings implements SearchGuide {
 
     @Override
     public void observe(Episode episode) {
-        add(episode.shape().settings(), episode.failures().stream().anyMatch(failure -> episode.stepOf(failure) == 0)); }
+        add(episode.shape().settings(), episode.failures().stream().anyMatch(failure -> episode.stepOf(failure) == 0));
+    }
 
-/** Counts the setup of a cluster. */
-void add(Map<String, String> settings, boolean failed) { for (Map.Entry<String, String> setting : settings.entrySet()) {
+    /** Counts the setup of a cluster. */
+    void add(Map<String, String> settings, boolean failed) {
+        for (Map.Entry<String, String> setting : settings.entrySet()) {
             setups.put(setting, setups.getOrDefault(setting, Trials.NONE).plus(failed));
         }
     }
@@ -34,7 +36,9 @@ void add(Map<String, String> settings, boolean failed) { for (Map.Entry<String, 
         if (!failsAtOnce(drawn) || random.nextInt(KEPT) == 0) {
             return Optional.empty();
         }
-        return Optional.of(others.get()).filter(other -> !failsAtOnce(other)).map(other -> new Proposal(other, List.of()));
+        return Optional.of(others.get())
+                .filter(other -> !failsAtOnce(other))
+                .map(other -> new Proposal(other, List.of()));
     }
 
     private boolean failsAtOnce(ClusterShape shape) {

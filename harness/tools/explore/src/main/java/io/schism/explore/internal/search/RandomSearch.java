@@ -1,5 +1,4 @@
 package io.schism.explore.internal.search;
-import java.util.ArrayList;
 
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
@@ -15,6 +14,7 @@ import io.schism.explore.internal.schedule.StepKind;
 import io.schism.results.Failure;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -38,16 +38,16 @@ public final class RandomSearch {
     private static final int[] EXTENSIONS = {0, 20, 60, 60};
 
     /**
- * How many episodes are drawn before the first has been examined. The lead grows by one with every fourth episode, so that
- * guides take effect early, and a long search keeps many threads busy.
- */
-private static final int FIRST_LEAD = 6;
+     * How many episodes are drawn before the first has been examined. The lead grows by one with every fourth episode, so that
+     * guides take effect early, and a long search keeps many threads busy.
+     */
+    private static final int FIRST_LEAD = 6;
 
-private static final int MAX_LEAD = 256;
+    private static final int MAX_LEAD = 256;
 
-private final List<SearchGuide> guides = new ArrayList<>(List.of(new FailingSettings()));
-private CompletionListener listener = (episode, origin, searching) -> {};
-private final EpisodePool pool;
+    private final List<SearchGuide> guides = new ArrayList<>(List.of(new FailingSettings()));
+    private CompletionListener listener = (episode, origin, searching) -> {};
+    private final EpisodePool pool;
     private final long seed;
     private final SplittableRandom seeds;
     private SearchFocus focus = SearchFocus.NONE;
@@ -98,25 +98,30 @@ private final EpisodePool pool;
     /** Receives every episode of a search, in order. */
     public interface Examiner {
         /** Returns the failure that ends the search, if any. */
-        Optional<Hit> examine(Episode episode, Origin origin) throws IOException; }
+        Optional<Hit> examine(Episode episode, Origin origin) throws IOException;
+    }
 
-/** Receives the episodes of a search on their own threads, in any order, before they are examined. */
-public interface CompletionListener {
-/** Takes an episode. {@code searching} is thread-safe, and false once the search has ended. */
-void completed(Episode episode, Origin origin, BooleanSupplier searching); }
+    /** Receives the episodes of a search on their own threads, in any order, before they are examined. */
+    public interface CompletionListener {
+        /** Takes an episode. {@code searching} is thread-safe, and false once the search has ended. */
+        void completed(Episode episode, Origin origin, BooleanSupplier searching);
+    }
 
-/**
- * How an episode was chosen.
- *
- * @param index its position in the search, counted from 0
- * @param proposal what a {@link SearchGuide} has proposed; empty for an episode of the {@link EpisodeSource}
- */
-public record Origin(long index, Optional<SearchGuide.Proposal> proposal) {}
+    /**
+     * How an episode was chosen.
+     *
+     * @param index its position in the search, counted from 0
+     * @param proposal what a {@link SearchGuide} has proposed; empty for an episode of the {@link EpisodeSource}
+     */
+    public record Origin(long index, Optional<SearchGuide.Proposal> proposal) {}
 
     record Draw(ClusterShape shape, Stepper.Script script, Optional<SearchGuide.Proposal> proposal) {
-Draw(ClusterShape shape, Stepper.Script script) { this(shape, script, Optional.empty()); } }
+        Draw(ClusterShape shape, Stepper.Script script) {
+            this(shape, script, Optional.empty());
+        }
+    }
 
-private record Queued(Future<Optional<Episode>> episode, Origin origin) {}
+    private record Queued(Future<Optional<Episode>> episode, Origin origin) {}
 
     /** Creates a search on an open pool. */
     public RandomSearch(EpisodePool pool, long seed) {
@@ -137,12 +142,16 @@ private record Queued(Future<Optional<Episode>> episode, Origin origin) {}
     }
 
     /** Adds a guide of {@link #explore}. The first guide that has a proposal decides. */
-public void guideBy(SearchGuide guide) { guides.add(guide); }
+    public void guideBy(SearchGuide guide) {
+        guides.add(guide);
+    }
 
-/** Sets the listener of {@link #explore}. */
-public void onCompletion(CompletionListener newListener) { listener = newListener; }
+    /** Sets the listener of {@link #explore}. */
+    public void onCompletion(CompletionListener newListener) {
+        listener = newListener;
+    }
 
-/** Sets what later episodes concentrate on. */
+    /** Sets what later episodes concentrate on. */
     public void focusOn(SearchFocus newFocus) {
         focus = newFocus;
     }
@@ -158,21 +167,32 @@ public void onCompletion(CompletionListener newListener) { listener = newListene
             throws IOException {
         boolean disks = pool.disksUnsupportedReason().isEmpty();
         SplittableRandom guidance = new SplittableRandom(~seed);
-Function<RandomGenerator, Draw> unguided = random -> draw(random, voters, disks, settings);
-return search(random -> guided(unguided.apply(random), unguided, guidance.split()),
-(episode, origin) -> { guides.forEach(guide -> guide.observe(episode)); return examiner.examine(episode, origin); }, listener, proceed); }
+        Function<RandomGenerator, Draw> unguided = random -> draw(random, voters, disks, settings);
+        return search(
+                random -> guided(unguided.apply(random), unguided, guidance.split()),
+                (episode, origin) -> {
+                    guides.forEach(guide -> guide.observe(episode));
+                    return examiner.examine(episode, origin);
+                },
+                listener,
+                proceed);
+    }
 
-private Draw guided(Draw drawn, Function<RandomGenerator, Draw> unguided, RandomGenerator random) {
-for (SearchGuide guide : guides) {
-Optional<SearchGuide.Proposal> proposal = guide.propose(drawn.shape(), () -> unguided.apply(random).shape(), random);
-if (proposal.isPresent()) {
-List<ScheduleStep> prefix = proposal.get().prefix();
-Stepper.Script script = cluster -> {
-Stepper.Script.of(prefix).play(cluster);
-play(cluster, random, cluster.length() + anyOf(prefix.isEmpty() ? LENGTHS : EXTENSIONS, random)); };
-return new Draw(proposal.get().shape(), script, proposal);
-} }
-return drawn; }
+    private Draw guided(Draw drawn, Function<RandomGenerator, Draw> unguided, RandomGenerator random) {
+        for (SearchGuide guide : guides) {
+            Optional<SearchGuide.Proposal> proposal =
+                    guide.propose(drawn.shape(), () -> unguided.apply(random).shape(), random);
+            if (proposal.isPresent()) {
+                List<ScheduleStep> prefix = proposal.get().prefix();
+                Stepper.Script script = cluster -> {
+                    Stepper.Script.of(prefix).play(cluster);
+                    play(cluster, random, cluster.length() + anyOf(prefix.isEmpty() ? LENGTHS : EXTENSIONS, random));
+                };
+                return new Draw(proposal.get().shape(), script, proposal);
+            }
+        }
+        return drawn;
+    }
 
     Draw draw(RandomGenerator random, OptionalInt chosenVoters, boolean disks, SettingSpace settings) {
         // Three voters give a state machine every role, and more would only test its library.
@@ -230,7 +250,8 @@ return drawn; }
                     Stepper.Script.of(start.steps()).play(cluster);
                     Policy.play(cluster, random, cluster.length() + anyOf(EXTENSIONS, random), extras, focus);
                 }),
-                (episode, origin) -> harmIn(episode).map(harm -> new Hit(episode, harm)), (episode, origin, searching) -> {},
+                (episode, origin) -> harmIn(episode).map(harm -> new Hit(episode, harm)),
+                (episode, origin, searching) -> {},
                 proceed);
     }
 
@@ -245,7 +266,11 @@ return drawn; }
         return values[random.nextInt(values.length)];
     }
 
-    private Optional<Hit> search(Function<RandomGenerator, Draw> draws, Examiner examiner, CompletionListener completion, BooleanSupplier proceed)
+    private Optional<Hit> search(
+            Function<RandomGenerator, Draw> draws,
+            Examiner examiner,
+            CompletionListener completion,
+            BooleanSupplier proceed)
             throws IOException {
         // More episodes than threads are queued, so that a long one does not leave the other threads idle.
         Queue<Queued> queued = new ArrayDeque<>();
@@ -253,18 +278,29 @@ return drawn; }
         int capacity = pool.application().isPresent() ? pool.size() + 1 : 4 * pool.size();
         AtomicBoolean ended = new AtomicBoolean();
         BooleanSupplier searching = () -> !ended.get() && proceed.getAsBoolean();
-Queue<Draw> drawn = new ArrayDeque<>();
-try { for (long examined = 0; proceed.getAsBoolean(); examined++) {
-// What a guide has seen when it proposes an episode must not depend on the number of threads.
-while (drawn.size() + queued.size() < Math.min(FIRST_LEAD + examined / 4, MAX_LEAD)) { drawn.add(draws.apply(seeds.split())); }
-while (queued.size() < capacity && !drawn.isEmpty()) {
-Draw draw = drawn.remove();
-Origin origin = new Origin(examined + queued.size(), draw.proposal());
-queued.add(new Queued(pool.submit(draw.shape(), draw.script(), searching, episode -> completion.completed(episode, origin, searching)), origin));
-}
-Queued next = queued.remove();
-Optional<Episode> episode = EpisodePool.await(next.episode());
-Optional<Hit> hit = episode.isPresent() ? examiner.examine(episode.get(), next.origin()) : Optional.empty(); if (hit.isPresent()) {
+        Queue<Draw> drawn = new ArrayDeque<>();
+        try {
+            for (long examined = 0; proceed.getAsBoolean(); examined++) {
+                // What a guide has seen when it proposes an episode must not depend on the number of threads.
+                while (drawn.size() + queued.size() < Math.min(FIRST_LEAD + examined / 4, MAX_LEAD)) {
+                    drawn.add(draws.apply(seeds.split()));
+                }
+                while (queued.size() < capacity && !drawn.isEmpty()) {
+                    Draw draw = drawn.remove();
+                    Origin origin = new Origin(examined + queued.size(), draw.proposal());
+                    queued.add(new Queued(
+                            pool.submit(
+                                    draw.shape(),
+                                    draw.script(),
+                                    searching,
+                                    episode -> completion.completed(episode, origin, searching)),
+                            origin));
+                }
+                Queued next = queued.remove();
+                Optional<Episode> episode = EpisodePool.await(next.episode());
+                Optional<Hit> hit =
+                        episode.isPresent() ? examiner.examine(episode.get(), next.origin()) : Optional.empty();
+                if (hit.isPresent()) {
                     return hit;
                 }
             }

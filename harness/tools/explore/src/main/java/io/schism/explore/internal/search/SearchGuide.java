@@ -1,11 +1,12 @@
 package io.schism.explore.internal.search;
-import java.util.random.RandomGenerator;
-import io.schism.explore.internal.schedule.ScheduleStep;
+
 import io.schism.explore.internal.engine.Episode;
-import java.util.List;
 import io.schism.explore.internal.schedule.ClusterShape;
-import java.util.function.Supplier;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /**
  * Proposes episodes in place of random ones, based on the earlier episodes of a search. The search calls it on one thread,

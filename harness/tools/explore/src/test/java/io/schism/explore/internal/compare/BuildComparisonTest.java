@@ -1,8 +1,7 @@
 package io.schism.explore.internal.compare;
 
-import static io.schism.explore.internal.compare.ToyBuilds.script;
 import static io.schism.explore.internal.compare.ToyBuilds.SHAPE;
-
+import static io.schism.explore.internal.compare.ToyBuilds.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -31,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,8 +71,9 @@ class BuildComparisonTest {
         }
     }
 
-
-private ToyStore store(String flaw) { return ToyBuilds.store(system, flaw); }
+    private ToyStore store(String flaw) {
+        return ToyBuilds.store(system, flaw);
+    }
 
     /** Compares the builds on episodes of one node; empty unless they have a new failure. */
     private Optional<Hit> classify(String testedFlaw, String referenceFlaw, String... episodes) throws IOException {

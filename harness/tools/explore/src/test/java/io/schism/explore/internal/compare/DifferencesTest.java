@@ -1,25 +1,28 @@
 package io.schism.explore.internal.compare;
-import java.io.IOException;
-import java.util.Optional;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.stream.Stream;
-import java.util.random.RandomGenerator;
-import java.util.SplittableRandom;
-import java.util.List;
-import java.util.Map;
-import io.schism.explore.internal.search.SearchGuide;
-import io.schism.explore.internal.engine.Episode;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.schism.results.SideBySide;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
-import org.junit.jupiter.api.Test;
+
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.search.SearchGuide;
+import io.schism.results.SideBySide;
 import io.schism.results.SideBySide.StepRow;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class DifferencesTest {
     private static Differences compare(ToyBuilds builds, String... episodes) throws IOException {
         Differences differences = new Differences(builds.tested, builds.reference);
-        for (String episode : episodes) { var unused = differences.add(builds.play(episode), () -> true); }
+        for (String episode : episodes) {
+            var unused = differences.add(builds.play(episode), () -> true);
+        }
         return differences;
     }
 
@@ -31,8 +34,11 @@ class DifferencesTest {
         "stale, write write write read, read returns with a different value or node"
     })
     void namesADifferenceThatTheControlLacks(String flaw, String steps, String kind) throws IOException {
-        try (ToyBuilds seeded = new ToyBuilds("toy-store", flaw, "none"); ToyBuilds control = new ToyBuilds("toy-store", flaw, flaw)) {
-            assertThat(compare(seeded, steps).groups()).map(group -> group.example().kind()).containsExactly(kind);
+        try (ToyBuilds seeded = new ToyBuilds("toy-store", flaw, "none");
+                ToyBuilds control = new ToyBuilds("toy-store", flaw, flaw)) {
+            assertThat(compare(seeded, steps).groups())
+                    .map(group -> group.example().kind())
+                    .containsExactly(kind);
             assertThat(compare(control, steps).groups()).isEmpty();
         }
     }
@@ -50,22 +56,30 @@ class DifferencesTest {
             Differences differences = compare(builds, "write read", "write read");
 
             assertThat(differences.unconfirmed()).isOne();
-            assertThat(differences.groups()).map(group -> group.example().step()).containsExactly(2);
+            assertThat(differences.groups())
+                    .map(group -> group.example().step())
+                    .containsExactly(2);
         }
     }
 
     @Test
     void groupsByKindAndShrinks() throws IOException {
         try (ToyBuilds builds = new ToyBuilds("toy-store", "miscount_hesitant", "none")) {
-            Differences differences = compare(builds, "read", "tick write crash write tick", "write tick tick write", "tick");
+            Differences differences =
+                    compare(builds, "read", "tick write crash write tick", "write tick tick write", "tick");
             Differences.Group frequent = differences.groups().get(0);
             differences.shrink(frequent, () -> true, () -> true);
 
             assertThat(differences.groups()).map(Differences.Group::episodes).containsExactly(2L, 1L);
             assertThat(differences.compared()).isEqualTo(4);
-            assertThat(frequent.example().builds().sideBySide(2, Map.of()).rows()).containsExactly(
-                new StepRow(1, "write n1", List.of("write 1 succeeds"), List.of("write 1 succeeds")),
-                new StepRow(2, "write n1", List.of("write 2 succeeds", "n1 has applied=3"), List.of("write 2 succeeds", "n1 has applied=2")));
+            assertThat(frequent.example().builds().sideBySide(2, Map.of()).rows())
+                    .containsExactly(
+                            new StepRow(1, "write n1", List.of("write 1 succeeds"), List.of("write 1 succeeds")),
+                            new StepRow(
+                                    2,
+                                    "write n1",
+                                    List.of("write 2 succeeds", "n1 has applied=3"),
+                                    List.of("write 2 succeeds", "n1 has applied=2")));
         }
     }
 
@@ -74,8 +88,11 @@ class DifferencesTest {
         try (ToyBuilds builds = new ToyBuilds("toy-store", "hesitant", "none")) {
             Differences differences = compare(builds, "write read tick");
             RandomGenerator random = new SplittableRandom(1);
-            List<SearchGuide.Proposal> proposals = Stream.generate(() -> differences.propose(ToyBuilds.SHAPE, () -> ToyBuilds.SHAPE, random))
-                    .limit(60).flatMap(Optional::stream).toList();
+            List<SearchGuide.Proposal> proposals = Stream.generate(
+                            () -> differences.propose(ToyBuilds.SHAPE, () -> ToyBuilds.SHAPE, random))
+                    .limit(60)
+                    .flatMap(Optional::stream)
+                    .toList();
 
             assertThat(proposals).hasSizeBetween(10, 30).allMatch(differences::countContinuation);
             assertThat(proposals.get(0).prefix()).map(String::valueOf).containsExactly("write n1", "read n1");
@@ -86,10 +103,13 @@ class DifferencesTest {
     @Test
     void showsInjectedErrorsAndViolations() throws IOException {
         try (ToyBuilds builds = new ToyBuilds("toy-store", "hesitant_second", "hesitant")) {
-            SideBySide both = EpisodeComparison.of(builds.play("write read read"), builds.reference).sideBySide(3, Map.of());
+            SideBySide both = EpisodeComparison.of(builds.play("write read read"), builds.reference)
+                    .sideBySide(3, Map.of());
 
             assertThat(both.injected()).containsExactly("step 2: a failed read on n1");
-            assertThat(both.rows().get(2).build()).contains("read returns []").anyMatch(line -> line.startsWith("VIOLATION"));
+            assertThat(both.rows().get(2).build())
+                    .contains("read returns []")
+                    .anyMatch(line -> line.startsWith("VIOLATION"));
             assertThat(both.rows().get(2).reference()).containsExactly("read returns [1]");
         }
     }

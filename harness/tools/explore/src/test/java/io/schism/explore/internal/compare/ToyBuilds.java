@@ -1,15 +1,16 @@
 package io.schism.explore.internal.compare;
-import io.schism.explore.internal.search.EpisodePool;
-import java.io.IOException;
-import io.schism.explore.internal.engine.Stepper;
-import java.util.Optional;
-import java.util.stream.Stream;
-import java.util.Map;
-import io.schism.explore.internal.schedule.ScheduleStep;
-import io.schism.explore.internal.engine.Episode;
-import io.schism.explore.internal.schedule.ClusterShape;
 
 import io.schism.explore.ToyStore;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.search.EpisodePool;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** Two open builds of the {@link ToyStore}, each with its flaw. */
 final class ToyBuilds implements AutoCloseable {
     static final ClusterShape SHAPE = new ClusterShape(1, 0, false, Map.of());
@@ -30,10 +31,14 @@ final class ToyBuilds implements AutoCloseable {
     static ToyStore store(String name, String flaw) {
         return new ToyStore() {
             @Override
-            public String name() { return name; }
+            public String name() {
+                return name;
+            }
 
             @Override
-            protected Map<String, String> settings() { return Map.of("flaw", flaw); }
+            protected Map<String, String> settings() {
+                return Map.of("flaw", flaw);
+            }
         };
     }
 
@@ -44,8 +49,14 @@ final class ToyBuilds implements AutoCloseable {
                 .toList());
     }
 
-    Episode play(String kinds) throws IOException { return tested.run(SHAPE, script(kinds), () -> true).orElseThrow(); }
+    Episode play(String kinds) throws IOException {
+        return tested.run(SHAPE, script(kinds), () -> true).orElseThrow();
+    }
 
     @Override
-    public void close() throws IOException { try (tested) { reference.close(); } }
+    public void close() throws IOException {
+        try (tested) {
+            reference.close();
+        }
+    }
 }

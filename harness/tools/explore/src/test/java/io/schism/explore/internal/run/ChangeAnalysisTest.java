@@ -1,52 +1,65 @@
 package io.schism.explore.internal.run;
-import java.util.OptionalInt;
-import java.io.IOException;
-import io.schism.explore.internal.engine.Stepper;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.Optional;
-import java.util.stream.Stream;
-import io.schism.explore.internal.search.RandomSearch;
-import io.schism.explore.internal.search.Deadline;
-import io.schism.explore.internal.search.SearchFocus;
-import io.schism.checkers.Verdict;
-import java.util.List;
-import java.util.Map;
-import io.schism.explore.internal.schedule.ScheduleStep;
-import io.schism.core.spi.verdict.Baseline;
-import java.time.Duration;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.concurrent.atomic.AtomicInteger;
-import io.schism.explore.internal.search.EpisodePool;
-import java.nio.file.Files;
-import io.schism.explore.internal.engine.Episode;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.schism.explore.internal.schedule.ClusterShape;
-import java.nio.file.Path;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
-import org.junit.jupiter.api.Test;
+
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.explore.ToyStore;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.search.Deadline;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.RandomSearch;
+import io.schism.explore.internal.search.SearchFocus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class ChangeAnalysisTest {
     @TempDir
     Path runs;
 
     private LockStepTarget target(String flaw) {
-        return new LockStepTarget(new ToyStore(), Optional.empty(), Map.of("flaw", flaw), Optional.empty(), Baseline.EMPTY, runs, List.of());
+        return new LockStepTarget(
+                new ToyStore(),
+                Optional.empty(),
+                Map.of("flaw", flaw),
+                Optional.empty(),
+                Baseline.EMPTY,
+                runs,
+                List.of());
     }
 
     @ParameterizedTest
     @CsvSource({"false, false, 1, VALID", "false, true, 1, INVALID", "true, true, 0, VALID"})
-    void aDifferenceFailsTheRunOnlyIfEqualBehaviorIsExpected(boolean onBoth, boolean expectsSame, int differences, Verdict verdict) throws IOException {
+    void aDifferenceFailsTheRunOnlyIfEqualBehaviorIsExpected(
+            boolean onBoth, boolean expectsSame, int differences, Verdict verdict) throws IOException {
         LockStepTarget target = target("miscount");
-        ReferenceOptions reference = new ReferenceOptions(Optional.of("target/test-classes"), true, onBoth ? target.settings() : Map.of(), expectsSame);
-        Exploration.Options oneEpisode = new Exploration.Options(OptionalInt.of(1), Duration.ZERO, Duration.ZERO, 1, SearchFocus.NONE, reference, Optional.empty());
+        ReferenceOptions reference = new ReferenceOptions(
+                Optional.of("target/test-classes"), true, onBoth ? target.settings() : Map.of(), expectsSame);
+        Exploration.Options oneEpisode = new Exploration.Options(
+                OptionalInt.of(1), Duration.ZERO, Duration.ZERO, 1, SearchFocus.NONE, reference, Optional.empty());
 
         Exploration.Result result = new Exploration(target, oneEpisode, line -> {}).execute();
 
         assertThat(result.outcome().verdict().verdict()).isEqualTo(verdict);
-        assertThat(result.change().orElseThrow().differences()).hasSize(differences)
-                .allMatch(difference -> Files.exists(result.outcome().directory().resolve(difference.reproducer())));
+        assertThat(result.change().orElseThrow().differences())
+                .hasSize(differences)
+                .allMatch(
+                        difference -> Files.exists(result.outcome().directory().resolve(difference.reproducer())));
     }
 
     @Test
@@ -54,14 +67,24 @@ class ChangeAnalysisTest {
         LockStepTarget target = target("amnesia");
         try (EpisodePool pool = new EpisodePool(target.lockStep(), Optional.empty(), target.settings(), 1)) {
             pool.open(Optional.empty());
-            List<ScheduleStep> steps = Stream.of("tick n1", "write n1", "crash n1", "read n1").map(ScheduleStep::parse).toList();
+            List<ScheduleStep> steps = Stream.of("tick n1", "write n1", "crash n1", "read n1")
+                    .map(ScheduleStep::parse)
+                    .toList();
             Episode episode = pool.runFresh(new ClusterShape(1, 0, false, Map.of()), Stepper.Script.of(steps));
-            RandomSearch.Hit hit = new RandomSearch.Hit(episode, episode.failures().get(0));
+            RandomSearch.Hit hit =
+                    new RandomSearch.Hit(episode, episode.failures().get(0));
             Deadline never = new Deadline(() -> true);
             var unused = new ShrunkFailures(target, pool).shrink(hit, hit::in, never);
             AtomicInteger trials = new AtomicInteger();
 
-            RandomSearch.Hit again = new ShrunkFailures(target, pool).shrink(hit, trial -> { trials.incrementAndGet(); return hit.in(trial); }, never);
+            RandomSearch.Hit again = new ShrunkFailures(target, pool)
+                    .shrink(
+                            hit,
+                            trial -> {
+                                trials.incrementAndGet();
+                                return hit.in(trial);
+                            },
+                            never);
 
             assertThat(again.step()).isEqualTo(3);
             assertThat(trials).hasValue(1);

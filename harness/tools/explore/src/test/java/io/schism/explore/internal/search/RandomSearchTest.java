@@ -1,7 +1,4 @@
 package io.schism.explore.internal.search;
-import java.util.random.RandomGenerator;
-import java.util.SplittableRandom;
-import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,8 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RandomSearchTest {
@@ -31,7 +31,8 @@ class RandomSearchTest {
                     .explore(
                             OptionalInt.of(1),
                             SettingSpace.EMPTY.always("flaw", flaw),
-                            (episode, origin) -> { episodes.add(episode);
+                            (episode, origin) -> {
+                                episodes.add(episode);
                                 return episode.failures().stream()
                                         .findFirst()
                                         .map(failure -> new Hit(episode, failure));
@@ -62,18 +63,25 @@ class RandomSearchTest {
     }
 
     @Test
-void drawsASettingThatFailsAtOnceRarelyAndOthersAsBefore() {
-FailingSettings guide = new FailingSettings();
-ClusterShape failing = new ClusterShape(1, 0, false, Map.of("read", "replied", "pre-vote", "on"));
-ClusterShape sound = failing.withSettings(Map.of("pre-vote", "on"));
-for (int i = 0; i < 3; i++) { guide.add(failing.settings(), true); guide.add(sound.settings(), false); }
-RandomGenerator random = new SplittableRandom(1);
+    void drawsASettingThatFailsAtOnceRarelyAndOthersAsBefore() {
+        FailingSettings guide = new FailingSettings();
+        ClusterShape failing = new ClusterShape(1, 0, false, Map.of("read", "replied", "pre-vote", "on"));
+        ClusterShape sound = failing.withSettings(Map.of("pre-vote", "on"));
+        for (int i = 0; i < 3; i++) {
+            guide.add(failing.settings(), true);
+            guide.add(sound.settings(), false);
+        }
+        RandomGenerator random = new SplittableRandom(1);
 
-assertThat(Stream.generate(() -> guide.propose(failing, () -> sound, random)).limit(100)).filteredOn(Optional::isEmpty).hasSizeBetween(5, 30);
-assertThat(guide.propose(sound, () -> sound, random)).isEmpty();
-}
+        assertThat(Stream.generate(() -> guide.propose(failing, () -> sound, random))
+                        .limit(100))
+                .filteredOn(Optional::isEmpty)
+                .hasSizeBetween(5, 30);
+        assertThat(guide.propose(sound, () -> sound, random)).isEmpty();
+    }
 
-@Test void abandonsAnEpisodeAtTheStepAfterItsLimit() throws IOException {
+    @Test
+    void abandonsAnEpisodeAtTheStepAfterItsLimit() throws IOException {
         AtomicInteger applied = new AtomicInteger();
         try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
             pool.open(Optional.empty());

@@ -68,7 +68,8 @@ public record CampaignRun(
 
         @JsonSerialize(nullsUsing = MissingVerdictSerializer.class)
         @JsonDeserialize(converter = VerdictConverter.class)
-        @Nullable Verdict verdict,
+        @Nullable
+        Verdict verdict,
 
         String reason,
         List<Failure> failures,
@@ -100,7 +101,8 @@ public record CampaignRun(
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure.Card> cards,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> obstacles,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReferenceComparison search,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            ReferenceComparison search,
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean referenceInconclusive) {
         public static final Explanation NONE = new Explanation("", "", "", "", "", List.of());

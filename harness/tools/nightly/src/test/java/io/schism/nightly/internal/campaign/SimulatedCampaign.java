@@ -106,7 +106,9 @@ final class SimulatedCampaign {
                 List.of("register"),
                 List.of("kill@one"),
                 1,
-                Map.of(), explores ? "etcd 3.7.5 custom, lock-step" : "", new PinnedBuilds(
+                Map.of(),
+                explores ? "etcd 3.7.5 custom, lock-step" : "",
+                new PinnedBuilds(
                         new PinnedBuilds.Build("new", version, ""),
                         new PinnedBuilds.Build("old", referenceVersion, ""),
                         REFERENCE,
