@@ -2,8 +2,8 @@ package io.schism.explore.internal.compare;
 
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.explore.internal.engine.Episode;
-import io.schism.explore.internal.engine.Observation;
-import io.schism.explore.internal.engine.Observation.Aspect;
+import io.schism.explore.internal.engine.NodeActivity;
+import io.schism.explore.internal.engine.NodeActivity.Aspect;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * left out, and so are intermediate states, because threads of a native server may race for them. Immutable.
  */
 final class Behavior {
-    private final Map<Integer, List<Observation>> steps = new HashMap<>();
+    private final Map<Integer, List<NodeActivity>> steps = new HashMap<>();
 
     /** One value in the state of a node, such as the {@code commit} that {@code n1 has}. */
     record Variable(String owner, String name) {}
@@ -39,8 +39,8 @@ final class Behavior {
     }
 
     /** Returns what the nodes have written to their logs, and whether it is durable. */
-    private static List<Observation> onDisks(List<RaftEvent> trace) {
-        List<Observation> states = new ArrayList<>();
+    private static List<NodeActivity> onDisks(List<RaftEvent> trace) {
+        List<NodeActivity> states = new ArrayList<>();
         Map<String, Set<Long>> unsynced = new HashMap<>();
         for (RaftEvent event : trace) {
             if (event instanceof RaftEvent.Written written) {
@@ -63,8 +63,8 @@ final class Behavior {
         return states;
     }
 
-    private static Observation stored(RaftEvent event, String member, Map<String, String> fields) {
-        return new Observation(event.time(), Aspect.STATE, member + " stores", fields);
+    private static NodeActivity stored(RaftEvent event, String member, Map<String, String> fields) {
+        return new NodeActivity(event.time(), Aspect.STATE, member + " stores", fields);
     }
 
     private static Map<String, String> contentOf(RaftEvent.Written written) {
@@ -79,8 +79,8 @@ final class Behavior {
     }
 
     /** Returns the observations of a step by their descriptions, in the order in which they first occurred. */
-    Map<String, Observation> in(int step, Aspect aspect) {
-        Map<String, Observation> distinct = new LinkedHashMap<>();
+    Map<String, NodeActivity> in(int step, Aspect aspect) {
+        Map<String, NodeActivity> distinct = new LinkedHashMap<>();
         all(step, aspect).forEach(observation -> distinct.putIfAbsent(observation.describe(), observation));
         return distinct;
     }
@@ -98,7 +98,7 @@ final class Behavior {
         return set;
     }
 
-    private Stream<Observation> all(int step, Aspect aspect) {
+    private Stream<NodeActivity> all(int step, Aspect aspect) {
         return steps.getOrDefault(step, List.of()).stream().filter(observation -> observation.aspect() == aspect);
     }
 }

@@ -5,8 +5,8 @@ import io.schism.checkers.spi.Formats;
 import io.schism.explore.internal.compare.Behavior.Variable;
 import io.schism.explore.internal.compare.StepComparison.Reaction;
 import io.schism.explore.internal.engine.Episode;
-import io.schism.explore.internal.engine.Observation;
-import io.schism.explore.internal.engine.Observation.Aspect;
+import io.schism.explore.internal.engine.NodeActivity;
+import io.schism.explore.internal.engine.NodeActivity.Aspect;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.results.SideBySide;
@@ -128,7 +128,7 @@ public final class EpisodeComparison {
         } else {
             own.outputsMissingFrom(other).stream()
                     .limit(MAX_OUTPUTS)
-                    .map(Observation::describe)
+                    .map(NodeActivity::describe)
                     .forEach(lines::add);
             if (own.outputs().size() > lines.size()) {
                 lines.add("(" + Formats.count(own.outputs().size() - lines.size(), "output") + " not shown)");

@@ -1,7 +1,7 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.explore.internal.compare.Behavior.Variable;
-import io.schism.explore.internal.engine.Observation;
+import io.schism.explore.internal.engine.NodeActivity;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +24,8 @@ record StepComparison(int number, Reaction build, Reaction reference) {
      * @param outputs its messages, responses and exits, by their descriptions
      * @param state its values of the variables that changed on either build, and differ between the builds
      */
-    record Reaction(Map<String, Observation> outputs, Map<Variable, String> state) {
-        List<Observation> outputsMissingFrom(Reaction other) {
+    record Reaction(Map<String, NodeActivity> outputs, Map<Variable, String> state) {
+        List<NodeActivity> outputsMissingFrom(Reaction other) {
             return outputs.entrySet().stream()
                     .filter(output -> !other.outputs.containsKey(output.getKey()))
                     .map(Map.Entry::getValue)
@@ -40,15 +40,15 @@ record StepComparison(int number, Reaction build, Reaction reference) {
 
     /** Names the first thing that {@linkplain #differs differs}, without node names and values. */
     String kind() {
-        List<Observation> added = build.outputsMissingFrom(reference);
-        List<Observation> removed = reference.outputsMissingFrom(build);
+        List<NodeActivity> added = build.outputsMissingFrom(reference);
+        List<NodeActivity> removed = reference.outputsMissingFrom(build);
         if (added.isEmpty() && removed.isEmpty()) {
             Variable first = build.state().keySet().iterator().next();
             return "a node " + withoutValues(first.owner()) + " a different value of " + first.name();
         }
         boolean isAdded = removed.isEmpty()
                 || (!added.isEmpty() && added.get(0).time() <= removed.get(0).time());
-        Observation first = (isAdded ? added : removed).get(0);
+        NodeActivity first = (isAdded ? added : removed).get(0);
         return (isAdded ? removed : added)
                 .stream()
                         .filter(other -> nameOf(other).equals(nameOf(first)))
@@ -58,7 +58,7 @@ record StepComparison(int number, Reaction build, Reaction reference) {
                                 () -> "only on the " + (isAdded ? "tested build" : "reference") + ", " + nameOf(first));
     }
 
-    private static String nameOf(Observation output) {
+    private static String nameOf(NodeActivity output) {
         return (output.subject().matches("n\\d+ .*") ? "a node " : "") + withoutValues(output.subject());
     }
 
@@ -66,7 +66,7 @@ record StepComparison(int number, Reaction build, Reaction reference) {
         return VALUES.matcher(text).replaceAll("");
     }
 
-    private static String differingField(Observation one, Observation other) {
+    private static String differingField(NodeActivity one, NodeActivity other) {
         return Stream.concat(one.fields().keySet().stream(), other.fields().keySet().stream())
                 .filter(name ->
                         !Objects.equals(one.fields().get(name), other.fields().get(name)))

@@ -316,7 +316,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
             EmbeddedNode server = started;
             if (server != null && process.exitStatus().isEmpty()) {
                 streams.forEach(stream -> stream.poll(name(), server::readLocal));
-                cluster.log.observed(Observation.Aspect.STATE, node + " has", server.state());
+                cluster.log.observed(NodeActivity.Aspect.STATE, node + " has", server.state());
             }
         }
 
@@ -432,7 +432,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
 
         @Override
         public void injected(String description) {
-            cluster.log.observed(Observation.Aspect.INJECTED, description + " on " + node, Map.of());
+            cluster.log.observed(NodeActivity.Aspect.INJECTED, description + " on " + node, Map.of());
         }
 
         @Override

@@ -64,7 +64,7 @@ public record Episode(
         int shutdowns,
         int unsettled,
         List<Milestone> milestones,
-        List<Observation> observations,
+        List<NodeActivity> observations,
         List<FaultPeriod> powerFailures,
         History history,
         Checker checker,

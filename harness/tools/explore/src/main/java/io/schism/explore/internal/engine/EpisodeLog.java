@@ -40,7 +40,7 @@ final class EpisodeLog {
     final List<RaftEvent> trace = new ArrayList<>();
     final List<RoleChange> roles = new ArrayList<>();
     final List<Episode.Milestone> milestones = new ArrayList<>();
-    final List<Observation> observations = new ArrayList<>();
+    final List<NodeActivity> observations = new ArrayList<>();
     final List<FaultPeriod> powerFailures = new ArrayList<>();
 
     /** See {@link Episode#shutdowns}. */
@@ -111,18 +111,18 @@ final class EpisodeLog {
 
     /** Adds to the recording of the current step. */
     void reacted(String reaction) {
-        reacted(reaction, Observation.Aspect.OUTPUT, Map.of());
+        reacted(reaction, NodeActivity.Aspect.OUTPUT, Map.of());
     }
 
     /** Adds to the recording, with details that only the comparison with another build sees. */
-    void reacted(String reaction, Observation.Aspect aspect, Map<String, String> details) {
+    void reacted(String reaction, NodeActivity.Aspect aspect, Map<String, String> details) {
         reactions.add(reaction);
         observed(aspect, reaction, details);
     }
 
     /** Records an observation, which is not a part of the recording. */
-    void observed(Observation.Aspect aspect, String subject, Map<String, String> fields) {
-        observations.add(new Observation(time, aspect, subject, fields));
+    void observed(NodeActivity.Aspect aspect, String subject, Map<String, String> fields) {
+        observations.add(new NodeActivity(time, aspect, subject, fields));
     }
 
     /** Returns whether the rules of Raft apply to a type of message. */
@@ -169,8 +169,8 @@ final class EpisodeLog {
         long sentTime = now();
         String subject = message.kind() + " to " + message.to();
         Map<String, String> fields = message.raft().map(EpisodeLog::fieldsOf).orElse(Map.of());
-        reactions.add(subject + Observation.describe(fields));
-        observed(Observation.Aspect.OUTPUT, message.from() + " sends " + subject, fields);
+        reactions.add(subject + NodeActivity.describe(fields));
+        observed(NodeActivity.Aspect.OUTPUT, message.from() + " sends " + subject, fields);
         message.raft().filter(raft -> traces(raft.type())).ifPresent(raft -> {
             trace.add(new RaftEvent.Sent(sentTime, raft, 0));
             boolean leads = raft.type() == MessageType.APPEND || raft.type() == MessageType.HEARTBEAT;

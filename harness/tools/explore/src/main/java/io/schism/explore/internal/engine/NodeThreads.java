@@ -113,7 +113,7 @@ final class NodeThreads {
                     translation == null ? Optional.of(stop) : translation.originalOf(node.name(), stop);
             recorded.ifPresent(cluster.log::parked);
             // The recording has no line number, so that it holds for another build.
-            cluster.log.reacted("parks at " + stop.name(), Observation.Aspect.PARK, Map.of());
+            cluster.log.reacted("parks at " + stop.name(), NodeActivity.Aspect.PARK, Map.of());
             cluster.log.milestone("a thread of " + node.name() + " was parked at "
                     + stop.arrival().site() + source);
         }

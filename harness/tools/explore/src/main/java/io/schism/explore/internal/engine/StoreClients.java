@@ -267,7 +267,7 @@ public final class StoreClients {
                             + (response instanceof LeaseResponse leased
                                     ? " returns TTL=" + leased.seconds()
                                     : " returns revision " + response.revision()),
-                    Observation.Aspect.OUTPUT,
+                    NodeActivity.Aspect.OUTPUT,
                     Map.of("response", OperationJson.text(response.json())));
             if (!call.request.readOnly()) {
                 cluster.log.milestone(attempt.node() + " acknowledged " + call.request);

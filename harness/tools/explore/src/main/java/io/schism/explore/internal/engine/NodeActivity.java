@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * @param subject what happened, such as {@code n1 sends append to n2}; for a state, its owner, such as {@code n1 has}
  * @param fields the values that belong to it, in a fixed order
  */
-public record Observation(long time, Aspect aspect, String subject, Map<String, String> fields) {
+public record NodeActivity(long time, Aspect aspect, String subject, Map<String, String> fields) {
     /** What an observation is about. */
     public enum Aspect {
         /** A message, a response or an exit. */
