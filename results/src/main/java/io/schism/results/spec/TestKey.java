@@ -276,6 +276,11 @@ public final class TestKey<T> {
     public static final TestKey<Boolean> EXPECT_SAME = key(Section.COMPARISON, "expect-same", ValueTypes.SWITCH)
             .declare(
                     "Fail explore if the tested build behaves differently from the reference, as a refactoring must not.");
+    public static final TestKey<String> DIFF = key(Section.COMPARISON, "diff", ValueTypes.PATH)
+            .label("FILE")
+            .withTraits(Trait.EXTERNAL, Trait.OPERATIONAL)
+            .declare(
+                    "The git diff from the reference to a Go program built with -cover, so that explore finds its changed lines.");
 
     public static final TestKey<List<String>> STEPS = key(Section.REPRODUCER, "steps", ValueTypes.TEXTS)
             .declare("The lines of a schedule, which replay plays in lock-step.");

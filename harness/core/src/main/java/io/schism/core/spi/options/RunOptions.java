@@ -51,9 +51,9 @@ public final class RunOptions {
             throw new UsageException(
                     "one real-time run cannot compare builds; remove the key against, or use explore or nightly");
         }
-        if (test.has(TestKey.SET_BOTH) || test.has(TestKey.EXPECT_SAME)) {
+        if (test.has(TestKey.SET_BOTH) || test.has(TestKey.EXPECT_SAME) || test.has(TestKey.DIFF)) {
             throw new UsageException(
-                    "set-both and expect-same compare builds in lock-step; remove them, or use explore");
+                    "set-both, expect-same and diff compare builds in lock-step; remove them, or use explore");
         }
         Plugins registry = Objects.requireNonNullElseGet(plugins, Plugins::installed);
         DatabaseProvider system = selectedSystem(registry);

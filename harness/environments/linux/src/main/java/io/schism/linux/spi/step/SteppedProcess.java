@@ -8,6 +8,7 @@ import io.schism.linux.spi.step.Tracer.Event;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -167,6 +168,21 @@ public final class SteppedProcess implements AutoCloseable {
                 LockSupport.parkNanos(pause);
                 pause = Math.min(pause + pause / 2, MAX_POLL_NANOS);
             }
+        }
+    }
+
+    /** Returns a copy of a part of the program's memory; empty if it is not running, or has not mapped that part. */
+    public Optional<byte[]> readMemory(long address, int length) {
+        if (clock == null || exitStatus.isPresent()) {
+            return Optional.empty();
+        }
+        try (RandomAccessFile memory = new RandomAccessFile("/proc/" + tracer.pid() + "/mem", "r")) {
+            byte[] bytes = new byte[length];
+            memory.seek(address);
+            memory.readFully(bytes);
+            return Optional.of(bytes);
+        } catch (IOException ended) {
+            return Optional.empty();
         }
     }
 

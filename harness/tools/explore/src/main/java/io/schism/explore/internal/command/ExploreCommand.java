@@ -9,6 +9,7 @@ import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.ProgressLine;
 import io.schism.cli.spi.console.TestOptions;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.change.UnifiedDiff;
 import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.InconclusiveEpisodes;
 import io.schism.explore.internal.run.Investigation;
@@ -92,6 +93,7 @@ public final class ExploreCommand extends LockStepCommand {
                         TestKey.AGAINST,
                         TestKey.SET_BOTH,
                         TestKey.EXPECT_SAME,
+                        TestKey.DIFF,
                         TestKey.SEED,
                         TestKey.TARGET_NAME,
                         TestKey.RUNS)
@@ -109,6 +111,9 @@ public final class ExploreCommand extends LockStepCommand {
         }
         if (test.find(TestKey.EXPECT_SAME).orElse(false) && !test.has(TestKey.AGAINST)) {
             throw new UsageException("--expect-same needs a build to compare with; name it with --against");
+        }
+        if (test.has(TestKey.DIFF) && !test.has(TestKey.AGAINST)) {
+            throw new UsageException("--diff needs a build to compare with; name it with --against");
         }
         return test;
     }
@@ -137,7 +142,8 @@ public final class ExploreCommand extends LockStepCommand {
                         test.find(TestKey.AGAINST),
                         test.has(TestKey.AGAINST) || acceptsKnownBugs(),
                         test.get(TestKey.SET_BOTH),
-                        test.find(TestKey.EXPECT_SAME).orElse(false)),
+                        test.find(TestKey.EXPECT_SAME).orElse(false),
+                        test.find(TestKey.DIFF).map(Path::of).map(UnifiedDiff::read)),
                 extraSteps.map(ExtraSteps::parse));
         Exploration.Result result;
         try (ProgressLine line = ProgressLine.onErr(json ? new PrintWriter(Writer.nullWriter()) : err())) {

@@ -53,6 +53,7 @@ import java.util.stream.LongStream;
  * @param output what each node logged
  * @param protocol the check of the rules of Raft, which is also a part of the result
  * @param stuck why its last step could not be completed, if so. The result is then unknown, unless it has a violation.
+ * @param reached the changed lines that ran; none unless its workspace measures a change
  */
 public record Episode(
         ClusterShape shape,
@@ -73,7 +74,8 @@ public record Episode(
         Map<Node, String> output,
         ProtocolReport protocol,
         CheckResult result,
-        Optional<Stuck> stuck) {
+        Optional<Stuck> stuck,
+        ReachedLines reached) {
 
     /** Checks a history of the list. A search for a linearization would not cope with its many indeterminate writes. */
     public static final Checker HISTORY_CHECKER = ListAppend.ofDefaults();

@@ -75,7 +75,8 @@ final class EpisodeCheck {
                 output,
                 protocol,
                 result,
-                log.stuck);
+                log.stuck,
+                cluster.changedLines.result(cluster.nodes(), log.lines.size()));
     }
 
     private static CheckResult systemHealth(SteppedCluster cluster) {

@@ -55,6 +55,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     final NodeThreads threads = new NodeThreads(this);
     final List<Incident.Failed> failures = new ArrayList<>();
     final List<Invocation> invocations = new ArrayList<>();
+    final LineRecorder changedLines;
     final List<Node> voters;
     final Set<LockStep.Guarantee> guarantees;
 
@@ -96,6 +97,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             throws IOException {
         this.loading = loading;
         this.workspace = workspace;
+        changedLines = new LineRecorder(workspace.change);
         onDisks = shape.disks();
         if (onDisks) {
             var unused = workspace.disks();
@@ -182,6 +184,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     /** Creates the process of an embedded node. See {@link VirtualProcess#VirtualProcess} for the slack. */
     VirtualProcess launch(Node name, RewritingLoader loader, Duration slack) throws IOException {
         SteppedNode node = starting(name);
+        changedLines.instrument(loader);
         VirtualProcess process = new VirtualProcess(
                 loader, workspace.log(name), node.clock, slack, onDisks ? node.gate::enter : () -> () -> true);
         node.process = process;
@@ -215,6 +218,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     }
 
     void kill(SteppedNode node) throws IOException {
+        changedLines.sample(List.of(node), log.lines.size() + 1);
         if (node.process != null) {
             node.process.kill();
             node.process = null;

@@ -263,6 +263,7 @@ public final class Stepper {
             return Optional.empty();
         }
         ScheduleStep step = application().map(all -> all.spellOut(chosen)).orElse(chosen);
+        cluster.changedLines.afterStep(cluster.nodes(), length());
         cluster.log.beginStep();
         cluster.threads.beginStep(step);
         boolean applied = attempt(() -> perform(step));

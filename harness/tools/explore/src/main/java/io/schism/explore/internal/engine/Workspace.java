@@ -3,6 +3,7 @@ package io.schism.explore.internal.engine;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
+import io.schism.explore.internal.change.CodeChange;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.linux.spi.disk.InProcessDisk;
@@ -21,6 +22,7 @@ public final class Workspace implements AutoCloseable {
     private static final List<Node> NODES = ClusterShape.nodes(ScheduleStep.MAX_NODES);
 
     final NodeLoaders loaders = new NodeLoaders();
+    CodeChange change = CodeChange.NONE;
 
     private final Path root;
     private final boolean embedded;
@@ -59,6 +61,13 @@ public final class Workspace implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    /** Makes episodes record which lines of a change they execute. Call this while none is running. */
+    public void measure(CodeChange measured) {
+        change = measured;
+        // Classes that are already loaded have no probes.
+        loaders.close();
     }
 
     /** Returns why episodes cannot run on disks here, or empty if they can. */

@@ -151,7 +151,8 @@ final class CallRewriter {
     }
 
     /** Returns a new marker for the class with an internal name, or null if its threads are never parked. */
-    @Nullable SiteMarker siteMarker(String type) {
+    @Nullable
+    SiteMarker siteMarker(String type) {
         return isPreempted(type) ? new SiteMarker(type, this::isPreempted, this::isVolatile) : null;
     }
 
@@ -229,6 +230,7 @@ final class CallRewriter {
                             signature,
                             exceptions),
                     className);
+            next = name.equals("<clinit>") ? new ProbeRuntime.InitializerBounds(next) : next;
             next = new CatchBlocks(next, version);
             next = sites == null ? next : sites.mark(name, next);
             return locks ? new SynchronizedBody(next, className, (access & Opcodes.ACC_STATIC) != 0, version) : next;

@@ -36,6 +36,8 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
     /** The process that ran last. It stands for its episode, because a foreign thread does not show its node. */
     volatile @Nullable VirtualProcess lastActive;
 
+    private final ProbeRuntime coverage = new ProbeRuntime();
+
     private final Library library;
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
 
@@ -62,7 +64,8 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
             rewriter = new CallRewriter(source.nodeClass(), source.preempted(), this::classFile);
         }
 
-        @Nullable URL resource(String name) {
+        @Nullable
+        URL resource(String name) {
             URL url = preferred.findResource(name);
             return url == null ? fallback.getResource(name) : url;
         }
@@ -94,6 +97,11 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
     public RewritingLoader(Class<?> nodeClass, ClassLoader fallback, List<Path> classPath, List<String> preempted) {
         super("lock-step", getPlatformClassLoader());
         library = LIBRARIES.computeIfAbsent(new Source(nodeClass, fallback, classPath, preempted), Library::new);
+    }
+
+    /** Returns the record of the lines that its classes execute. */
+    public ProbeRuntime coverage() {
+        return coverage;
     }
 
     CallRewriter rewriter() {
@@ -137,6 +145,7 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
                     .computeIfAbsent(
                             name.replace('.', '/'),
                             path -> library.classFile(path).map(library.rewriter::rewrite))
+                    .map(rewritten -> coverage.instrument(name.replace('.', '/'), rewritten))
                     .orElseThrow(() -> new ClassNotFoundException(name));
             return defineClass(name, bytes, 0, bytes.length);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {

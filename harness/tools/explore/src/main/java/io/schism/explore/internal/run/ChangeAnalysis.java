@@ -2,16 +2,17 @@ package io.schism.explore.internal.run;
 
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
+import io.schism.explore.internal.change.CodeChange;
 import io.schism.explore.internal.compare.Differences;
 import io.schism.explore.internal.compare.EpisodeComparison;
 import io.schism.explore.internal.compare.Fixes;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.search.ChangeGuide;
 import io.schism.explore.internal.search.Deadline;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.results.ChangeCoverage;
 import io.schism.results.ChangeReport;
 import io.schism.results.SideBySide;
 import java.io.IOException;
@@ -40,6 +41,8 @@ final class ChangeAnalysis {
     private final Deadline running;
     private final Differences differences;
     private final Fixes fixes;
+    private final CodeChange code;
+    private final ChangeGuide guide;
     private Optional<SideBySide> failure = Optional.empty();
 
     ChangeAnalysis(
@@ -49,21 +52,26 @@ final class ChangeAnalysis {
             Fixes fixes,
             LockStepRun run,
             SearchProgress progress,
-            boolean expectsSame) {
+            ReferenceOptions options) {
         this.target = target;
         this.pool = pool;
         this.reference = reference;
         this.fixes = fixes;
         this.run = run;
         this.progress = progress;
-        this.expectsSame = expectsSame;
+        expectsSame = options.expectsSame();
+        Map<String, String> usual = pool.settingSpace().usual();
+        code = CodeChange.between(reference.pool().servers(usual), pool.servers(usual), options.diff());
+        guide = new ChangeGuide(code.size());
         running = new Deadline(() -> !progress.stopped());
         differences = new Differences(pool, reference);
     }
 
-    /** Lets a search continue from differences, and the reference replay its episodes as soon as they end. */
+    /** Steers a search to differences and changed lines, and lets the reference replay its episodes as they end. */
     void attachTo(RandomSearch search) {
+        pool.measure(code);
         search.guideBy(differences);
+        search.guideBy(guide);
         search.onCompletion((episode, origin, searching) -> {
             if (isCompared(episode, origin)) {
                 reference.prefetch(episode, searching);
@@ -174,7 +182,7 @@ final class ChangeAnalysis {
                     fix.build()));
         }
         ChangeReport report = new ChangeReport(
-                ChangeCoverage.notMeasured("the system reports no coverage"),
+                code.coverage(guide.reached()),
                 differences.compared(),
                 differences.unconfirmed(),
                 listed,

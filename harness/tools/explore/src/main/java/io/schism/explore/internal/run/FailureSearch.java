@@ -128,7 +128,7 @@ final class FailureSearch {
                     new Fixes(reference, catalog, source),
                     run,
                     progress,
-                    options.reference().expectsSame()));
+                    options.reference()));
             change.get().attachTo(search);
         }
         try {

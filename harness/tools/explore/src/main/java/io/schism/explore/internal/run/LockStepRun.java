@@ -116,6 +116,8 @@ final class LockStepRun {
                 .with(TestKey.SEED, search.seed())
                 .withOptional(TestKey.WORKLOAD, search.focus().workload().map(EpisodeWorkload::id))
                 .withOptional(TestKey.AGAINST, reference.against())
+                .withOptional(
+                        TestKey.DIFF, reference.diff().map(diff -> diff.path().toString()))
                 .resolvedAgainst(Path.of("")));
     }
 

@@ -9,6 +9,7 @@ import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.jvm.Heap;
+import io.schism.explore.internal.change.CodeChange;
 import io.schism.explore.internal.engine.ClassLoading;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.SteppedApplication;
@@ -163,6 +164,11 @@ public final class EpisodePool implements AutoCloseable {
             return false;
         }
         return !shape.disks() || disksUnsupportedReason.isEmpty();
+    }
+
+    /** See {@link Workspace#measure}. Call this while the pool is open and idle. */
+    public void measure(CodeChange change) {
+        workspaces.values().forEach(workspace -> workspace.measure(change));
     }
 
     /** Returns why episodes cannot run on disks, or empty if they can. */

@@ -49,7 +49,11 @@ class ChangeAnalysisTest {
             boolean onBoth, boolean expectsSame, int differences, Verdict verdict) throws IOException {
         LockStepTarget target = target("miscount");
         ReferenceOptions reference = new ReferenceOptions(
-                Optional.of("target/test-classes"), true, onBoth ? target.settings() : Map.of(), expectsSame);
+                Optional.of("target/test-classes"),
+                true,
+                onBoth ? target.settings() : Map.of(),
+                expectsSame,
+                Optional.empty());
         Exploration.Options oneEpisode = new Exploration.Options(
                 OptionalInt.of(1), Duration.ZERO, Duration.ZERO, 1, SearchFocus.NONE, reference, Optional.empty());
 

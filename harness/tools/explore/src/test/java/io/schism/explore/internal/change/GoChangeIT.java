@@ -1,0 +1,112 @@
+package io.schism.explore.internal.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.schism.api.environment.LaunchSpec;
+import io.schism.api.spi.process.Subprocess;
+import io.schism.linux.spi.step.SteppedProcess;
+import io.schism.results.ChangeCoverage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class GoChangeIT {
+    private static final String HUNK = """
+             package main
+             import ("os"; "time")
+            +const limit = 1
+             func main() {
+            +    // Not code.
+            +    if len(os.Args) > limit {
+            +        return
+            +    }
+                 if len(os.Args) == 0 {
+            -        println("deleted")
+                     return
+                 }
+            +    time.Sleep(time.Hour)
+             }
+            """;
+
+    @TempDir
+    Path directory;
+
+    private Optional<UnifiedDiff> diff;
+
+    @BeforeEach
+    void writeSources() throws IOException {
+        assumeTrue(SteppedProcess.unsupportedReason().isEmpty(), "needs Linux");
+        assumeTrue(
+                Subprocess.run(Duration.ofMinutes(1), "sh", "-c", "go help build")
+                        .output()
+                        .contains("-coverpkg"),
+                "needs Go 1.20 or newer");
+        Files.writeString(directory.resolve("go.mod"), "module example.org/store/server/v3\ngo 1.20\n");
+        Files.write(
+                directory.resolve("main.go"),
+                HUNK.lines()
+                        .filter(line -> !line.startsWith("-"))
+                        .map(line -> line.substring(1))
+                        .toList());
+        diff = Optional.of(UnifiedDiff.read(Files.writeString(
+                directory.resolve("change.diff"),
+                "+++ b/server/main.go\n@@ -1,8 +1,13 @@\n" + HUNK + "+++ b/tool/main.go\n@@ -4,0 +5 @@\n+\trun()\n")));
+    }
+
+    @Test
+    void readsTheCountersOfAStrippedProgramWhileItRuns() throws Exception {
+        Path program = build("-cover");
+        GoChange change = (GoChange) GoChange.of(program, diff);
+        // Stepping a process restricts its thread for good.
+        FutureTask<BitSet> run = new FutureTask<>(() -> {
+            try (SteppedProcess process = SteppedProcess.start(
+                    new LaunchSpec(List.of(program.toString()), Map.of()),
+                    directory,
+                    directory.resolve("log"),
+                    Duration.ofDays(1).toNanos())) {
+                process.awaitIdle(() -> 0);
+                return change.reachedBy(process);
+            }
+        });
+        new Thread(run).start();
+
+        ChangeCoverage coverage = change.coverage(run.get().stream().boxed().collect(Collectors.toSet()));
+
+        assertThat(coverage.lines()).isEqualTo(4);
+        assertThat(coverage.missed())
+                .containsExactly(new ChangeCoverage.SourceLines("example.org/store/server/v3/main.go", List.of(7, 9)));
+        assertThat(coverage.note()).contains("tool/main.go", "1 line without a counter");
+    }
+
+    @Test
+    void saysWhatIsMissing() throws IOException {
+        assertThat(GoChange.of(build("-cover=false"), diff).coverage(Set.of()).note())
+                .contains("go build -cover");
+        assertThat(GoChange.of(build("-cover"), Optional.empty())
+                        .coverage(Set.of())
+                        .note())
+                .contains("git diff");
+    }
+
+    private Path build(String flag) throws IOException {
+        ProcessBuilder go = new ProcessBuilder(
+                "go", "build", flag, "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", "server");
+        go.environment().put("CGO_ENABLED", "0");
+        Subprocess.Result result = Subprocess.run(
+                Duration.ofMinutes(5), go.directory(directory.toFile()).redirectErrorStream(true));
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        return directory.resolve("server");
+    }
+}

@@ -1,0 +1,54 @@
+package io.schism.explore.internal.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.checkers.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class UnifiedDiffTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void keepsOnlyTheCodeOfGoSources() throws IOException {
+        UnifiedDiff diff = read("""
+                +++ b/README.md
+                @@ -0,0 +1 @@
+                +text
+                +++ b/log_test.go
+                @@ -0,0 +1 @@
+                +  check()
+                +++ b/log.go
+                @@ -7 +7,4 @@ func commit() {
+                -  old()
+                \\ No newline at end of file
+                +  // A comment.
+                +  } else {
+                +
+                +  }
+                @@ -20 +22,0 @@
+                -  deleted()
+                """);
+
+        assertThat(diff.files())
+                .isEqualTo(Map.of("log.go", List.of(new UnifiedDiff.Place(8, 5), new UnifiedDiff.Place(23, 1))));
+    }
+
+    @Test
+    void rejectsAnotherFormat() {
+        assertThatThrownBy(() -> read("log.go | 2 +-\n"))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("not a unified diff");
+    }
+
+    private UnifiedDiff read(String text) throws IOException {
+        return UnifiedDiff.read(Files.writeString(directory.resolve("change.diff"), text));
+    }
+}
