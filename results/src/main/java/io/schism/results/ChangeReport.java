@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param change which of the changed lines ran
  * @param comparedEpisodes how many episodes the reference replayed
+ * @param cutShort how many of them were compared only up to a step that got stuck, or that interleaved the threads of
+ *     the builds differently
  * @param unconfirmed in how many of them the builds differed once, but not in every replay
  * @param differences the confirmed differences in behavior, the most frequent first
  * @param fixed the failures of the reference that the tested build no longer has
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record ChangeReport(
         ChangeCoverage change,
         long comparedEpisodes,
+        long cutShort,
         long unconfirmed,
         List<Difference> differences,
         List<Fix> fixed,

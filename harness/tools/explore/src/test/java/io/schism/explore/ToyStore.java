@@ -23,6 +23,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /** A durable store on one node, for fast tests of lock-step. The setting {@code flaw} seeds a bug or a quirk. */
 public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
@@ -102,6 +103,7 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
         private FileChannel log;
         private long index;
         private int reads;
+        private int writes;
         private boolean firstStart;
 
         @Override
@@ -129,6 +131,10 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
 
         @Override
         public CompletableFuture<byte[]> write(byte[] command) {
+            if (flaw.contains("verbose")) {
+                System.err.println("INFO writing after " + lastIndex());
+            }
+            writes++;
             if (flaw.startsWith("assert_")) {
                 String type = flaw.endsWith("null") ? "NullPointerException" : "IllegalStateException";
                 System.err.println("WARN java.lang." + type + ": gap\n\tat toy." + flaw + ".append(Log.java:1)");
@@ -161,12 +167,19 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
                     : CompletableFuture.completedFuture(append(command));
         }
 
+        private synchronized long lastIndex() {
+            return index;
+        }
+
         /** Starts an endless chain of threads. */
         private static void respawn() {
             new Thread(Server::respawn).start();
         }
 
         private synchronized byte[] append(byte[] command) {
+            if (flaw.contains("sluggish") && index == 0) {
+                LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+            }
             try {
                 log.write(StandardCharsets.UTF_8.encode(Base64.getEncoder().encodeToString(command) + "\n"));
                 if (!flaw.contains("nosync")) {
@@ -201,7 +214,7 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
             // A quirk that no client sees, and one that differs even between two runs of one build.
             long counted = flaw.contains("miscount") && index > 1 ? index + 1 : index;
             boolean glitch = flaw.contains("glitch") && index == 1 && firstStart;
-            return Map.of("applied", glitch ? "?" : Long.toString(counted));
+            return Map.of("applied", glitch ? "?" : Long.toString(counted), "writes", Integer.toString(writes));
         }
 
         @Override

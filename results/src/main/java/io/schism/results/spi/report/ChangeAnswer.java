@@ -132,6 +132,9 @@ public record ChangeAnswer(String label, String title, String text, List<String>
         } else {
             text = "no " + (report.unconfirmed() > 0 ? "confirmed " : "") + "difference in " + episodes;
         }
+        if (report.cutShort() > 0) {
+            text += " (" + Formats.count(report.cutShort()) + " only in part)";
+        }
         if (report.unconfirmed() > 0) {
             text += "; " + Formats.count(report.unconfirmed(), "episode") + " had an unconfirmed one";
         }

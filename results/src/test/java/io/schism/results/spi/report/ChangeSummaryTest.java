@@ -66,7 +66,7 @@ class ChangeSummaryTest {
     @Test
     void claimsNothingThatWasNotChecked() throws IOException {
         ChangeReport report =
-                new ChangeReport(ChangeCoverage.notMeasured("no counters"), 0, 0, List.of(), List.of(), 2, null);
+                new ChangeReport(ChangeCoverage.notMeasured("no counters"), 0, 0, 0, List.of(), List.of(), 2, null);
         RunVerdict stopped = RunVerdict.of(CheckResult.unknown("search", "stopped"));
 
         assertThat(ChangeSummary.read(INFO, stopped, store(report).path())
@@ -104,7 +104,7 @@ class ChangeSummaryTest {
         ChangeReport.Difference difference =
                 new ChangeReport.Difference(HOSTILE, 2, "difference-1.schedule", 1, 0, builds);
         RunDirectory directory = store(new ChangeReport(
-                ChangeCoverage.notMeasured(HOSTILE), 9, 0, Collections.nCopies(50, difference), List.of(), 0, null));
+                ChangeCoverage.notMeasured(HOSTILE), 9, 0, 0, Collections.nCopies(50, difference), List.of(), 0, null));
         RunRecord run = inLockStep(SampleRuns.valid(100));
 
         String markdown = MarkdownSummary.of(run, VALID, directory.path());

@@ -48,6 +48,7 @@ public final class Differences implements SearchGuide {
     private final Reference reference;
     private final Map<String, Group> groups = new LinkedHashMap<>();
     private long compared;
+    private long cutShort;
     private long unconfirmed;
 
     /** The episodes whose first difference is of one kind. */
@@ -112,9 +113,11 @@ public final class Differences implements SearchGuide {
      * @param proceed whether to go on confirming; must be thread-safe
      */
     public Optional<String> add(Episode episode, BooleanSupplier proceed) throws IOException {
-        Optional<Example> found = find(episode);
+        EpisodeComparison builds = EpisodeComparison.of(episode, reference);
+        Optional<Example> found = firstDifference(episode, builds);
         compared++;
         if (found.isEmpty()) {
+            cutShort += builds.isComplete() ? 0 : 1;
             return Optional.empty();
         }
         String kind = found.get().kind();
@@ -139,13 +142,13 @@ public final class Differences implements SearchGuide {
         return group.episodes == 1 ? Optional.of(kind) : Optional.empty();
     }
 
-    private Optional<Example> find(Episode episode) throws IOException {
-        EpisodeComparison builds = EpisodeComparison.of(episode, reference);
+    private static Optional<Example> firstDifference(Episode episode, EpisodeComparison builds) {
         return builds.firstDifference().map(step -> new Example(episode, step.number(), step.kind(), builds));
     }
 
     private Optional<Example> find(Episode episode, String kind) throws IOException {
-        return find(episode).filter(found -> found.kind().equals(kind));
+        return firstDifference(episode, EpisodeComparison.of(episode, reference))
+                .filter(found -> found.kind().equals(kind));
     }
 
     /** Replays the steps up to a difference on both builds, and returns the last replay if all of them show it. */
@@ -204,6 +207,11 @@ public final class Differences implements SearchGuide {
     /** Returns the number of episodes that were compared. */
     public long compared() {
         return compared;
+    }
+
+    /** Returns the number of episodes without a difference whose last steps were not comparable. */
+    public long cutShort() {
+        return cutShort;
     }
 
     /** Returns the number of episodes whose difference did not recur. */

@@ -74,14 +74,22 @@ public final class EpisodeComparison {
                 .findFirst();
     }
 
-    /** A thread that parks elsewhere is another input, and the outputs of a stuck step are incomplete. */
+    /** Returns whether the builds have received the same inputs in all steps. */
+    boolean isComplete() {
+        return steps.stream().allMatch(step -> isComparable(step.number()));
+    }
+
+    /**
+     * A thread that parks or waits for a lock elsewhere gives another interleaving, as after adding a synchronized
+     * getter to a log statement. The outputs of a stuck step are incomplete.
+     */
     private boolean isComparable(int step) {
         return Stream.of(episode, replay.episode())
                         .flatMap(played -> played.stuck().stream())
                         .allMatch(stuck -> step < stuck.step())
-                && ofBuild.in(step, Aspect.PARK)
+                && ofBuild.in(step, Aspect.SCHEDULING)
                         .keySet()
-                        .equals(ofReference.in(step, Aspect.PARK).keySet())
+                        .equals(ofReference.in(step, Aspect.SCHEDULING).keySet())
                 && replay.episode().parkedLike(episode, step);
     }
 

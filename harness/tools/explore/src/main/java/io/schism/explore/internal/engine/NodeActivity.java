@@ -18,8 +18,8 @@ public record NodeActivity(long time, Aspect aspect, String subject, Map<String,
         OUTPUT,
         /** Values in memory or on disk, each of which holds until a later observation replaces it. */
         STATE,
-        /** A thread that was parked, which is an action of Schism rather than of the node. */
-        PARK,
+        /** A thread that was parked, or that waits for a lock beyond the end of its step. */
+        SCHEDULING,
         /** An error that a setting has injected. */
         INJECTED
     }

@@ -94,10 +94,14 @@ final class NodeThreads {
                 states.stream().map(CrashReport::printable).toList());
     }
 
-    /** Records where the threads of an idle node have parked, and whether some are deadlocked. */
+    /** Records where the threads of an idle node have parked or wait for a lock, and whether some are deadlocked. */
     void observe(SteppedNode node) {
         if (node.process instanceof VirtualProcess process) {
             recordStops(node, process);
+            for (String path : LockWaits.takeNewWaits(process)) {
+                cluster.log.observed(
+                        NodeActivity.Aspect.SCHEDULING, node.name() + " waits for a lock in " + path, Map.of());
+            }
             recordDeadlock(node, process);
         }
     }
@@ -113,7 +117,7 @@ final class NodeThreads {
                     translation == null ? Optional.of(stop) : translation.originalOf(node.name(), stop);
             recorded.ifPresent(cluster.log::parked);
             // The recording has no line number, so that it holds for another build.
-            cluster.log.reacted("parks at " + stop.name(), NodeActivity.Aspect.PARK, Map.of());
+            cluster.log.reacted("parks at " + stop.name(), NodeActivity.Aspect.SCHEDULING, Map.of());
             cluster.log.milestone("a thread of " + node.name() + " was parked at "
                     + stop.arrival().site() + source);
         }

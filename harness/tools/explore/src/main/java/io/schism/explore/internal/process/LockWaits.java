@@ -4,10 +4,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the threads of an idle {@link VirtualProcess} that wait for each other's monitors and locks. */
 public final class LockWaits {
     private static final int MAX_FRAMES = 12;
+
+    /** Enough to see past a library's wrappers of a lock, and the getter that takes it. */
+    private static final int PATH_FRAMES = 10;
 
     private LockWaits() {}
 
@@ -43,6 +48,31 @@ public final class LockWaits {
         return involved.stream().map(LockWaits::describe).toList();
     }
 
+    /**
+     * Returns the call paths of the threads that have begun to wait for a lock since the last call, and still do. A
+     * path has neither line numbers nor synthetic methods, so that it holds for another build.
+     */
+    public static List<String> takeNewWaits(VirtualProcess process) {
+        List<String> paths = new ArrayList<>();
+        for (Strand strand : process.waiting) {
+            if (strand.blockedBy != null && !strand.waitReported) {
+                strand.waitReported = true;
+                paths.add(framesOf(strand)
+                        .map(StackTraceElement::getMethodName)
+                        .filter(method -> !method.contains("$"))
+                        .limit(PATH_FRAMES)
+                        .collect(Collectors.joining(" < ")));
+            }
+        }
+        return paths;
+    }
+
+    private static Stream<StackTraceElement> framesOf(Strand strand) {
+        return strand.stack().stream()
+                .filter(frame -> strand.process.loader.getName().equals(frame.getClassLoaderName())
+                        && !frame.getClassName().contains("$$Lambda"));
+    }
+
     private static boolean closesCycle(List<Strand> path) {
         for (Strand holder : holders(path.get(path.size() - 1))) {
             if (holder.equals(path.get(0))) {
@@ -65,11 +95,7 @@ public final class LockWaits {
     }
 
     private static Blocked describe(Strand strand) {
-        List<StackTraceElement> frames = strand.stack().stream()
-                .filter(frame -> strand.process.loader.getName().equals(frame.getClassLoaderName())
-                        && !frame.getClassName().contains("$$Lambda"))
-                .limit(MAX_FRAMES)
-                .toList();
+        List<StackTraceElement> frames = framesOf(strand).limit(MAX_FRAMES).toList();
         List<String> stack = new ArrayList<>();
         stack.add(quoted(strand)
                 + holders(strand).stream()

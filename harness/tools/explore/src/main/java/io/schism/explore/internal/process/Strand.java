@@ -46,6 +46,9 @@ final class Strand {
     /** The weight of its access to shared state since its last site, or 0; see {@link Preemption#beforeCall}. */
     double lastAccess = Preemption.READ;
 
+    /** Whether {@link LockWaits#takeNewWaits} has returned its current wait. */
+    boolean waitReported;
+
     boolean notified;
     boolean interrupted;
     boolean permit;
@@ -210,6 +213,7 @@ final class Strand {
         clockReads = 0;
         iterations = 0;
         draws = 0;
+        waitReported = false;
         lastAccess = Preemption.READ;
         int holder = monitors.isEmpty() ? 0 : 1;
         process.monitorHolders += holder;

@@ -184,6 +184,7 @@ final class ChangeAnalysis {
         ChangeReport report = new ChangeReport(
                 code.coverage(guide.reached()),
                 differences.compared(),
+                differences.cutShort(),
                 differences.unconfirmed(),
                 listed,
                 fixed,

@@ -38,8 +38,8 @@ public final class RandomSearch {
     private static final int[] EXTENSIONS = {0, 20, 60, 60};
 
     /**
-     * How many episodes are drawn before the first has been examined. The lead grows by one with every fourth episode, so that
-     * guides take effect early, and a long search keeps many threads busy.
+     * How many episodes are drawn before the first has been examined. The lead grows by one with every fourth episode,
+     * so that guides take effect early, and a long search keeps many threads busy.
      */
     private static final int FIRST_LEAD = 6;
 

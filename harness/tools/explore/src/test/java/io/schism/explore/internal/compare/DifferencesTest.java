@@ -124,4 +124,21 @@ class DifferencesTest {
             assertThat(compare(builds, "write settle").groups()).isEmpty();
         }
     }
+
+    @Test
+    void stopsComparingOnceAThreadWaitsForALockElsewhere() throws IOException {
+        try (ToyBuilds builds = new ToyBuilds("toy-store", "sluggish_verbose_hesitant", "sluggish")) {
+            Differences contended = compare(builds, "write write");
+            assertThat(contended.groups()).isEmpty();
+            assertThat(contended.cutShort()).isOne();
+            assertThat(compare(builds, "read write write").groups()).hasSize(1);
+        }
+    }
+
+    @Test
+    void comparesBeyondAWaitThatBothBuildsHave() throws IOException {
+        try (ToyBuilds builds = new ToyBuilds("toy-store", "sluggish_miscount", "sluggish")) {
+            assertThat(compare(builds, "write write settle").groups()).hasSize(1);
+        }
+    }
 }

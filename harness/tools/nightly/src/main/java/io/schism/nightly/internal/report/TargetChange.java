@@ -96,6 +96,7 @@ record TargetChange(String target, long episodes, List<String> newFailures, bool
                         .reduce(TargetChange::mergeCoverage)
                         .orElseThrow(),
                 reports.stream().mapToLong(ChangeReport::comparedEpisodes).sum(),
+                reports.stream().mapToLong(ChangeReport::cutShort).sum(),
                 reports.stream().mapToLong(ChangeReport::unconfirmed).sum(),
                 differences(searches),
                 fixes(searches, runs),

@@ -157,8 +157,8 @@ class TargetChangeTest {
             throws IOException {
         Files.writeString(
                 Files.createDirectories(directory.resolve(search.directory())).resolve(ChangeReport.FILE),
-                Json.line(
-                        new ChangeReport(coverage, 10, 0, differences, fixed, 0, search.hasFailure() ? BUILDS : null)));
+                Json.line(new ChangeReport(
+                        coverage, 10, 0, 0, differences, fixed, 0, search.hasFailure() ? BUILDS : null)));
         campaign().add(search);
     }
 
