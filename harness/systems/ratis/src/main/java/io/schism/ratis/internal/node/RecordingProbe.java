@@ -234,7 +234,8 @@ final class RecordingProbe implements StateMachineProbe {
     @Override
     public void violated(ContractViolation violation) {
         recorder.violated(violation);
-        if (!disturbedRules.contains(violation.rule())) {
+        // A violation that the checker will excuse must not hide a later crash.
+        if (!disturbedRules.contains(violation.rule()) && !isDiskError(violation)) {
             hasViolation = true;
         }
     }
@@ -263,11 +264,11 @@ final class RecordingProbe implements StateMachineProbe {
                 method + " failed with " + describe(failure)
                         + ", which stops the Ratis server; the node's log has the stack trace");
         // The checker excuses an injected error, from which the node recovers by a restart.
-        return !disturbedRules.contains(STOPPED_SERVER)
-                && causes(failure)
-                        .noneMatch(cause -> DISK_ERROR
-                                .matcher(String.valueOf(cause.getMessage()))
-                                .find());
+        return !disturbedRules.contains(STOPPED_SERVER) && !isDiskError(failure);
+    }
+
+    private static boolean isDiskError(Throwable failure) {
+        return causes(failure).map(cause -> String.valueOf(cause.getMessage())).anyMatch(DISK_ERROR.asPredicate());
     }
 
     @Override

@@ -87,7 +87,7 @@ interface StateMachineProbe {
     /** Called when the state machine breaks a rule of Ratis. */
     default void violated(ContractViolation violation) {}
 
-    /** Returns whether the state machine has broken a rule since the node started, without being disturbed by Ratis. */
+    /** Returns whether the state machine has broken a rule that neither Ratis nor a failing disk explains. */
     default boolean hasViolation() {
         return false;
     }

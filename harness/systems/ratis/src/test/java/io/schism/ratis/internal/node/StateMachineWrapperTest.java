@@ -87,4 +87,12 @@ class StateMachineWrapperTest {
 
         assertThat(reported).containsExactly("OUT_OF_ORDER_DELIVERY", "stopped-server");
     }
+
+    @Test
+    void diskErrorDoesNotHideALaterCrash() {
+        wrapper.probe().snapshotFailed(new IOException("No space left on device"), false);
+
+        assertThat(reported).containsExactly("snapshot-failed");
+        assertThat(wrapper.probe().hasViolation()).isFalse();
+    }
 }
