@@ -332,14 +332,14 @@ public final class Campaign {
         }
         shrinker.shrinkRemainingFailures(report);
         if (campaignDirectory.runs().stream().anyMatch(CampaignRun::canary)) {
-            executor.canary(gate, () -> time.fitsWithOverrun(time.neededForCanary()));
+            executor.canary(gate, () -> time.fitsBeforeDeadline(time.neededForCanary()));
         }
         executor.removeLeakedContainers();
         disk.releaseData(gate);
         return report(earlier, missing(), time.stopped());
     }
 
-    /** Returns the run with its time limit, or the retry that an interruption has left due; empty if it could not finish. */
+    /** Returns the sized run, or the retry that an interruption has left due; empty if it could not finish. */
     private Optional<PlannedRun> nextAttempt(Purpose purpose, PlannedRun planned) {
         List<CampaignRun> runs = campaignDirectory.runs();
         Optional<PlannedRun> retry = executor.retryOf(purpose);

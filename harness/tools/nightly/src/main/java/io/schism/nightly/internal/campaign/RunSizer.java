@@ -62,13 +62,15 @@ final class RunSizer {
         return fits ? Optional.of(sized) : Optional.empty();
     }
 
-    /** A search can take a further minute to examine what it found, which must not cost its target the shortest test. */
+    /**
+     * A search can take a further minute to examine what it found, which must not cost its target the shortest test.
+     */
     private boolean allowsFirstTest(String target, Duration needed, List<CampaignRun> runs) {
         boolean searched = CampaignTarget.named(target, targets)
                 .filter(found -> !plannedOn(found.exploredAs(), runs).isEmpty())
                 .isPresent();
         return searched && needed.compareTo(SHORTEST_TEST) <= 0
-                ? !time.stopped() && needed.compareTo(time.untilDeadline()) <= 0
+                ? time.fitsBeforeDeadline(needed)
                 : time.fitsWithOverrun(needed);
     }
 
@@ -111,7 +113,9 @@ final class RunSizer {
         return planned.timeLimit().plus(overhead(planned, runs));
     }
 
-    /** Returns the most by which a recent run on the same target has outlasted its time limit, unless it hung or died. */
+    /**
+     * Returns the most by which a recent run on the same target has outlasted its time limit, unless it hung or died.
+     */
     private static Duration overhead(PlannedRun planned, List<CampaignRun> runs) {
         List<CampaignRun> own = plannedOn(planned.target(), runs);
         return own.stream()

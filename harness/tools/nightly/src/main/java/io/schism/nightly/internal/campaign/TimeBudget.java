@@ -102,6 +102,11 @@ final class TimeBudget {
         return !stopped && spent().plus(work).compareTo(budget.plus(overrun)) <= 0;
     }
 
+    /** Returns whether work that starts now and takes this long ends before it would be stopped. */
+    boolean fitsBeforeDeadline(Duration work) {
+        return !stopped && work.compareTo(untilDeadline()) <= 0;
+    }
+
     String describeElapsed() {
         return Formats.duration(spent().toNanos()) + " of " + Formats.duration(budget.toNanos());
     }

@@ -177,4 +177,15 @@ class CampaignBudgetTest {
                         call.kind() + " " + call.test().get(TestKey.TIME_LIMIT).toSeconds())
                 .toList();
     }
+
+    @Test
+    void lateSearchDoesNotCostTheCanaryItsAttempts() {
+        campaign.missedCanaries = 2;
+        campaign.duration = test -> {
+            Duration limit = test.get(TestKey.TIME_LIMIT);
+            return limit.plusSeconds(limit.toMinutes() >= 2 ? 90 : 8);
+        };
+
+        assertThat(runHealthy().status()).isEqualTo("valid");
+    }
 }
