@@ -15,6 +15,8 @@ public interface StatefulWorkload extends Workload, AutoCloseable {
     @Override
     void close();
 
-    /** Returns why the workload could not generate all of its load, which makes the run unknown. Called after closing. */
+    /**
+     * Returns why the workload could not generate all of its load, which makes the run unknown. Called after closing.
+     */
     Optional<String> problem();
 }

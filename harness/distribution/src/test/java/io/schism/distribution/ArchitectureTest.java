@@ -69,7 +69,7 @@ class ArchitectureTest {
                 // This check has no run directory in which to say what it left out.
                 .doNotHaveFullyQualifiedName("io.schism.api.application.StandaloneCheck")
                 .and()
-                // Nobody opens the report of a test that passes.
+                // The report of a passing test is rarely opened.
                 .doNotHaveFullyQualifiedName("io.schism.core.spi.verdict.PassedTest")
                 .should()
                 .accessField(System.class, "out")

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Tells the author of a passing Java test what its verdict leaves out. Thread-safe. */
+/** Prints what the verdict of a passing Java test leaves out. Thread-safe. */
 public final class PassedTest {
     private PassedTest() {}
 

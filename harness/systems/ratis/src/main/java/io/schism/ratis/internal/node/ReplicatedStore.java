@@ -33,8 +33,8 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key-value state machine. Applies log entries to the store, takes snapshots, and loads both local snapshots and those
- * installed by the leader.
+ * The key-value state machine. Applies log entries to the store, takes snapshots, and loads both local snapshots and
+ * those installed by the leader.
  */
 public class ReplicatedStore extends BaseStateMachine {
 
@@ -59,7 +59,8 @@ public class ReplicatedStore extends BaseStateMachine {
      *
      * @param directory where a backup to restore may be
      * @param commonBootstrap whether an empty node starts from an empty snapshot at index 0
-     * @param historyBytes the size of the recent changes in a snapshot; a node that loads it reports older ones as compacted
+     * @param historyBytes the size of the recent changes in a snapshot; a node that loads it reports older ones as
+     *     compacted
      */
     ReplicatedStore(
             Path directory, NodeOptions.SnapshotFiles snapshotFiles, boolean commonBootstrap, int historyBytes) {

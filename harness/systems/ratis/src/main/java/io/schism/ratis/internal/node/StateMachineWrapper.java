@@ -241,8 +241,7 @@ final class StateMachineWrapper extends ForwardingStateMachine {
         run("reinitialize", delegate::reinitialize);
         SnapshotInfo snapshot = delegate.getLatestSnapshot();
         if (installations.getAndSet(0) > 0) {
-            // Ratis keeps delivering entries until it reloads, so only an unchanged index shows that nothing was
-            // loaded.
+            // Ratis keeps delivering entries until it reloads, so only an unchanged index proves a missed load.
             SnapshotRules.afterInstall(snapshot, Math.min(replacedIndex, deliveredIndex) + 1)
                     .ifPresent(probe::violated);
         }

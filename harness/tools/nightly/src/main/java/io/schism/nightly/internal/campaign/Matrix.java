@@ -136,7 +136,9 @@ record Matrix(
                         + "; increase --budget, or list them under waive in nightly.yaml";
     }
 
-    /** Describes what a short campaign has left out: its unmet {@link Requirements}, and the searches that did not fit. */
+    /**
+     * Describes what a short campaign has left out: its unmet {@link Requirements}, and the searches that did not fit.
+     */
     List<String> omitted(List<CampaignTarget> all, List<CampaignRun> runs) {
         List<String> omitted = new ArrayList<>(unmetRequirements(all, runs));
         all.stream()

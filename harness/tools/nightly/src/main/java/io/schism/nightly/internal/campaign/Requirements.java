@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a long campaign must exercise on each target to be valid: the failure conditions that the target's faults provoke, disk
- * faults even if the machine cannot inject them, and a minimum of work. Immutable.
+ * What a long campaign must exercise on each target to be valid: the failure conditions that the target's faults
+ * provoke, disk faults even if the machine cannot inject them, and a minimum of work. Immutable.
  *
  * @param waived the requirements that {@code nightly.yaml} waives
  */

@@ -197,8 +197,8 @@ record TargetChange(String target, long episodes, List<String> newFailures, bool
     }
 
     /**
-     * A search keeps only the id of a failure that the baseline accepts. That may be an unexplained failure that another
-     * search has seen fixed, unless that search had the id too.
+     * A search keeps only the id of a failure that the baseline accepts. That may be an unexplained failure that
+     * another search has seen fixed, unless that search had the id too.
      */
     private static boolean mayHaveAccepted(CampaignRun run, Fix fix, CampaignRun finder) {
         return fix.bug().isEmpty()
