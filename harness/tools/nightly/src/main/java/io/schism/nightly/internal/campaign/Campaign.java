@@ -348,6 +348,10 @@ public final class Campaign {
 
     /** Executes a run, or its replacement if it cannot be explored. Returns whether it counts. */
     private boolean execute(Purpose purpose, PlannedRun planned, Steering steering) {
+        if (planned.exploration()) {
+            progress.accept("searching " + planned.target() + " for "
+                    + planned.timeLimit().toSeconds() + " s");
+        }
         boolean counts = executor.executeWithRetry(purpose, planned, gate);
         Optional<String> reason = executor.unexplorableReason(planned.target());
         if (reason.isEmpty()) {

@@ -334,7 +334,9 @@ public final class CampaignReport {
             clauses.add(complete.reason());
         }
         if (complete.verdict() == Verdict.VALID && !scope.omitted().isEmpty()) {
-            clauses.add("a short campaign, with partial coverage");
+            long episodes = CampaignMetrics.episodes(runs);
+            clauses.add("a short campaign, with " + (episodes == 0 ? "" : Formats.count(episodes, "episode") + " and ")
+                    + "partial coverage");
         }
         return String.join("; ", clauses);
     }

@@ -55,7 +55,8 @@ class CampaignBudgetTest {
 
         assertThat(calls()).containsExactly("SEARCH 225", "PLANNED 20");
         assertThat(report.status()).isEqualTo("valid");
-        assertThat(report.reason()).endsWith("a short campaign, with partial coverage");
+        assertThat(report.reason()).endsWith("a short campaign, with 70 episodes and partial coverage");
+        assertThat(campaign.lines).contains("searching etcd 3.7.5 custom, lock-step for 225 s");
         assertThat(report.consoleLines()).anyMatch(line -> line.startsWith("Left out of this short campaign: work"));
         for (String file : List.of("summary.md", "summary.json", "campaign.html")) {
             assertThat(campaign.directory().path().resolve(file))
