@@ -85,6 +85,12 @@ final class NodeLogging {
         return shutdownCause;
     }
 
+    /** Prints a message and closes the log, so that other threads cannot append their own stack traces to it. */
+    static void printLast(String message) {
+        System.err.println(message);
+        System.err.close();
+    }
+
     private static void trackShutdown(Level level, String logger, String pattern, @Nullable Throwable failure) {
         if (SHUTDOWN.equals(pattern) && logger.equals(RaftServer.Division.class.getName())) {
             shutdownCause = LAST_ERROR.get();

@@ -72,9 +72,7 @@ final class ShutdownWatch {
 
     /** Uses the JVM's wording for a fatal error, which the harness prefers to the errors of rejected requests. */
     private static void exit(String reason) {
-        System.err.println("Terminating due to " + reason);
-        // Keep other threads from appending their own stack traces to this one.
-        System.err.close();
+        NodeLogging.printLast("Terminating due to " + reason);
         Runtime.getRuntime().halt(1);
     }
 }
