@@ -1,5 +1,6 @@
 package io.schism.cli;
 
+import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.Replayer.Finding;
@@ -12,6 +13,8 @@ import io.schism.core.spi.verdict.StatusRule;
 import io.schism.results.Assessment;
 import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
+import io.schism.results.spi.report.SideBySideCard;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -32,6 +35,7 @@ final class ReplaySeries {
 
     private final Recording recording;
     private final Optional<String> binary;
+    private final Optional<String> against;
     private final TrialRunner trials;
     private final TrialSeries<Trial> tested;
     private final Optional<TrialSeries<Trial>> old;
@@ -56,6 +60,7 @@ final class ReplaySeries {
             Consumer<String> progress) {
         this.recording = recording;
         this.binary = binary;
+        this.against = against;
         this.trials = new TrialRunner(progress, Optional.empty(), Optional.empty());
         this.tested = trials.series("new", against.isPresent() ? "new" : "run", recording, binary);
         this.old = against.map(program -> trials.series("old", "old", recording, against));
@@ -182,11 +187,28 @@ final class ReplaySeries {
         if (old.isEmpty() || outcome.verdict() == Verdict.INVALID) {
             shown.ifPresent(trial -> lines.addAll(trial.summary()));
         }
+        against.filter(program -> !trials.stopped()).ifPresent(program -> lines.addAll(sideBySide(program)));
         if (old.isPresent() || times > 1 || shown.isEmpty()) {
             lines.add("");
             lines.add(outcome.verdict().id().toUpperCase(Locale.ROOT) + "  " + outcome.reason());
             lines.add(old.map(before -> "old " + rate(before) + ", new " + rate(tested))
                     .orElse(rate(tested) + " failed"));
+        }
+        return lines;
+    }
+
+    /** Shows the reactions of both builds. The trials have decided the result, so an error here does not change it. */
+    private List<String> sideBySide(String reference) {
+        List<String> lines = new ArrayList<>();
+        try {
+            recording.compare(binary, reference).ifPresent(builds -> {
+                lines.add("");
+                lines.add("compare build " + binary.orElse("") + " (new)");
+                lines.add("        reference " + reference + " (old)");
+                lines.addAll(SideBySideCard.of(builds).lines());
+            });
+        } catch (IOException | UsageException | EnvironmentException e) {
+            lines.add("compare the builds cannot be shown side by side: " + e.getMessage());
         }
         return lines;
     }

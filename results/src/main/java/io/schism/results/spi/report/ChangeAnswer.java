@@ -73,7 +73,10 @@ public record ChangeAnswer(String label, String title, String text, List<String>
         String episodes = Formats.count(comparison.episodes(), "episode");
         String text;
         if (found.isPresent()) {
-            text = found.get().name() + ": " + found.get().comparison().describe();
+            Failure failure = found.get();
+            text = wasCompared(failure)
+                    ? failure.name() + ": " + failure.comparison().describe()
+                    : failure.message();
         } else if (!undecided.isEmpty()) {
             text = "unknown: " + Formats.count(undecided.size(), "failure") + " could be old or new";
         } else {
@@ -96,9 +99,14 @@ public record ChangeAnswer(String label, String title, String text, List<String>
                 .flatMap(finding -> finding.anomalies().stream())
                 .anyMatch(anomaly -> rejected.stream().map(Failure::anomaly).anyMatch(anomaly::equals));
         return rejected.stream()
-                .filter(failure -> !(failure.comparison() instanceof ReferenceEvidence.NoReference))
+                .filter(ChangeAnswer::wasCompared)
                 .findFirst()
                 .or(() -> listed ? Optional.empty() : rejected.stream().findFirst());
+    }
+
+    /** Returns whether there is evidence from the reference, which a difference under {@code --expect-same} has not. */
+    static boolean wasCompared(Failure failure) {
+        return !(failure.comparison() instanceof ReferenceEvidence.NoReference);
     }
 
     /** Lists the failures of the reference that the tested build no longer has. */
@@ -106,12 +114,15 @@ public record ChangeAnswer(String label, String title, String text, List<String>
         String text;
         if (!report.fixed().isEmpty()) {
             text = Formats.count(report.fixed().size(), "failure") + " of the reference";
+        } else if (report.failure() != null) {
+            text = "unknown: the search ended with a failure";
         } else if (report.comparedEpisodes() == 0) {
             text = "unknown: no episode was compared";
         } else {
             text = "no fix seen";
         }
-        if (report.unplayedSchedules() > 0) {
+        if (report.unplayedSchedules() > 0
+                && (report.failure() == null || !report.fixed().isEmpty())) {
             text += "; not played: " + Formats.count(report.unplayedSchedules(), "schedule") + " of known bugs";
         }
         return new ChangeAnswer(

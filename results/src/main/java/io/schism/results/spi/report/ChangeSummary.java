@@ -59,8 +59,12 @@ public record ChangeSummary(
                 .filter(unused -> !reference.unchanged());
         ChangeAnswer failures = ChangeAnswer.newFailures(verdict, comparison);
         boolean endedEarly = change.isPresent()
-                && ChangeAnswer.newFailure(verdict, comparison).isPresent();
-        String settings = info.settings().isEmpty() ? "" : " with " + info.describeSettings();
+                && ChangeAnswer.newFailure(verdict, comparison)
+                        .filter(ChangeAnswer::wasCompared)
+                        .isPresent();
+        boolean onlySettingsDiffer =
+                info.build().equals(reference.describe()) && !info.settings().isEmpty();
+        String settings = onlySettingsDiffer ? " with " + info.describeSettings() : "";
         return new ChangeSummary(
                 name(info.test().find(TestKey.BINARY).orElse(""), info.build() + settings),
                 name(reference.program(), reference.describe()),

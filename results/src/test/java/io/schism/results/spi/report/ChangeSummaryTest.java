@@ -81,6 +81,19 @@ class ChangeSummaryTest {
     }
 
     @Test
+    void doesNotRuleOutAFixAfterAFailure() {
+        SideBySide failure = new SideBySide("3 voters", Map.of(), List.of(), List.of());
+        ChangeCoverage coverage = ChangeCoverage.notMeasured("no counters");
+
+        assertThat(ChangeAnswer.fixed(new ChangeReport(coverage, 9, 0, List.of(), List.of(), 0, failure))
+                        .text())
+                .startsWith("unknown");
+        assertThat(ChangeAnswer.fixed(new ChangeReport(coverage, 9, 0, List.of(), List.of(), 0, null))
+                        .text())
+                .isEqualTo("no fix seen");
+    }
+
+    @Test
     void callsARejectedFailureNewOnlyIfTheComparisonDoes() {
         RunVerdict notExcused = rejecting(new ReferenceEvidence.NoReference());
         RunVerdict moreFrequent = rejecting(new ReferenceEvidence.Sampled(new Trials(8, 8), new Trials(0, 8), true, 1));

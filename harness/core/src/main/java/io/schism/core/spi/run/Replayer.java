@@ -8,6 +8,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.input.InputValue;
 import io.schism.results.RecordedCall;
+import io.schism.results.SideBySide;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -164,6 +165,16 @@ public interface Replayer {
 
         /** Plays the control, which lacks only the cause of the failure and so should pass; empty if there is none. */
         default Optional<Trial> playControl(Optional<String> binary) {
+            return Optional.empty();
+        }
+
+        /**
+         * Plays it once more on two builds, and returns their reactions without storing a run.
+         *
+         * @return empty unless it is played in lock-step
+         * @throws IOException if the builds cannot be compared; the message says why
+         */
+        default Optional<SideBySide> compare(Optional<String> binary, String against) throws IOException {
             return Optional.empty();
         }
 

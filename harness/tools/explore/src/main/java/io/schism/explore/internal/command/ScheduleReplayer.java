@@ -18,6 +18,7 @@ import io.schism.explore.internal.run.FailureStory;
 import io.schism.explore.internal.run.GuidedSearch;
 import io.schism.explore.internal.run.InteractivePlayer;
 import io.schism.explore.internal.run.LockStepTarget;
+import io.schism.explore.internal.run.ScheduleComparison;
 import io.schism.explore.internal.run.ScheduleReplay;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
@@ -26,6 +27,7 @@ import io.schism.nemesis.input.InputValue;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
 import io.schism.results.RunVerdict;
+import io.schism.results.SideBySide;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -170,6 +172,15 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
             } catch (IOException e) {
                 throw new EnvironmentException("the replay could not be stored: " + e.getMessage(), e);
             }
+        }
+
+        @Override
+        public Optional<SideBySide> compare(Optional<String> binary, String against) throws IOException {
+            DatabaseProvider system = options.plugins().system(schedule.system());
+            return system instanceof LockStep lockStep
+                    ? Optional.of(new ScheduleComparison(lockStep, schedule, options.settings())
+                            .play(binary, Optional.of(against)))
+                    : Optional.empty();
         }
 
         /** Does nothing, because an episode is short. */
