@@ -8,8 +8,10 @@ import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceComparison;
 import io.schism.results.ReferenceComparison.Finding;
+import io.schism.results.ReferenceEvidence;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +43,10 @@ record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
             old.add(save(run, "old-" + (old.size() + 1), group, example));
         }
         List<Finding> undecided = new ArrayList<>();
-        for (FailureGroup group : summary.undecided()) {
+        List<FailureGroup> mostSuspectFirst = summary.undecided().stream()
+                .sorted(Comparator.comparingLong(FailureListing::excessFailures).reversed())
+                .toList();
+        for (FailureGroup group : mostSuspectFirst) {
             undecided.add(save(run, "undecided-" + (undecided.size() + 1), group, group.example()));
         }
         ReferenceComparison comparison = new ReferenceComparison(
@@ -54,6 +59,13 @@ record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
                 undecided);
         run.store(ReferenceComparison.FILE, comparison);
         return new FailureListing(comparison, firstOld);
+    }
+
+    /** Returns in how many more trials the tested build has failed than the reference. */
+    private static long excessFailures(FailureGroup group) {
+        return group.comparison() instanceof ReferenceEvidence.Sampled trials
+                ? trials.build().failed() - trials.reference().failed()
+                : 0;
     }
 
     private static Finding save(LockStepRun run, String name, FailureGroup group, Hit example) throws IOException {
