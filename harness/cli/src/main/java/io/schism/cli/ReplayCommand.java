@@ -54,7 +54,8 @@ final class ReplayCommand extends Subcommand {
     @Option(
             names = "--against",
             paramLabel = "PATH",
-            description = "Prove a fix: alternate with this old build, which must fail while --binary does not.")
+            description = "Prove a fix: alternate with this old build, which must fail while --binary does not."
+                    + " For a schedule, also show both builds side by side.")
     private Optional<String> against = Optional.empty();
 
     @Option(

@@ -150,7 +150,8 @@ final class ReplaySeries {
         }
         Optional<String> doubt = shortfall(before).map(reason -> "on the old build, " + reason);
         if (doubt.isEmpty() && before.tally().failed() == 0) {
-            doubt = Optional.of("the old build did not fail either; pass a build that has the bug to --against");
+            doubt = Optional.of(
+                    "the old build did not fail either, so no fix is proven; to prove one, pass a build that has the bug to --against");
         } else if (doubt.isEmpty() && !recording.lockStep() && statusIfReverted(before) != Status.NEW) {
             doubt = Optional.of(
                     "the old build failed so rarely that the new one may have passed by chance; increase --repeat");

@@ -21,7 +21,10 @@ public record SideBySideCard(List<String> context, List<ShownStep> steps) {
     private static final int LAST_STEPS = 3;
     private static final int FIRST_REACTIONS = 3;
     private static final int LAST_REACTIONS = 2;
-    private static final int MAX_SETTINGS = 12;
+
+    /** More than an episode draws, because any of them can be the cause. */
+    private static final int MAX_SETTINGS = 64;
+
     private static final int MAX_INJECTED = 4;
     private static final int WIDTH = 80;
     private static final String INDENT = " ".repeat(8);
@@ -128,7 +131,8 @@ public record SideBySideCard(List<String> context, List<ShownStep> steps) {
 
     /** Returns a paragraph and a table, in which the reactions that differ are bold. It ends with a newline. */
     public String markdown() {
-        StringBuilder text = new StringBuilder(MarkdownText.escape(String.join(" ", context)));
+        StringBuilder text =
+                new StringBuilder(context.stream().map(MarkdownText::escape).collect(Collectors.joining("<br>")));
         text.append("\n\n| | Step | Reference | Tested build |\n| --: | --- | --- | --- |\n");
         for (ShownStep step : steps) {
             text.append("| %s | %s | %s | %s |\n"
