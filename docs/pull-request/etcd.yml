@@ -45,3 +45,4 @@ jobs:
           against: base/bin/etcd
           diff: change.diff
           budget: 5m
+          args: --shrink-limit 5m

@@ -41,3 +41,4 @@ jobs:
           binary: ./head
           against: ./base
           budget: 5m
+          args: --shrink-limit 5m
