@@ -85,10 +85,10 @@ class ChangeSummaryTest {
         SideBySide failure = new SideBySide("3 voters", Map.of(), List.of(), List.of());
         ChangeCoverage coverage = ChangeCoverage.notMeasured("no counters");
 
-        assertThat(ChangeAnswer.fixed(new ChangeReport(coverage, 9, 0, List.of(), List.of(), 0, failure))
+        assertThat(ChangeAnswer.fixed(new ChangeReport(coverage, 9, 0, 0, List.of(), List.of(), 0, failure))
                         .text())
                 .startsWith("unknown");
-        assertThat(ChangeAnswer.fixed(new ChangeReport(coverage, 9, 0, List.of(), List.of(), 0, null))
+        assertThat(ChangeAnswer.fixed(new ChangeReport(coverage, 9, 0, 0, List.of(), List.of(), 0, null))
                         .text())
                 .isEqualTo("no fix seen");
     }
