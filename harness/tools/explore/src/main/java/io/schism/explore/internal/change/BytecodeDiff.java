@@ -16,8 +16,8 @@ import java.util.function.BiFunction;
 import org.objectweb.asm.tree.ClassNode;
 
 /**
- * Finds the changed lines of one top-level class and the classes in it. Methods are paired by signature, then by name, then by
- * body, and each pair is compared line by line, as {@code diff} would. Immutable.
+ * Finds the changed lines of one top-level class and the classes in it. Methods are paired by signature, then by name,
+ * then by body, and each pair is compared line by line, as {@code diff} would. Immutable.
  */
 final class BytecodeDiff {
     private final Set<LineProbes.Position> changed = new LinkedHashSet<>();
@@ -99,13 +99,19 @@ final class BytecodeDiff {
         }
     }
 
-    /** Returns the line after a deletion, or the one before if it ended a branch, since other paths reach the next line too. */
+    /**
+     * Returns the line after a deletion, or the one before if it ended a branch, since other paths reach the next line
+     * too.
+     */
     private static CodeFragment neighborOf(CodeFragment deleted, List<CodeFragment> body, int next) {
         boolean endedBranch = next == body.size() || (next > 0 && body.get(next).isTarget && !deleted.isTarget);
         return body.get(endedBranch ? next - 1 : next);
     }
 
-    /** Detects a moved brace, or a {@code break} in place of a {@code continue}. A jump to changed code is no change itself. */
+    /**
+     * Detects a moved brace, or a {@code break} in place of a {@code continue}. A jump to changed code is no change
+     * itself.
+     */
     private static boolean jumpsElsewhere(
             CodeFragment old, CodeFragment current, Map<CodeFragment, CodeFragment> partners, Set<CodeFragment> kept) {
         for (int i = 0; i < Math.min(old.targets.size(), current.targets.size()); i++) {

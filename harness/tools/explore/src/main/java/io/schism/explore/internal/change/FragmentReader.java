@@ -28,8 +28,8 @@ import org.objectweb.asm.tree.TypeInsnNode;
 import org.objectweb.asm.tree.VarInsnNode;
 
 /**
- * Divides the methods of a top-level class and the classes in it into {@link CodeFragment}s. Lambdas and anonymous classes
- * follow the line that creates them, so that their numbers do not matter. Single-use.
+ * Divides the methods of a top-level class and the classes in it into {@link CodeFragment}s. Lambdas and anonymous
+ * classes follow the line that creates them, so that their numbers do not matter. Single-use.
  */
 final class FragmentReader {
     private static final String THROWABLE = "java/lang/Throwable";

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The lines that a diff changes in a program built with {@code go build -cover}. Two binaries would not suffice: their metadata
- * has only the positions of blocks, and inlining spreads a change over the machine code of unchanged lines. Thread-safe.
+ * The lines that a diff changes in a program built with {@code go build -cover}. Two binaries would not suffice: their
+ * metadata has only the positions of blocks, and inlining spreads a change over the machine code of unchanged lines.
+ * Thread-safe.
  */
 public final class GoChange implements CodeChange {
     private final GoCounters counters;
@@ -43,10 +44,10 @@ public final class GoChange implements CodeChange {
         Optional<GoCounters> counters = Files.isRegularFile(program) ? GoCounters.locate(program) : Optional.empty();
         if (counters.isEmpty()) {
             return new Unmeasured(
-                    "no coverage counters were found; build the program with go build -cover, and pass its path to --binary and the change to --diff");
+                    "the program has no coverage counters; build it with go build -cover, and use explore --diff");
         } else if (diff.isEmpty()) {
             return new Unmeasured(
-                    "a Go binary does not show which lines changed; pass the output of git diff to --diff");
+                    "a Go binary does not show which lines changed; pass the output of git diff to explore --diff");
         }
         Optional<GoMetadata> metadata = GoMetadata.of(program);
         return metadata.isPresent()

@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * The coverage counters in the memory of a Go program. Go writes them to a file only at a regular exit, but nodes are killed.
+ * The coverage counters in the memory of a Go program. Go writes them to a file only at a regular exit, but nodes are
+ * killed.
  *
  * @param address the virtual address of the first counter
  * @param length their size in bytes

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The blocks of source code that a program built with {@code go build -cover} counts. Go's package {@code internal/coverage}
- * defines the format. Immutable.
+ * The blocks of source code that a program built with {@code go build -cover} counts. Go's package {@code
+ * internal/coverage} defines the format. Immutable.
  */
 final class GoMetadata {
     private static final int MAGIC = 0x6d766300;
@@ -40,7 +40,9 @@ final class GoMetadata {
 
     /** A source file. Its path starts with the import path of its package, and so with that of its module. */
     record GoFile(String path, String module, List<Block> blocks) {
-        /** Returns the innermost block around a place, or else the first that starts on its line, as after {@code case}. */
+        /**
+         * Returns the innermost block around a place, or else the first that starts on its line, as after {@code case}.
+         */
         Optional<Block> blockAt(UnifiedDiff.Place place) {
             return blocks.stream()
                     .filter(block -> block.start().compareTo(place) <= 0 && place.compareTo(block.end()) <= 0)
@@ -50,7 +52,9 @@ final class GoMetadata {
                             .min(Comparator.comparing(Block::start)));
         }
 
-        /** A path in a repository is that in the module, after the module's directory, which may lack its major version. */
+        /**
+         * A path in a repository is that in the module, after the module's directory, which may lack its major version.
+         */
         private boolean isAt(String repositoryPath) {
             String suffix = "/" + repositoryPath;
             return path.startsWith(module)

@@ -33,9 +33,9 @@ import org.objectweb.asm.tree.TypeInsnNode;
 import org.objectweb.asm.tree.VarInsnNode;
 
 /**
- * Describes the instructions of a top-level class and the classes in it, without what the compiler chooses: the numbers of
- * variables, lambdas, accessors, anonymous classes and enum cases, and the idioms that differ between versions of javac.
- * Immutable.
+ * Describes the instructions of a top-level class and the classes in it, without what the compiler chooses: the numbers
+ * of variables, lambdas, accessors, anonymous classes and enum cases, and the idioms that differ between versions of
+ * javac. Immutable.
  */
 final class InstructionText {
     private static final Pattern NUMBER = Pattern.compile("\\$\\d+");

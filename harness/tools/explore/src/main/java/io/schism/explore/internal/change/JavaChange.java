@@ -49,10 +49,12 @@ public final class JavaChange implements CodeChange {
             String file = type.sourceFile == null
                     ? name + ".java"
                     : name.substring(0, name.lastIndexOf('/') + 1) + type.sourceFile;
+            boolean lacksLines = lacksLines(before) || lacksLines(after);
             for (LineProbes.Position position : diff.changed()) {
-                if (position.line() == 0 || lacksLines(before)) {
+                if (lacksLines) {
                     withoutLines.add(name);
-                } else {
+                } else if (position.line() > 0) { // an older javac gives no line to some code that it generates
+
                     positions.put(
                             position, ids.computeIfAbsent(new ChangedLine(file, position.line()), first -> ids.size()));
                 }

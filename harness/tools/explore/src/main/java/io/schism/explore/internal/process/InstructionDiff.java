@@ -15,7 +15,9 @@ import java.util.stream.IntStream;
 /** Matches the instructions of two versions of a method by a weighted longest common subsequence. */
 public final class InstructionDiff {
 
-    /** Bounds the table of a generated method to 16 MB. The instructions of a larger one match only if they are unique. */
+    /**
+     * Bounds the table of a generated method to 16 MB. The instructions of a larger one match only if they are unique.
+     */
     private static final long MAX_CELLS = 4_000_000;
 
     /** An instruction on an unchanged line outweighs a similar one, such as the same getter in a new log statement. */
@@ -49,8 +51,8 @@ public final class InstructionDiff {
     }
 
     /**
-     * Returns the index on the right for each index on the left in one longest common subsequence. Of very long lists, only
-     * the common prefix and suffix may match.
+     * Returns the index on the right for each index on the left in one longest common subsequence. Of very long lists,
+     * only the common prefix and suffix may match.
      */
     public static NavigableMap<Integer, Integer> commonSubsequence(List<String> left, List<String> right) {
         NavigableMap<Integer, Integer> matches = new TreeMap<>();

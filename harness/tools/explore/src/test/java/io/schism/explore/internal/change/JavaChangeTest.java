@@ -21,7 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The sources are diffs: a line that starts with - is only in the reference, and one with + only in the tested build. */
+/**
+ * The sources are diffs: a line that starts with - is only in the reference, and one with + only in the tested build.
+ */
 class JavaChangeTest {
     private static final String TEMPLATE = """
             package lib;
