@@ -29,13 +29,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -51,6 +55,7 @@ public final class EpisodePool implements AutoCloseable {
     private final int size;
     private final Map<Map<String, String>, LockStep.Servers> servers = new ConcurrentHashMap<>();
     private final Map<Thread, Workspace> workspaces = new ConcurrentHashMap<>();
+    private final BlockingDeque<Runnable> queue = new LinkedBlockingDeque<>();
     private final ExecutorService threads;
     private Optional<String> disksUnsupportedReason = Optional.empty();
     private volatile ClassLoading loading = ClassLoading.WARM;
@@ -72,7 +77,7 @@ public final class EpisodePool implements AutoCloseable {
         this.system = SteppedApplication.wrap(system);
         this.program = program;
         this.size = size;
-        threads = Executors.newFixedThreadPool(size, DaemonThread.named("schism-episode"));
+        threads = new ThreadPoolExecutor(size, size, 0, TimeUnit.SECONDS, queue, DaemonThread.named("schism-episode"));
     }
 
     /** Creates a pool without overrides. */
@@ -247,13 +252,23 @@ public final class EpisodePool implements AutoCloseable {
     /** Runs an episode, and returns empty if {@code proceed} abandons it. See {@link Stepper#run}. */
     public Optional<Episode> run(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed)
             throws IOException {
-        return await(submit(shape, script, proceed));
+        return runNext(() -> play(shape, script, loading, proceed));
     }
 
     /** Like {@link #run}, but no static field of an earlier episode can affect the result. */
     public Optional<Episode> runFresh(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed)
             throws IOException {
-        return await(threads.submit(() -> play(shape, script, ClassLoading.FRESH, proceed)));
+        return runNext(() -> play(shape, script, ClassLoading.FRESH, proceed));
+    }
+
+    /** Runs a task ahead of the queued episodes, which its result may make unnecessary. */
+    private <T> T runNext(Callable<T> task) throws IOException {
+        FutureTask<T> result = new FutureTask<>(task);
+        threads.execute(result);
+        if (queue.removeLastOccurrence(result)) {
+            queue.addFirst(result);
+        }
+        return await(result);
     }
 
     /** Runs an episode with fresh classes to its end. */
