@@ -64,8 +64,7 @@ public final class StatusRule {
         Trials reference = trials.reference();
         double pValue = fisher(build, reference);
         // Alpha spending: the level falls with the square of the failures so far, and of the comparisons so far, so
-        // that
-        // the sum over all looks converges.
+        // that the sum over all looks converges.
         double looks = (double) (build.failed() + reference.failed()) * trials.ordinal();
         if (build.failed() > 0 && pValue <= ALPHA_SCALE / (looks * looks)) {
             return Status.NEW;

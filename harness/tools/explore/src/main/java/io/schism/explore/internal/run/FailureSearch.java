@@ -83,7 +83,7 @@ final class FailureSearch {
 
     /** Searches until the first failure that the baseline does not accept. */
     void searchAlone(RandomSearch search, SettingSpace variants) throws IOException {
-        Optional<Hit> first = search(search, variants, (episode, origin) -> {
+        Optional<Hit> first = search(search, variants, startTimer(), (episode, origin) -> {
             Optional<Hit> hit = count(episode).stream().findFirst().map(violation -> Hit.of(episode, violation));
             return hit.isPresent() && confirm(hit.get()) ? hit : Optional.empty();
         });
@@ -131,8 +131,13 @@ final class FailureSearch {
                     options.reference()));
             change.get().attachTo(search);
         }
+        SearchTimer timer = startTimer();
         try {
-            if (search(search, variants, (episode, origin) -> compare(episode, origin, comparison, reference))
+            if (search(
+                            search,
+                            variants,
+                            timer,
+                            (episode, origin) -> compare(episode, origin, comparison, reference, timer))
                     .isEmpty()) {
                 progress.enter("comparing");
                 keepIfConfirmed(comparison.finish());
@@ -167,17 +172,24 @@ final class FailureSearch {
         investigate(failure.hit(), failure.originalSteps(), failure.comparison(), old, search);
     }
 
-    private Optional<Hit> search(RandomSearch search, SettingSpace variants, RandomSearch.Examiner examiner)
+    /** The trials of a change's failures are charged to the shrink limit, or one old failure could end the search. */
+    private SearchTimer startTimer() {
+        return new SearchTimer(
+                options.timeLimit(), change.isPresent() ? shrinkShare(2) : Duration.ZERO, System::nanoTime);
+    }
+
+    private Optional<Hit> search(
+            RandomSearch search, SettingSpace variants, SearchTimer timer, RandomSearch.Examiner examiner)
             throws IOException {
         progress.enter("searching");
         long start = System.nanoTime();
-        Deadline deadline = running.within(options.timeLimit());
         try {
             return search.explore(
                     options.voters(),
                     variants,
                     examiner,
-                    () -> deadline.getAsBoolean() || (progress.totals().episodes() == 0 && !progress.stopped()));
+                    () -> !progress.stopped()
+                            && (timer.hasTime() || progress.totals().episodes() == 0));
         } finally {
             searchTime = Duration.ofNanos(System.nanoTime() - start);
         }
@@ -208,7 +220,11 @@ final class FailureSearch {
     }
 
     private Optional<Hit> compare(
-            Episode episode, RandomSearch.Origin origin, BuildComparison comparison, Reference reference)
+            Episode episode,
+            RandomSearch.Origin origin,
+            BuildComparison comparison,
+            Reference reference,
+            SearchTimer timer)
             throws IOException {
         List<Occurrence> violations = count(episode);
         Optional<Path> unclassified = Optional.empty();
@@ -221,7 +237,9 @@ final class FailureSearch {
         if (change.isPresent()) {
             change.get().add(episode, origin);
         }
+        timer.pause();
         keepIfConfirmed(comparison.add(episode, violations, origin.proposal().isPresent()));
+        timer.resume();
         reference.release(episode);
         if (unclassified.isPresent()) {
             Files.delete(unclassified.get());
