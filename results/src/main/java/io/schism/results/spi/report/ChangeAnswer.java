@@ -141,13 +141,13 @@ public record ChangeAnswer(String label, String title, String text, List<String>
         } else if (report.comparedEpisodes() == 0) {
             text = "unknown: no episode was compared";
         } else {
-            text = "no " + (report.unconfirmed() > 0 ? "confirmed " : "") + "difference in " + episodes;
+            text = "no " + (report.unconfirmedDifferences() > 0 ? "confirmed " : "") + "difference in " + episodes;
         }
         if (report.cutShort() > 0) {
             text += " (" + Formats.count(report.cutShort()) + " only in part)";
         }
-        if (report.unconfirmed() > 0) {
-            text += "; " + Formats.count(report.unconfirmed(), "episode") + " had an unconfirmed one";
+        if (report.unconfirmedDifferences() > 0) {
+            text += "; " + Formats.count(report.unconfirmedDifferences(), "episode") + " had an unconfirmed one";
         }
         return new ChangeAnswer(
                 "differs",

@@ -97,7 +97,7 @@ record TargetChange(String target, long episodes, List<String> newFailures, bool
                         .orElseThrow(),
                 reports.stream().mapToLong(ChangeReport::comparedEpisodes).sum(),
                 reports.stream().mapToLong(ChangeReport::cutShort).sum(),
-                reports.stream().mapToLong(ChangeReport::unconfirmed).sum(),
+                reports.stream().mapToLong(ChangeReport::unconfirmedDifferences).sum(),
                 differences(searches),
                 fixes(searches, runs),
                 reports.stream().mapToInt(ChangeReport::unplayedSchedules).min().orElseThrow(),
