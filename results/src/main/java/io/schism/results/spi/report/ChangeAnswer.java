@@ -105,7 +105,7 @@ public record ChangeAnswer(String label, String title, String text, List<String>
     }
 
     /** Returns whether there is evidence from the reference, which a difference under {@code --expect-same} has not. */
-    static boolean wasCompared(Failure failure) {
+    private static boolean wasCompared(Failure failure) {
         return !(failure.comparison() instanceof ReferenceEvidence.NoReference);
     }
 

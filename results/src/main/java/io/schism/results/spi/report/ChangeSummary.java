@@ -59,9 +59,7 @@ public record ChangeSummary(
                 .filter(unused -> !reference.unchanged());
         ChangeAnswer failures = ChangeAnswer.newFailures(verdict, comparison);
         boolean endedEarly = change.isPresent()
-                && ChangeAnswer.newFailure(verdict, comparison)
-                        .filter(ChangeAnswer::wasCompared)
-                        .isPresent();
+                && ChangeAnswer.newFailure(verdict, comparison).isPresent();
         boolean onlySettingsDiffer =
                 info.build().equals(reference.describe()) && !info.settings().isEmpty();
         String settings = onlySettingsDiffer ? " with " + info.describeSettings() : "";
@@ -102,7 +100,11 @@ public record ChangeSummary(
     private static List<ChangeExample> examples(ChangeReport report, UnaryOperator<String> replay) {
         List<ChangeExample> examples = new ArrayList<>();
         SideBySide failure = report.failure();
-        if (failure != null) {
+        // With --expect-same, the failure is one of the differences.
+        if (failure != null
+                && report.differences().stream()
+                        .map(ChangeReport.Difference::builds)
+                        .noneMatch(failure::equals)) {
             String schedule = "reproducer.schedule";
             examples.add(new ChangeExample(
                     "The failure on both builds", "", schedule, replay.apply(schedule), SideBySideCard.of(failure)));

@@ -15,6 +15,7 @@ import io.schism.explore.internal.run.InconclusiveEpisodes;
 import io.schism.explore.internal.run.Investigation;
 import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.run.ReferenceOptions;
+import io.schism.explore.internal.run.RejectedDifference;
 import io.schism.explore.internal.run.SavedSchedule;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.search.ExtraSteps;
@@ -215,8 +216,13 @@ public final class ExploreCommand extends LockStepCommand {
                     result.disksUnsupportedReason().orElse(null),
                     result.skipped(),
                     outcome.verdict().rejected(),
-                    saved.map(found -> found.file().toString()).orElse(null),
-                    saved.map(SavedSchedule::steps).orElse(null),
+                    saved.map(SavedSchedule::file)
+                            .or(() -> result.difference().map(RejectedDifference::file))
+                            .map(Path::toString)
+                            .orElse(null),
+                    saved.map(SavedSchedule::steps)
+                            .or(() -> result.difference().map(RejectedDifference::steps))
+                            .orElse(null),
                     result.found().map(Investigation::confirmed).orElse(null),
                     result.found()
                             .flatMap(Investigation::harm)

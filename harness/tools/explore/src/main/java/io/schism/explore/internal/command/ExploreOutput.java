@@ -55,7 +55,7 @@ final class ExploreOutput {
                                 Formats.count(totals.steps(StepKind.CRASH, StepKind.POWER), "restart"),
                                 Formats.count(totals.operations(), "operation"))
                         + " in " + Formats.duration(result.searchTime().toNanos()));
-        if (result.found().isEmpty() && totals.episodes() > 0) {
+        if (result.found().isEmpty() && result.difference().isEmpty() && totals.episodes() > 0) {
             printThoroughness(result, isApplication);
         }
         if (result.unconfirmed() > 0) {

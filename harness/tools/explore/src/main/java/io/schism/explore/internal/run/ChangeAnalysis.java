@@ -44,6 +44,7 @@ final class ChangeAnalysis {
     private final CodeChange code;
     private final ChangeGuide guide;
     private Optional<SideBySide> failure = Optional.empty();
+    private Optional<RejectedDifference> rejected = Optional.empty();
 
     ChangeAnalysis(
             LockStepTarget target,
@@ -132,7 +133,7 @@ final class ChangeAnalysis {
         return target.over(settings);
     }
 
-    /** Returns the difference that fails the run because the user expects none. */
+    /** Returns the confirmed difference that ends the search because the user expects none. */
     Optional<Hit> unexpectedDifference() {
         return differences.groups().stream()
                 .filter(group -> expectsSame)
@@ -140,13 +141,44 @@ final class ChangeAnalysis {
                 .map(group -> group.example().hit());
     }
 
-    /** Returns why the search cannot claim equal behavior although it has confirmed no difference. */
+    /** Makes the {@link #unexpectedDifference} the failure of the run, and shrinks it. */
+    void rejectDifference(Deadline deadline) throws IOException {
+        Differences.Group group = differences.groups().get(0);
+        // Saved first, so that the schedule survives whatever happens while it is shrunk.
+        reject(group.example());
+        progress.enter("shrinking");
+        differences.shrink(group, deadline, running);
+        reject(group.example());
+    }
+
+    private void reject(Differences.Example example) throws IOException {
+        Hit hit = example.hit();
+        Path file = run.save("reproducer", hit.episode(), hit.failure().message(), List.of(), Optional.empty());
+        rejected = Optional.of(new RejectedDifference(hit, file));
+        failure = Optional.of(example.builds().sideBySide(example.step(), unusualSettings(example.episode())));
+    }
+
+    /** Returns the difference that fails the run. */
+    Optional<RejectedDifference> rejectedDifference() {
+        return rejected;
+    }
+
+    /** Returns why a search that expects equal behavior cannot pass. */
     Optional<String> doubt() {
-        return expectsSame && 2 * differences.unconfirmed() >= differences.compared()
-                ? Optional.of(
-                        Formats.count(differences.unconfirmed()) + " of "
-                                + Formats.count(differences.compared(), "episode")
-                                + " differed from the reference, but not in every replay; search for longer, or remove --expect-same")
+        if (!expectsSame) {
+            return Optional.empty();
+        }
+        if (unexpectedDifference().isPresent()) {
+            return Optional.of("the search ended at its first difference");
+        }
+        String hint = "; search for longer, or remove --expect-same";
+        if (differences.unconfirmed() > 0 && 2 * differences.unconfirmed() >= differences.compared()) {
+            return Optional.of(Formats.count(differences.unconfirmed()) + " of "
+                    + Formats.count(differences.compared(), "episode")
+                    + " differed from the reference, but not in every replay" + hint);
+        }
+        return differences.cutShort() + differences.unconfirmed() == differences.compared()
+                ? Optional.of("no episode could be compared with the reference to its end" + hint)
                 : Optional.empty();
     }
 

@@ -75,6 +75,7 @@ public final class Exploration {
     /**
      * The result of a search.
      *
+     * @param difference the difference in behavior that fails the run, if any
      * @param comparison the old and the undecided failures; empty without a reference
      * @param change empty unless there is a reference that differs from the tested build
      * @param accepted in how many episodes the baseline accepted a failure, by its id
@@ -88,6 +89,7 @@ public final class Exploration {
             SearchTotals totals,
             Duration searchTime,
             Optional<Investigation> found,
+            Optional<RejectedDifference> difference,
             Optional<ReferenceComparison> comparison,
             Optional<ChangeReport> change,
             Map<String, Long> accepted,
@@ -184,6 +186,7 @@ public final class Exploration {
                 progress.totals(),
                 failures.searchTime(),
                 failures.found(),
+                failures.change().flatMap(ChangeAnalysis::rejectedDifference),
                 failures.listing().map(FailureListing::comparison),
                 change,
                 failures.accepted(),
@@ -266,9 +269,9 @@ public final class Exploration {
                 .filter(listing ->
                         options.reference().acceptsOld() && listing.firstOld().isPresent());
         CheckResult search = resultOfAllEpisodes(failures, problem, withOld.isPresent());
-        Optional<RandomSearch.Hit> unexpected = failures.change().flatMap(ChangeAnalysis::unexpectedDifference);
+        Optional<RejectedDifference> unexpected = failures.change().flatMap(ChangeAnalysis::rejectedDifference);
         if (unexpected.isPresent()) {
-            return concludeWithDifference(run, unexpected.get(), search, notes);
+            return concludeWithDifference(run, unexpected.get().hit(), search, notes);
         }
         if (withOld.isPresent()) {
             notes.add("The files show only the first old failure; " + ReferenceComparison.FILE + " lists all.");
@@ -288,7 +291,8 @@ public final class Exploration {
         Evidence evidence = new Evidence(
                 failure.anomaly(),
                 failure.message(),
-                "With --expect-same, both builds must send the same messages and responses, and reach the same state.",
+                "With --expect-same, both builds must send the same messages and responses, and reach the same state."
+                        + " A replay shows the difference only with --against.",
                 List.of(),
                 Map.of(),
                 null);

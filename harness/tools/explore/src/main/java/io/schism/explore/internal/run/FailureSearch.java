@@ -145,13 +145,16 @@ final class FailureSearch {
         } finally {
             list(reference, comparison.summary(), FailureGroup::example);
         }
-        if (newFailure.isEmpty() && change.isPresent()) {
+        boolean differs = change.flatMap(ChangeAnalysis::unexpectedDifference).isPresent();
+        if (newFailure.isEmpty() && change.isPresent() && !differs) {
             change.get().finish(budget, followUpLimit());
         }
         if (newFailure.isPresent()) {
             reportNew(newFailure.get(), reference, catalog, search);
         } else if (!reference.intact()) {
             throw new IOException("the reference was replaced during the search; run it again");
+        } else if (differs) {
+            change.orElseThrow().rejectDifference(budget.within(options.shrinkLimit()));
         } else if (options.reference().acceptsOld()) {
             shrinkUnexplained(reference, comparison.summary(), catalog, budget);
         } else {
@@ -236,6 +239,12 @@ final class FailureSearch {
         }
         if (change.isPresent()) {
             change.get().add(episode, origin);
+        }
+        Optional<Hit> difference = change.flatMap(ChangeAnalysis::unexpectedDifference);
+        if (difference.isPresent()) {
+            unclassified.ifPresent(file -> progress.log("that episode also has "
+                    + violations.get(0).anomaly() + ", which may be old or new; see " + file));
+            return difference;
         }
         timer.pause();
         keepIfConfirmed(comparison.add(episode, violations, origin.proposal().isPresent()));

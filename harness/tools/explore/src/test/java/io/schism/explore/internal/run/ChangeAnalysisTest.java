@@ -67,6 +67,22 @@ class ChangeAnalysisTest {
     }
 
     @Test
+    void anUnexpectedDifferenceEndsTheSearchAndBecomesItsReproducer() throws IOException {
+        ReferenceOptions reference =
+                new ReferenceOptions(Optional.of("target/test-classes"), true, Map.of(), true, Optional.empty());
+        Duration limit = Duration.ofMinutes(1);
+        Exploration.Options options = new Exploration.Options(
+                OptionalInt.of(1), limit, limit, 1, SearchFocus.NONE, reference, Optional.empty());
+
+        Exploration.Result result = new Exploration(target("miscount"), options, line -> {}).execute();
+
+        assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.outcome().verdict().reason()).contains("Behavior differs");
+        assertThat(result.totals().episodes()).isOne();
+        assertThat(result.difference().orElseThrow().file()).exists().hasFileName("reproducer.schedule");
+    }
+
+    @Test
     void shrinksAnOldFailureOnce() throws IOException {
         LockStepTarget target = target("amnesia");
         try (EpisodePool pool = new EpisodePool(target.lockStep(), Optional.empty(), target.settings(), 1)) {
