@@ -279,6 +279,7 @@ class LockStepIT {
     @Test
     void rejectsWhatItCannotHonor() throws IOException {
         assertUsageError("explore --system etcd --set tls=mutual", "--set tls is not supported in lock-step");
+        assertUsageError("explore --system etcd --set-both colour=red", "--set-both colour is not a setting");
         assertUsageError("explore --system etcd --against ./missing", "the reference ./missing cannot be used");
         assertUsageError("explore --system etcd --workload bank", "use store or list-append");
         assertUsageError("explore --system etcd --extra-steps preemption", "etcd does not support preemption");

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -152,6 +153,8 @@ public final class ExploreCommand extends LockStepCommand {
             try (Interrupts interrupts = Interrupts.handledBy(exploration::stop)) {
                 line.follow(exploration::status);
                 result = exploration.execute();
+            } catch (UsageException mistake) {
+                throw nameSharedSettings(mistake, test);
             }
         }
         if (json) {
@@ -161,6 +164,18 @@ public final class ExploreCommand extends LockStepCommand {
                     .print(result, target.application().isPresent(), schedule -> replayCommand(test, schedule));
         }
         return result.outcome();
+    }
+
+    /** Corrects the option in the error of a system, which assumes that every setting comes from {@code --set}. */
+    private static UsageException nameSharedSettings(UsageException mistake, TestSpec test) {
+        String original = String.valueOf(mistake.getMessage());
+        String message = original;
+        for (String name : test.get(TestKey.SET_BOTH).keySet()) {
+            if (!test.get(TestKey.SET).containsKey(name)) {
+                message = message.replaceAll("--set (?=" + Pattern.quote(name) + "[ =])", "--set-both ");
+            }
+        }
+        return message.equals(original) ? mistake : new UsageException(message, mistake);
     }
 
     @JsonInclude(JsonInclude.Include.NON_NULL)

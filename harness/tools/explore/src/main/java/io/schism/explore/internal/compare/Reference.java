@@ -95,8 +95,10 @@ public final class Reference implements AutoCloseable {
         try {
             description = pool.describe(defaults);
         } catch (UsageException | EnvironmentException e) {
-            throw new UsageException(
-                    "the reference " + program.orElse("build") + " cannot be used: " + e.getMessage(), e);
+            // A system words its errors for the tested build.
+            String reason =
+                    String.valueOf(e.getMessage()).replace("--binary: ", "").replace("--binary", "--against");
+            throw new UsageException("the reference " + program.orElse("build") + " cannot be used: " + reason, e);
         }
         String digest = description.getOrDefault("sha256", "");
         // The description includes a program's path, because two copies of a wrapper script can start different builds.
