@@ -61,9 +61,10 @@ public interface EmbeddedNode extends Replicator {
     Collection<String> members() throws Exception;
 
     /**
-     * Returns the state that two builds of the library should agree on, such as the term and the commit index, by name and
-     * in a fixed order. It is empty by default, so that only messages, responses and files are compared. Schism calls this
-     * after each input from outside the node's threads, while those are idle; it must neither block nor change anything.
+     * Returns the state that two builds of the library should agree on, such as the term and the commit index, by name
+     * and in a fixed order. It is empty by default, so that only messages, responses and files are compared. Schism
+     * calls this after each input from outside the node's threads, while those are idle; it must neither block nor
+     * change anything.
      */
     default Map<String, String> state() {
         return Map.of();

@@ -420,14 +420,12 @@ public final class Report {
             return steps.size() <= MAX_OPEN_STEPS;
         }
 
-        @Nullable
-        String notTested() {
+        @Nullable String notTested() {
             return guarantees.notTested().orElse(null);
         }
 
         /** Counts the broken rules of Raft that leave the verdict alone; null if there are none. */
-        @Nullable
-        String brokenRules() {
+        @Nullable String brokenRules() {
             return protocol.isEmpty() ? null : Formats.count(protocol.size(), "rule");
         }
 

@@ -92,7 +92,10 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
         return build;
     }
 
-    /** Like {@link #select(Optional, Consumer)}, but starts no JVM to link the build. Lock-step notices an incompatible one itself. */
+    /**
+     * Like {@link #select(Optional, Consumer)}, but starts no JVM to link the build. Lock-step notices an incompatible
+     * one itself.
+     */
     static RatisBuild find(Optional<String> program, Consumer<String> progress) {
         if (program.isEmpty()
                 || (current().isRelease() && program.get().equals(current().version()))) {

@@ -16,8 +16,8 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * What the nodes of one build did in each step of a schedule. The order and the repetitions of outputs within a step are
- * left out, and so are intermediate states, because threads of a native server may race for them. Immutable.
+ * What the nodes of one build did in each step of a schedule. The order and the repetitions of outputs within a step
+ * are left out, and so are intermediate states, because threads of a native server may race for them. Immutable.
  */
 final class Behavior {
     private final Map<Integer, List<NodeActivity>> steps = new HashMap<>();

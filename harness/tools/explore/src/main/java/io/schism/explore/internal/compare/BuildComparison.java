@@ -152,7 +152,9 @@ public final class BuildComparison {
         return takeNew(false);
     }
 
-    /** Sets the receiver of each violation that the reference lacks in the same steps, before its schedule is shrunk. */
+    /**
+     * Sets the receiver of each violation that the reference lacks in the same steps, before its schedule is shrunk.
+     */
     public void onMismatch(Consumer<Hit> listener) {
         mismatchListener = listener;
     }

@@ -51,7 +51,9 @@ public final class Fixes {
      */
     public record Verified(Hit hit, String bug, Trials reference, Trials build) {}
 
-    /** Starts to watch the episodes of a reference that has been {@linkplain Reference#compareWith paired} with a build. */
+    /**
+     * Starts to watch the episodes of a reference that has been {@linkplain Reference#compareWith paired} with a build.
+     */
     public Fixes(Reference reference, Catalog catalog, EpisodeSource source) {
         this.reference = reference;
         this.catalog = catalog;
@@ -69,7 +71,10 @@ public final class Fixes {
         ofBuild.addAll(catalog.symptomsIn(episode).keySet());
     }
 
-    /** Plays the schedules of the known bugs that the tested build has not shown, and on the reference those that it passes. */
+    /**
+     * Plays the schedules of the known bugs that the tested build has not shown, and on the reference those that it
+     * passes.
+     */
     public void playKnownSchedules(BooleanSupplier proceed) throws IOException {
         for (Map.Entry<String, ScheduleFile> known : new LinkedHashMap<>(unplayed).entrySet()) {
             String bug = known.getKey();

@@ -192,7 +192,10 @@ public final class Reference implements AutoCloseable {
         observer = observer.andThen(receiver);
     }
 
-    /** Returns the tested build as a reference that replays the episodes of this one. It is open, and must not be closed. */
+    /**
+     * Returns the tested build as a reference that replays the episodes of this one. It is open, and must not be
+     * closed.
+     */
     Reference reversed() {
         Reference reversed = new Reference(tested.orElseThrow(), Optional.empty(), defaults, Map.of());
         reversed.compareWith(pool);
@@ -213,7 +216,9 @@ public final class Reference implements AutoCloseable {
         return pool;
     }
 
-    /** Starts the replay of an episode in the background, so that a later call of {@link #replay} need not wait for it. */
+    /**
+     * Starts the replay of an episode in the background, so that a later call of {@link #replay} need not wait for it.
+     */
     public void prefetch(Episode episode, BooleanSupplier proceed) {
         ReplayScript script = ReplayScript.exact(episode.steps(), 0);
         prefetched.put(

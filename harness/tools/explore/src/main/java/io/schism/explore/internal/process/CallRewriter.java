@@ -151,8 +151,7 @@ final class CallRewriter {
     }
 
     /** Returns a new marker for the class with an internal name, or null if its threads are never parked. */
-    @Nullable
-    SiteMarker siteMarker(String type) {
+    @Nullable SiteMarker siteMarker(String type) {
         return isPreempted(type) ? new SiteMarker(type, this::isPreempted, this::isVolatile) : null;
     }
 

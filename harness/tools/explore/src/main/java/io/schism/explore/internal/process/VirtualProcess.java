@@ -73,8 +73,7 @@ public final class VirtualProcess implements ControlledProcess {
     /** The channels on its disk, by the descriptors of their streams. */
     final Map<FileDescriptor, FileChannel> channels = new HashMap<>();
 
-    @Nullable
-    InProcessDisk disk;
+    @Nullable InProcessDisk disk;
 
     /** See {@link #setApplicationClasses}. */
     List<String> applicationClasses = List.of();
@@ -197,8 +196,9 @@ public final class VirtualProcess implements ControlledProcess {
     }
 
     /**
-     * Stops the process after an error that must not count against the node. The heap is shared, so the node that fails to
-     * allocate need not be the one that filled it. And a build that lacks a method which Schism calls is only incompatible.
+     * Stops the process after an error that must not count against the node. The heap is shared, so the node that fails
+     * to allocate need not be the one that filled it. And a build that lacks a method which Schism calls is only
+     * incompatible.
      */
     public void abortIfNotAtFault(Throwable thrown) {
         Throwable error = thrown instanceof Error || thrown.getCause() == null ? thrown : thrown.getCause();
@@ -212,8 +212,8 @@ public final class VirtualProcess implements ControlledProcess {
     private static boolean isIncompatibility(Throwable error) {
         boolean missing = error instanceof IncompatibleClassChangeError
                 || (error instanceof NoClassDefFoundError && error.getCause() instanceof ClassNotFoundException);
-        // Libraries probe for optional classes, so only Schism's own calls count, and calls of a method that its
-        // classes lack.
+        // Libraries probe for optional classes, so only Schism's own calls count,
+        // and calls of a method that its classes lack.
         return error instanceof AbstractMethodError
                 || (missing
                         && Stream.of(error.getStackTrace())
@@ -241,8 +241,7 @@ public final class VirtualProcess implements ControlledProcess {
         this.node = node;
     }
 
-    @Nullable
-    Object node() {
+    @Nullable Object node() {
         return node;
     }
 
@@ -289,8 +288,7 @@ public final class VirtualProcess implements ControlledProcess {
     }
 
     /** Removes and returns the strand whose turn it is, or returns null if it is the engine's. */
-    @Nullable
-    Strand next() {
+    @Nullable Strand next() {
         if (unwinding()) {
             waiting.removeIf(strand -> !strand.begun());
             // Latest first: a strand that crashed in a file operation may hold the real lock of a stream.

@@ -38,8 +38,8 @@ public final class ScheduleComparison {
     }
 
     /**
-     * Returns the reactions of both builds. An episode omits the steps that did not apply, so it must come from a build that
-     * takes all of them. After a fix, that is often only the reference.
+     * Returns the reactions of both builds. An episode omits the steps that did not apply, so it must come from a build
+     * that takes all of them. After a fix, that is often only the reference.
      *
      * @throws IOException if neither build takes all steps, or one does not start
      */

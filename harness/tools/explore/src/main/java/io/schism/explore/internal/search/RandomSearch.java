@@ -219,7 +219,10 @@ public final class RandomSearch {
         }
     }
 
-    /** Returns the episodes that the first call of {@link #explore} runs with the same arguments, unless a guide replaces them. */
+    /**
+     * Returns the episodes that the first call of {@link #explore} runs with the same arguments, unless a guide
+     * replaces them.
+     */
     public EpisodeSource episodes(OptionalInt voters, SettingSpace settings) {
         return new EpisodeSource() {
             @Override

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Proposes episodes in place of random ones, based on the earlier episodes of a search. The search calls it on one thread,
- * and in an order that depends only on the seed.
+ * Proposes episodes in place of random ones, based on the earlier episodes of a search. The search calls it on one
+ * thread, and in an order that depends only on the seed.
  */
 public interface SearchGuide {
     /**

@@ -68,8 +68,7 @@ public record CampaignRun(
 
         @JsonSerialize(nullsUsing = MissingVerdictSerializer.class)
         @JsonDeserialize(converter = VerdictConverter.class)
-        @Nullable
-        Verdict verdict,
+        @Nullable Verdict verdict,
 
         String reason,
         List<Failure> failures,
