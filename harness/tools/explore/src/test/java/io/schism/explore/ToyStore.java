@@ -152,6 +152,7 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
             if (flaw.startsWith("unlucky_") && flaw.equals("unlucky_" + new Random().nextInt(UNLUCKY_NUMBERS))) {
                 respawn();
             }
+
             if (flaw.equals("incompatible")) {
                 throw new NoSuchMethodError("toy.Log.append()");
             }
@@ -196,6 +197,9 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
             if (reads++ == 0 && flaw.contains("hesitant")) {
                 context.injected("a failed read");
                 return CompletableFuture.failedFuture(new IllegalStateException("try again"));
+            }
+            if (flaw.contains("wedged") && reads > 1) {
+                return new CompletableFuture<>();
             }
             boolean stale = (flaw.contains("stale") && index == 3) || (flaw.contains("second") && reads == 2);
             return CompletableFuture.completedFuture((stale ? new KeyValueStateMachine() : store).read(query));

@@ -9,6 +9,7 @@ import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
+import io.schism.results.Failure;
 import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import java.io.IOException;
@@ -303,6 +304,7 @@ public final class BuildComparison {
         int length = mutation.prefix().size();
         boolean followed = control.isPresent()
                 && script.appliedThrough(length)
+                && control.get().failures().stream().map(Failure::anomaly).noneMatch(Reference.Outcome::halts)
                 && control.get().parkedLike(example.episode(), length);
         if (followed && !suspect.seenOnReference() && !suspect.awaitsReference()) {
             Optional<Episode> trial = tested.run(shape, mutation.script(source), limits.evidence());

@@ -3,6 +3,7 @@ package io.schism.explore.internal.compare;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.LockStep;
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.SystemFailure;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -26,12 +27,16 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** The build that the tested one is compared with. Only {@link #prefetch} is thread-safe. */
 public final class Reference implements AutoCloseable {
+    private static final Set<SystemFailure> HALTS = Set.of(
+            SystemFailure.CRASH, SystemFailure.DEADLOCK, SystemFailure.FAILED_RESTART, SystemFailure.NO_PROGRESS);
+
     private final EpisodePool pool;
 
     private final Map<String, String> defaults;
@@ -61,11 +66,28 @@ public final class Reference implements AutoCloseable {
                     || episode.unsettled() <= hit.episode().unsettled();
             return script.appliedThrough(hit.step())
                     && checkedProgress
+                    && !haltedBefore(hit)
                     && episode.parkedLike(hit.episode(), hit.step())
                     && episode.conclusive()
                     && (!brokenRule
                             || episode.protocol().notChecked().size()
                                     <= hit.episode().protocol().notChecked().size());
+        }
+
+        /**
+         * Returns whether only the reference crashed or stalled on the way to a failure. The fix of such a bug lets the
+         * same steps go further, where they may meet an old one.
+         */
+        private boolean haltedBefore(Hit hit) {
+            // If both builds halt in one step, the way in which they do is comparable.
+            int lastStep = halts(hit.failure().anomaly()) ? hit.step() - 1 : hit.step();
+            return violations.stream()
+                    .filter(violation -> violation.step() <= lastStep && halts(violation.anomaly()))
+                    .anyMatch(halt -> !hit.episode().violations().contains(halt));
+        }
+
+        static boolean halts(Anomaly anomaly) {
+            return anomaly.systemFailure().filter(HALTS::contains).isPresent();
         }
     }
 

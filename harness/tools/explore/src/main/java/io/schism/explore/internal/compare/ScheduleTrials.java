@@ -6,6 +6,7 @@ import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
@@ -117,6 +118,9 @@ final class ScheduleTrials {
         if (original.has(anomaly) || Reference.hasCounterpart(original.episode(), hit)) {
             return reproduced(hit);
         }
+        if (showsKnownBugLater(hit)) {
+            return reproduced(hit);
+        }
         Sample sample = Sample.empty(ordinal);
         for (int seed = 1; isWorthPlaying(seed, sample, original.followed(hit)); seed++) {
             if (!running.getAsBoolean()) {
@@ -146,6 +150,25 @@ final class ScheduleTrials {
             }
         }
         return new Result(hit, false, sample);
+    }
+
+    /**
+     * Returns whether the reference shows the same known bug once it settles after the steps, although it does not
+     * without them. The steps then trigger that bug in both builds, and the change only makes it visible sooner.
+     */
+    private boolean showsKnownBugLater(Hit hit) throws IOException {
+        Symptom symptom = catalog.symptomOf(hit);
+        return symptom.explained()
+                && showsAfterSettling(symptom, hit, hit.steps())
+                && !showsAfterSettling(symptom, hit, List.of());
+    }
+
+    private boolean showsAfterSettling(Symptom symptom, Hit hit, List<ScheduleStep> prefix) throws IOException {
+        List<ScheduleStep> steps = new ArrayList<>(prefix);
+        steps.add(ScheduleStep.of(StepKind.SETTLE));
+        Episode settled =
+                reference.play(hit.episode(), ReplayScript.lenient(steps, 0)).episode();
+        return catalog.symptomsIn(settled).containsKey(symptom);
     }
 
     /** A comparison that may prove a new bug is completed even if the time is spent. */

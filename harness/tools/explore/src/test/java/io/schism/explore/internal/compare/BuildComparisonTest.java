@@ -155,6 +155,25 @@ class BuildComparisonTest {
     }
 
     @Test
+    void aReferenceThatStallsFirstHasNotPassedASchedule() throws IOException {
+        String steps = "read write settle";
+        try (ToyBuilds stalling = new ToyBuilds(system, "second", "second_wedged");
+                ToyBuilds control = new ToyBuilds(system, "second", "none")) {
+            Episode episode = stalling.play(steps);
+            Hit hit = new Hit(episode, episode.failures().get(0));
+
+            assertThat(stalling.reference.replay(episode).followed(hit)).isFalse();
+            assertThat(control.reference.replay(episode).followed(hit)).isTrue();
+        }
+    }
+
+    @Test
+    void theFixOfAStallDoesNotHideANewBug() throws IOException {
+        assertThat(classify("amnesia", "wedged", "read write settle crash read"))
+                .isPresent();
+    }
+
+    @Test
     void aLoggedAssertionIsNewUnlessTheReferenceLogsOneInAnyClass() throws IOException {
         String kinds = "tick write read check-logs";
 
@@ -321,5 +340,14 @@ class BuildComparisonTest {
 
         assertThat(classify("amnesia", "none", LOST_WRITE)).isEmpty();
         assertThat(summaries).extracting(Summary::undecidedEpisodes).containsExactly(1L);
+    }
+
+    @Test
+    void aKnownBugThatTheReferenceShowsOnlyAfterSettlingIsOld() throws IOException {
+        system = "listed-store";
+
+        assertThat(classify("amnesia", "amnesia_hesitant", LOST_WRITE)).isEmpty();
+        assertThat(summaries.get(0).old()).hasSize(1);
+        assertThat(classify("amnesia", "hesitant", LOST_WRITE)).isPresent();
     }
 }
