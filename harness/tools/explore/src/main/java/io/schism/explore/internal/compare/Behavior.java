@@ -85,6 +85,14 @@ final class Behavior {
         return distinct;
     }
 
+    /** Returns the outputs of a step, followed by those of its many file operations that another build lacks. */
+    Map<String, NodeActivity> outputsIn(int step, Behavior other) {
+        Map<String, NodeActivity> outputs = in(step, Aspect.OUTPUT);
+        outputs.putAll(in(step, Aspect.FILE));
+        outputs.keySet().removeAll(other.in(step, Aspect.FILE).keySet());
+        return outputs;
+    }
+
     /** Updates the state before a step to that after it, and returns the variables that the step has set. */
     Set<Variable> advance(int step, Map<Variable, String> state) {
         Set<Variable> set = new LinkedHashSet<>();

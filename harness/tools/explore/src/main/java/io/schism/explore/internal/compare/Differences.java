@@ -1,5 +1,6 @@
 package io.schism.explore.internal.compare;
 
+import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.checkers.Anomaly;
 import io.schism.explore.internal.engine.Episode;
@@ -143,7 +144,8 @@ public final class Differences implements SearchGuide {
     }
 
     private static Optional<Example> firstDifference(Episode episode, EpisodeComparison builds) {
-        return builds.firstDifference().map(step -> new Example(episode, step.number(), step.kind(), builds));
+        return builds.firstDifference()
+                .map(step -> new Example(episode, step.number(), CrashReport.printable(step.kind()), builds));
     }
 
     private Optional<Example> find(Episode episode, String kind) throws IOException {

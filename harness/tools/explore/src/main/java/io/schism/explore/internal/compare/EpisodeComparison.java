@@ -50,8 +50,8 @@ public final class EpisodeComparison {
             differing.removeIf(variable -> Objects.equals(buildState.get(variable), referenceState.get(variable)));
             steps.add(new StepComparison(
                     number,
-                    new Reaction(ofBuild.in(number, Aspect.OUTPUT), select(buildState, differing)),
-                    new Reaction(ofReference.in(number, Aspect.OUTPUT), select(referenceState, differing))));
+                    new Reaction(ofBuild.outputsIn(number, ofReference), select(buildState, differing)),
+                    new Reaction(ofReference.outputsIn(number, ofBuild), select(referenceState, differing))));
         }
     }
 

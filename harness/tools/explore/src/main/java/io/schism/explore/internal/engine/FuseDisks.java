@@ -29,6 +29,10 @@ final class FuseDisks implements Disks {
     private static final Interest OTHERS =
             new Interest(EnumSet.complementOf(EnumSet.of(FileOperation.Kind.SYNC)), SYNCS.phases());
 
+    /** The other operations also come from background threads, whose timing varies between runs. */
+    private static final Interest COMPARED =
+            new Interest(Set.of(FileOperation.Kind.RENAME, FileOperation.Kind.SYNC_DIRECTORY), SYNCS.phases());
+
     private final NodeDisks disks;
     private final Tappable.Journal journal;
     private final List<Subscription> subscriptions = new ArrayList<>();
@@ -50,6 +54,10 @@ final class FuseDisks implements Disks {
                 && processes.put(node.name(), program.process()) == null) {
             subscriptions.add(
                     disks.listen(node.name(), SYNCS, sync -> crashes(node, sync) ? Decision.FAIL : node.gate.on(sync)));
+            subscriptions.add(disks.listen(node.name(), COMPARED, operation -> {
+                node.files.add(operation);
+                return Decision.PROCEED;
+            }));
         }
     }
 

@@ -45,6 +45,7 @@ final class JavaDisks implements Disks {
 
     private void observe(SteppedNode node, FileOperation operation) {
         if (operation.phase() == FileOperation.Phase.BEFORE) {
+            node.files.add(operation);
             if (node.crashPoint.stops(operation) && node.process instanceof VirtualProcess process) {
                 process.exit(SteppedCluster.KILLED);
             }

@@ -16,6 +16,8 @@ public record NodeActivity(long time, Aspect aspect, String subject, Map<String,
     public enum Aspect {
         /** A message, a response or an exit. */
         OUTPUT,
+        /** A {@linkplain FileActivity file operation}. */
+        FILE,
         /** Values in memory or on disk, each of which holds until a later observation replaces it. */
         STATE,
         /** A thread that was parked, or that waits for a lock beyond the end of its step. */

@@ -384,6 +384,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             }
             node.gate.release();
         }
+        for (String operation : node.files.take()) {
+            log.observed(NodeActivity.Aspect.FILE, node.name() + " " + operation, Map.of());
+        }
         Optional<FileOperation> crashPoint = node.crashPoint.reached();
         if (crashPoint.isPresent()) {
             kill(node);

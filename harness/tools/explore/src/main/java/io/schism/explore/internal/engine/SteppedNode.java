@@ -19,6 +19,7 @@ public final class SteppedNode {
     private final Node name;
     final SyncGate gate;
     final CrashTrigger crashPoint = new CrashTrigger();
+    final FileActivity files = new FileActivity();
 
     @Nullable ControlledProcess process;
 

@@ -242,8 +242,8 @@ final class FailureSearch {
         }
         Optional<Hit> difference = change.flatMap(ChangeAnalysis::unexpectedDifference);
         if (difference.isPresent()) {
-            unclassified.ifPresent(file -> progress.log("that episode also has "
-                    + violations.get(0).anomaly() + ", which may be old or new; see " + file));
+            unclassified.ifPresent(file -> progress.log(
+                    "that episode also has " + violations.get(0).anomaly() + ", which may be old or new; see " + file));
             return difference;
         }
         timer.pause();

@@ -3,6 +3,7 @@ package io.schism.explore.internal.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.search.SearchGuide;
 import io.schism.results.SideBySide;
 import io.schism.results.SideBySide.StepRow;
@@ -139,6 +140,17 @@ class DifferencesTest {
     void comparesBeyondAWaitThatBothBuildsHave() throws IOException {
         try (ToyBuilds builds = new ToyBuilds("toy-store", "sluggish_miscount", "sluggish")) {
             assertThat(compare(builds, "write write settle").groups()).hasSize(1);
+        }
+    }
+
+    @Test
+    void namesAMissingSyncWithoutAPowerFailure() throws IOException {
+        try (ToyBuilds builds = new ToyBuilds("toy-store", "nosync", "none")) {
+            Episode episode =
+                    builds.tested.runFresh(new ClusterShape(1, 0, true, Map.of()), ToyBuilds.script("read write"));
+
+            assertThat(new Differences(builds.tested, builds.reference).add(episode, () -> true))
+                    .contains("only on the reference, a node calls sync on log");
         }
     }
 }

@@ -23,7 +23,7 @@ final class ToyBuilds implements AutoCloseable {
         system = store(name, testedFlaw);
         tested = new EpisodePool(system, Optional.empty(), 1);
         reference = new Reference(store(name, referenceFlaw), Optional.empty(), Map.of(), Map.of());
-        tested.open(Optional.empty());
+        tested.open(Optional.of(tested.servers(Map.of())));
         reference.open(1);
         reference.compareWith(tested);
     }
