@@ -209,7 +209,7 @@ final class DurabilityRules {
     void commit(MemberState leader, TermState term, Traced sent) {
         long index = sent.message().commit();
         Predicate<Content> suffices = content -> content.hasEntry(term.number, index)
-                || logs.quorum(term, index, member -> !member.equals(term.leader) && term.holds(member, index));
+                || logs.commits(term, index, member -> !member.equals(term.leader) && term.holds(member, index));
         if (unsynced(RaftRule.LEADER_SYNCED, leader, suffices)) {
             report(
                     RaftRule.LEADER_SYNCED,

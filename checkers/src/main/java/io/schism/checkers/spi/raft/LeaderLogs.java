@@ -203,19 +203,35 @@ final class LeaderLogs {
                 .anyMatch(voters -> voters.incoming().size() < 2);
     }
 
-    /** Returns whether the supporters can commit in any configuration that the leader may use for an index. */
-    boolean quorum(TermState term, long index, Predicate<String> supports) {
-        return quorum(term, index, supports, voters -> commitQuorum(term, voters));
+    /**
+     * Returns whether the supporters can commit an index. A leader may append a change only after it has committed the
+     * previous one, so no configuration after the first one at or beyond the index can have committed it.
+     */
+    boolean commits(TermState term, long index, Predicate<String> supports) {
+        List<Voters> all = configurations(term);
+        int end = all.size();
+        while (end > 1 && all.get(end - 2).index() >= index) {
+            end--;
+        }
+        return quorum(term, all.subList(0, end), index, supports, voters -> commitQuorum(term, voters));
+    }
+
+    /** Returns whether the supporters can confirm a read index. Any number of changes may complete while a read waits. */
+    boolean confirms(TermState term, long index, Predicate<String> supports) {
+        return quorum(term, configurations(term), index, supports, voters -> commitQuorum(term, voters));
     }
 
     /** Returns whether the supporters can elect the leader in any configuration that it may have campaigned with. */
     boolean elects(TermState term, Predicate<String> supports) {
-        return quorum(term, term.baseIndex, supports, voters -> quorums::electionQuorum);
+        return quorum(term, configurations(term), term.baseIndex, supports, voters -> quorums::electionQuorum);
     }
 
     private boolean quorum(
-            TermState term, long index, Predicate<String> supports, Function<Voters, IntUnaryOperator> sizes) {
-        List<Voters> all = configurations(term);
+            TermState term,
+            List<Voters> all,
+            long index,
+            Predicate<String> supports,
+            Function<Voters, IntUnaryOperator> sizes) {
         // When a change is applied is not visible, but a member is at most one change behind its log.
         int remaining = changesOnApply ? 2 : 1;
         for (int i = all.size() - 1; i >= 0 && remaining > 0; i--) {
@@ -281,7 +297,7 @@ final class LeaderLogs {
             if (index <= term.commit() || own <= term.replicated) {
                 return term;
             }
-            if (term.hasLeader() && quorum(term, own, member -> term.holds(member, own))) {
+            if (term.hasLeader() && commits(term, own, member -> term.holds(member, own))) {
                 term.replicated = own;
                 return term;
             }

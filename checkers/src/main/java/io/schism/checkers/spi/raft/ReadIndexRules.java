@@ -86,7 +86,7 @@ final class ReadIndexRules {
         if (latest == null || isRelayed(response, request)) {
             return;
         }
-        Predicate<TermState> confirmed = term -> logs.quorum(
+        Predicate<TermState> confirmed = term -> logs.confirms(
                 term,
                 response.index(),
                 member -> member.equals(term.leader) || request.precedes(term.heard.get(member)));
@@ -139,7 +139,7 @@ final class ReadIndexRules {
 
     /** Returns whether a quorum had reported a commit index of at least {@code index} to the leader. */
     private boolean reportedCommitted(RaftMessage response, long index) {
-        Predicate<TermState> reported = term -> logs.quorum(
+        Predicate<TermState> reported = term -> logs.confirms(
                 term,
                 index,
                 member -> member.equals(term.leader) || term.reportedCommits.getOrDefault(member, -1L) >= index);

@@ -91,7 +91,7 @@ final class ReplicationRules {
         boolean own = index > term.baseIndex;
         RaftRule rule = own ? RaftRule.COMMIT_BY_QUORUM : RaftRule.COMMIT_IN_OWN_TERM;
         boolean justified = own
-                ? logs.quorum(term, index, member -> term.holds(member, index))
+                ? logs.commits(term, index, member -> term.holds(member, index))
                 : logs.committed(index, term.number);
         if (tally.violated(rule, justified)) {
             tally.report(

@@ -6,6 +6,7 @@ import static io.schism.checkers.spi.raft.RaftScript.append;
 import static io.schism.checkers.spi.raft.RaftScript.campaign;
 import static io.schism.checkers.spi.raft.RaftScript.configuration;
 import static io.schism.checkers.spi.raft.RaftScript.entry;
+import static io.schism.checkers.spi.raft.RaftScript.removing;
 import static io.schism.checkers.spi.raft.RaftScript.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -174,5 +175,47 @@ final class MembershipRulesTest {
     @Test
     void rejectsAQuorumThatIsLargerThanItsGroup() {
         assertThatIllegalArgumentException().isThrownBy(() -> TWO_OF_FOUR.withCommitQuorum(3, 4));
+    }
+
+    /** Replaces c with d, and ends the joint configuration in the message that announces its commit. */
+    private static RaftScript leftJoint(boolean oldMajority, long commit) {
+        LogEntry[] entries = {configuration(1, 2, ABD, ABC), entry(1, 3)};
+        return joint().pass(append("a", "d", 1, entries))
+                .pass(ack("d", "a", 1, commit))
+                .pass(append("a", "c", 1, entries))
+                .passUnless(!oldMajority, ack("c", "a", 1, 2))
+                .send(append("a", "d", 1, stable(1, 4, ABD)).withCommit(commit));
+    }
+
+    @Test
+    void entryThatEndsAJointConfigurationDoesNotJustifyItsCommit() {
+        assertThat(leftJoint(false, 2).facts()).containsExactlyInAnyOrder("joint-consensus", "commit-by-quorum");
+        assertThat(leftJoint(false, 3).facts()).containsExactly("joint-consensus");
+        leftJoint(true, 2).assertClean();
+        leftJoint(true, 3).assertClean();
+    }
+
+    private static RaftScript addedThenRemoved(boolean majority) {
+        return new RaftScript()
+                .firstTerm()
+                .replicate("a", "d", 1, adding(1, 2, "d"))
+                .pass(append("a", "b", 1, adding(1, 2, "d")))
+                .passUnless(!majority, ack("b", "a", 1, 2))
+                .send(append("a", "d", 1, removing(1, 3, "c")));
+    }
+
+    @Test
+    void singleChangeDoesNotJustifyTheCommitOfThePreviousOne() {
+        assertThat(addedThenRemoved(false).broken()).containsExactly("one-change-at-a-time");
+        addedThenRemoved(true).assertClean();
+    }
+
+    @Test
+    void leaderThatSkippedJointConsensusBreaksNoFurtherRuleByCommitting() {
+        assertThat(electedDuringChange(false)
+                        .replicate("b", "d", 2, stable(2, 3, ABD))
+                        .commit("b", 2, 3)
+                        .facts())
+                .containsExactly("joint-consensus firstEntry");
     }
 }
