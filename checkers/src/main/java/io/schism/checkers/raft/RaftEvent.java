@@ -71,13 +71,13 @@ public sealed interface RaftEvent {
     record Synced(long time, String member, long file) implements RaftEvent {}
 
     /**
-     * A member reports the configuration that it uses. It must not report while it uses one from an entry that it has
-     * not applied.
+     * A member reports the configuration that it uses.
      *
      * @param applied an index that the member had applied when its configuration was read
+     * @param index the log index of the configuration; may be 0 if the member has applied that entry
      * @param oldVoters the outgoing voters of a joint configuration, otherwise empty
      */
-    record Configured(long time, String member, long applied, List<String> voters, List<String> oldVoters)
+    record Configured(long time, String member, long applied, long index, List<String> voters, List<String> oldVoters)
             implements RaftEvent {
         public Configured {
             voters = List.copyOf(voters);

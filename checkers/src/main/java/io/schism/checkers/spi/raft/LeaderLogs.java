@@ -198,6 +198,25 @@ final class LeaderLogs {
                 .orElse(all.get(0));
     }
 
+    /** Returns the latest term whose leader has sent a configuration at its index, or {@link #UNKNOWN}. */
+    long author(Voters voters) {
+        return changes.descendingKeySet().stream()
+                .filter(entry -> entry.index() == voters.index() && resultsIn(entry, voters))
+                .map(LogEntry::term)
+                .findFirst()
+                .orElse(UNKNOWN);
+    }
+
+    private boolean resultsIn(LogEntry entry, Voters voters) {
+        TermState author = terms.get(entry.term());
+        Change change = entry.change();
+        return author != null
+                && change != null
+                && configuration(author, entry.index() - 1)
+                        .after(entry.index(), change)
+                        .sameVoters(voters);
+    }
+
     boolean hasSingleVoter(TermState term) {
         return configurations(term).stream()
                 .anyMatch(voters -> voters.incoming().size() < 2);
@@ -216,7 +235,7 @@ final class LeaderLogs {
         return quorum(term, all.subList(0, end), index, supports, voters -> commitQuorum(term, voters));
     }
 
-    /** Returns whether the supporters can confirm a read index. Any number of changes may complete while a read waits. */
+    /** Returns whether the supporters can confirm a read index. Several changes may complete while a read waits. */
     boolean confirms(TermState term, long index, Predicate<String> supports) {
         return quorum(term, configurations(term), index, supports, voters -> commitQuorum(term, voters));
     }

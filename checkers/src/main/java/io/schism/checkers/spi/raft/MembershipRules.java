@@ -18,6 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The rules about membership changes, and about the configuration that each member uses. */
 final class MembershipRules {
@@ -166,9 +168,7 @@ final class MembershipRules {
 
     /** A snapshot may carry its sender's latest configuration instead of its own. */
     private boolean mayKnowFromSnapshot(RaftMessage request) {
-        Traced snapshot = logs.member(request.from()).snapshot;
-        TermState sender =
-                snapshot == null ? null : logs.terms.get(snapshot.message().term());
+        TermState sender = snapshotSender(request.from());
         return sender != null
                 && logs.configurations(sender).stream()
                         .anyMatch(voters -> voters.index() > request.index() && voters.contains(request.to()));
@@ -189,6 +189,10 @@ final class MembershipRules {
         if (logged.index() > report.applied()) {
             return; // forgotten
         }
+        if (report.index() > report.applied()) {
+            checkUnapplied(traced, report, committer);
+            return;
+        }
         Traced first = reports.computeIfAbsent(logged.index(), index -> traced);
         if (reports.size() > MAX_REPORTS) {
             reports.pollFirstEntry();
@@ -199,6 +203,8 @@ final class MembershipRules {
         Voters actual = voters(report);
         if (tally.violated(RaftRule.CONFIGURATION_MATCHES, actual.sameVoters(expected))) {
 
+            // A member that joins has no voters before its first configuration.
+            boolean outdated = actual.incoming().isEmpty() || fitsEarlier(committer, logged, actual::sameVoters);
             tally.report(
                     RaftRule.CONFIGURATION_MATCHES,
                     "%s used the configuration %s after applying entry %s, but entry %s made it %s"
@@ -208,12 +214,46 @@ final class MembershipRules {
                                     report.applied(),
                                     logged.index(),
                                     expected.describe()),
-                    cite(first).cite(traced).fact(OUTDATED, fitsEarlier(committer, logged, actual::sameVoters)));
+                    cite(first).cite(traced).fact(OUTDATED, outdated));
         }
     }
 
+    /** Terms never decrease along a log, so an unapplied configuration is no older than the last applied entry. */
+    private void checkUnapplied(Traced traced, Configured report, TermState committer) {
+        Voters actual = voters(report);
+        long appliedTerm = logs.termAt(committer.number, report.applied());
+        long author = logs.author(actual);
+        boolean follows = author >= appliedTerm
+                || logs.configuration(committer, report.index()).sameVoters(actual);
+        if (appliedTerm == LeaderLogs.UNKNOWN || (!follows && mayBeUnsent(report, appliedTerm))) {
+            return;
+        }
+        if (tally.violated(RaftRule.CONFIGURATION_MATCHES, follows)) {
+            tally.report(
+                    RaftRule.CONFIGURATION_MATCHES,
+                    "%s used the configuration %s of entry %s, which no log has after its applied entry %s of term %s"
+                            .formatted(
+                                    report.member(), actual.describe(), report.index(), report.applied(), appliedTerm),
+                    cite(traced).fact(OUTDATED, author != LeaderLogs.UNKNOWN));
+        }
+    }
+
+    /** Only its author and the receiver of a snapshot can know a configuration that no append has carried. */
+    private boolean mayBeUnsent(Configured report, long sinceTerm) {
+        String member = report.member();
+        Stream<TermState> mayHaveLed = logs.terms.tailMap(sinceTerm).values().stream()
+                .filter(term -> term.hasLeader() ? term.leader.equals(member) : term.campaigns.containsKey(member));
+        return Stream.concat(mayHaveLed, Stream.ofNullable(snapshotSender(member)))
+                .anyMatch(term -> !logs.known(term, report.index()));
+    }
+
+    private @Nullable TermState snapshotSender(String member) {
+        Traced snapshot = logs.member(member).snapshot;
+        return snapshot == null ? null : logs.terms.get(snapshot.message().term());
+    }
+
     private static Voters voters(Configured report) {
-        return new Voters(report.applied(), Set.copyOf(report.voters()), Set.copyOf(report.oldVoters()));
+        return new Voters(report.index(), Set.copyOf(report.voters()), Set.copyOf(report.oldVoters()));
     }
 
     /** Returns whether a configuration before the latest one of a log explains what a member did. */

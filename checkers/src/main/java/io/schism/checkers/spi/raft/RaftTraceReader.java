@@ -95,6 +95,7 @@ public final class RaftTraceReader {
                         time,
                         line.text("member"),
                         line.number("applied"),
+                        line.number("index"),
                         line.names("voters"),
                         line.names("oldVoters"));
             case "synced" -> new Synced(time, line.text("member"), line.number("file"));

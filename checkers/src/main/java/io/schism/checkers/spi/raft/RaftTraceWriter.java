@@ -48,6 +48,7 @@ public final class RaftTraceWriter implements AutoCloseable {
         } else if (event instanceof Configured report) {
             local("configured", report.member());
             number("applied", report.applied());
+            number("index", report.index());
             names("voters", report.voters());
             names("oldVoters", report.oldVoters());
         } else if (event instanceof Synced sync) {

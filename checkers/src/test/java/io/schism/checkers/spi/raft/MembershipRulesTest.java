@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.Quorums.Changes;
+import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
@@ -217,5 +218,40 @@ final class MembershipRulesTest {
                         .commit("b", 2, 3)
                         .facts())
                 .containsExactly("joint-consensus firstEntry");
+    }
+
+    @Test
+    void reportsAMemberWithoutVoters() {
+        assertThat(changedWithoutA(ABCD).reports("d", 4).facts())
+                .containsExactly("configuration-matches outdatedConfiguration");
+        changedWithoutA(ABCD).reports("d", 0).assertClean();
+    }
+
+    /** Lets b commit its own entry 2, which replaces the change that a has in entry 3. */
+    private static RaftScript truncatedChange() {
+        return joint().send(append("a", "b", 1, entry(1, 2), configuration(1, 3, ABCD, ABC)))
+                .elect("b", "c", 2, 1, 1)
+                .replicate("b", "a", 2, stable(2, 2, ABC))
+                .commit("b", 2, 2);
+    }
+
+    private static RaftScript usingEntry3(RaftScript script, String member, long applied, List<String> voters) {
+        return script.add(new Configured(script.now(), member, applied, 3, voters, ABC));
+    }
+
+    @Test
+    void reportsAnUnappliedConfigurationThatWasTruncated() {
+        assertThat(usingEntry3(truncatedChange(), "a", 2, ABCD).facts())
+                .containsExactly("configuration-matches outdatedConfiguration");
+        usingEntry3(truncatedChange(), "a", 1, ABCD).assertClean();
+    }
+
+    @Test
+    void onlyTheLeaderAndTheReceiverOfASnapshotMayUseAnUnsentConfiguration() {
+        RaftMessage snapshot = RaftMessage.of(MessageType.SNAPSHOT, "b", "a", 2).at(1, 1);
+
+        assertThat(usingEntry3(truncatedChange(), "a", 2, ABD).facts()).containsExactly("configuration-matches");
+        usingEntry3(truncatedChange(), "b", 2, ABD).assertClean();
+        usingEntry3(truncatedChange().pass(snapshot), "a", 2, ABD).assertClean();
     }
 }

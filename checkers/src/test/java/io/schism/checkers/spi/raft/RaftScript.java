@@ -131,7 +131,7 @@ final class RaftScript {
     }
 
     RaftScript reports(String member, long applied, String... voters) {
-        return add(new Configured(now(), member, applied, List.of(voters), List.of()));
+        return add(new Configured(now(), member, applied, 0, List.of(voters), List.of()));
     }
 
     RaftScript start(String member) {

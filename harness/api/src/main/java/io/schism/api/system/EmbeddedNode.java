@@ -130,13 +130,13 @@ public interface EmbeddedNode extends Replicator {
                 String to, String kind, Object request, Optional<RaftMessage> raft, Duration timeout);
 
         /**
-         * Reports the configuration that the node uses, to be compared with that of its peers. Optional. Call it only
-         * while the node has applied the entry of that configuration.
+         * Reports the configuration that the node uses, to be compared with that of its peers. Optional.
          *
          * @param applied an index that the node has applied
+         * @param index the log index of the configuration; may be 0 if the node has applied that entry
          * @param oldVoters the outgoing voters of a joint configuration, otherwise empty
          */
-        void configured(long applied, List<String> voters, List<String> oldVoters);
+        void configured(long applied, long index, List<String> voters, List<String> oldVoters);
 
         /** Reports an error or a delay that the node injects on its own, so that a failure's report can mention it. */
         void injected(String description);

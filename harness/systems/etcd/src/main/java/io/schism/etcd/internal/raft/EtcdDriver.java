@@ -205,7 +205,7 @@ public final class EtcdDriver implements LockStep.Driver {
         }
         return applied == 0 || names.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new RaftEvent.Configured(time, node.name(), applied, names, List.of()));
+                : Optional.of(new RaftEvent.Configured(time, node.name(), applied, 0, names, List.of()));
     }
 
     private String memberList(Node node) throws IOException {

@@ -203,7 +203,8 @@ public final class EmbeddedRatis implements EmbeddedNode {
     public void receive(String from, Object message) throws IOException {
         exitIfClosed();
         RatisDecoder.configured(0, context.name(), local.members())
-                .ifPresent(report -> context.configured(report.applied(), report.voters(), report.oldVoters()));
+                .ifPresent(report ->
+                        context.configured(report.applied(), report.index(), report.voters(), report.oldVoters()));
         if (message instanceof Call fetch && fetch.raft().isEmpty()) {
             ((VariedStore) stateMachine.delegate()).serve(from, fetch);
         } else if (message instanceof Call call) {

@@ -65,12 +65,17 @@ public final class RatisDecoder implements RaftProtocol.Decoder {
                 .map(template -> new ServerCall(template, ids, messages));
     }
 
-    /** Converts a node's configuration, unless it has not applied it, or is still waiting for its first. */
+    /** Converts a node's configuration, unless the node is new: it has no members and has applied nothing. */
     public static Optional<Configured> configured(long time, String member, Reply.MemberList latest) {
-        return latest.index() > latest.applied() || latest.members().isEmpty()
+        return latest.applied() < 0 && latest.members().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Configured(
-                        time, member, LogSegment.index(latest.applied()), latest.members(), latest.oldMembers()));
+                        time,
+                        member,
+                        LogSegment.index(latest.applied()),
+                        LogSegment.index(latest.index()),
+                        latest.members(),
+                        latest.oldMembers()));
     }
 
     @Override

@@ -8,10 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.spi.tap.DecoderFixture;
 import io.schism.api.system.RaftProtocol;
 import io.schism.api.system.RaftProtocol.ConnectionDecoder;
+import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.nemesis.control.Node;
+import io.schism.ratis.internal.store.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,5 +132,17 @@ final class RatisDecoderTest {
         });
         fuzz(SEGMENT, () -> file("log_inprogress_0")::write);
         fuzz(concat("term=4\nvotedFor=n2\n"), () -> file("raft-meta.tmp")::write);
+    }
+
+    @Test
+    void convertsEveryMemberListButThatOfANewNode() {
+        List<String> none = List.of();
+
+        assertThat(RatisDecoder.configured(0, "n1", new Reply.MemberList(none, none, -1, -1)))
+                .isEmpty();
+        assertThat(RatisDecoder.configured(0, "n1", new Reply.MemberList(none, none, -1, 4)))
+                .contains(new Configured(0, "n1", 5, 0, none, none));
+        assertThat(RatisDecoder.configured(0, "n1", new Reply.MemberList(List.of("n1"), none, 7, 4)))
+                .contains(new Configured(0, "n1", 5, 8, List.of("n1"), none));
     }
 }

@@ -135,6 +135,7 @@ final class AdminEffects {
         for (RaftEvent event : cluster.log.trace) {
             if (event.time() > since
                     && event instanceof RaftEvent.Configured report
+                    && report.index() <= report.applied()
                     && report.member().equals(node.name())) {
                 voters = Optional.of(report.voters());
             }

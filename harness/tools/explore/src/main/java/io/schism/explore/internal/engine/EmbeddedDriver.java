@@ -421,12 +421,12 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         }
 
         @Override
-        public void configured(long applied, List<String> newVoters, List<String> oldVoters) {
-            List<Object> report = List.of(applied, newVoters, oldVoters);
+        public void configured(long applied, long index, List<String> newVoters, List<String> oldVoters) {
+            List<Object> report = List.of(applied, index, newVoters, oldVoters);
             if (!report.equals(lastReport)) {
                 lastReport = report;
                 cluster.log.trace.add(
-                        new RaftEvent.Configured(cluster.log.now(), name(), applied, newVoters, oldVoters));
+                        new RaftEvent.Configured(cluster.log.now(), name(), applied, index, newVoters, oldVoters));
             }
         }
 

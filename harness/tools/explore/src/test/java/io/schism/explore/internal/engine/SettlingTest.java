@@ -195,7 +195,10 @@ class SettlingTest {
         public CompletableFuture<byte[]> read(byte[] query) {
             if (context.name().equals("n1") && !flaw.equals("unready")) {
                 context.configured(
-                        log.size(), flaw.startsWith("all-vote") ? List.copyOf(members) : context.voters(), List.of());
+                        log.size(),
+                        0,
+                        flaw.startsWith("all-vote") ? List.copyOf(members) : context.voters(),
+                        List.of());
                 return CompletableFuture.completedFuture(store.read(query));
             }
             return flaw.equals("mute-follower")
