@@ -235,6 +235,18 @@
   workaround: add no learner while --max-learners differs between members
   standalone: findings/etcd-learner-limits-diverge.sh
 
+- id: etcd-stale-applied-index
+  reason: A member reports its old applied index after a snapshot
+  versions: [3.7]
+  workaround: send a write through another member
+  standalone: findings/etcd-stale-applied-index.sh
+
+- id: etcd-failed-cancel-succeeds
+  reason: A failed cancellation of a downgrade reports success
+  versions: [3.7]
+  workaround: repeat the request until the member's status shows no downgrade
+  standalone: findings/etcd-failed-cancel-succeeds.sh
+
 - id: etcd-false-corruption-alarm
   reason: The periodic check raises CORRUPT for a store without keys
   versions: [3.4, 3.5, 3.6, 3.7]

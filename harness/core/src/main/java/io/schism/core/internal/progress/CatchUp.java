@@ -5,6 +5,7 @@ import io.schism.workloads.client.Replica.NodeStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -49,7 +50,7 @@ final class CatchUp {
                 idleSince.put(node, time);
             }
             // A lower revision at the same index is a divergence, which the comparison of the replicas reports.
-            boolean lags = status.revision() < revision && status.appliedIndex() < appliedIndex;
+            boolean lags = status.appliedIndex() < appliedIndex && !hasStaleIndex(status);
             if (lags
                     || status.revision()
                             < beforeRestart.getOrDefault(node, status).revision()) {
@@ -57,6 +58,25 @@ final class CatchUp {
             }
         });
         return behind;
+    }
+
+    /** Returns the nodes that count as caught up although their latest applied index is too low. */
+    List<Node> withStaleIndex() {
+        return latest.entrySet().stream()
+                .filter(node -> hasStaleIndex(node.getValue()))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * A snapshot can advance a node's state and commit index without its reported applied index. Without a commit
+     * index, the revision decides.
+     */
+    private boolean hasStaleIndex(NodeStatus status) {
+        return status.appliedIndex() < appliedIndex
+                && status.revision() >= revision
+                && (status.commitIndex() >= appliedIndex || status.commitIndex() <= 0);
     }
 
     boolean hasAdvanced(Node node) {

@@ -42,6 +42,9 @@ public final class ProgressCheck {
     private static final ExemptionRule WAIT_ENDED = new ExemptionRule(
             "wait-ended", "the wait for a replica ended before it had been idle for long enough without a fault");
 
+    private static final ExemptionRule STALE_INDEX = new ExemptionRule(
+            "stale-applied-index", "only the applied index of the replica was behind, as in etcd after a snapshot");
+
     /** Counts each wait for the replicas as checked or excused. Guarded by {@link #faults}. */
     private final GuaranteeTally waits = new GuaranteeTally("replicas-catch-up");
 
@@ -142,11 +145,17 @@ public final class ProgressCheck {
                 .filter(node -> !reported.contains(node))
                 .map(Node::name)
                 .toList();
+        List<String> stale = catchUp.withStaleIndex().stream()
+                .filter(node -> completely || !catchUp.hasAdvanced(node))
+                .map(Node::name)
+                .toList();
         synchronized (faults) {
-            if (undecided.isEmpty()) {
-                waits.checked();
-            } else {
+            if (!undecided.isEmpty()) {
                 waits.excuse(WAIT_ENDED.on(undecided, start, polled));
+            } else if (waiting.isEmpty() && !stale.isEmpty()) {
+                waits.excuse(STALE_INDEX.on(stale, start, polled));
+            } else {
+                waits.checked();
             }
         }
         return waiting.isEmpty();

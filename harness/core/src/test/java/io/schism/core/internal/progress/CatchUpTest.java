@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.Replica.NodeStatus;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class CatchUpTest {
@@ -33,5 +35,33 @@ class CatchUpTest {
     void requiresTheRevisionFromBeforeARestartEvenIfAllNodesHaveLostIt() {
         assertThat(new CatchUp(0, round(9, 9)).behind(1, round(8, 8))).containsExactly(N1, N2);
         assertThat(new CatchUp(0, round(9, 9)).behind(1, round(9, 9))).isEmpty();
+    }
+
+    /** Returns a round in which both nodes have the same revision, and n1 has applied entry 50. */
+    private static Map<Node, NodeStatus> sameRevision(long commit, long applied) {
+        return Map.of(N1, status(N1, 50, 50), N2, status(N2, commit, applied));
+    }
+
+    private static NodeStatus status(Node node, long commit, long applied) {
+        return new NodeStatus(node.name(), false, false, 1, Optional.empty(), Optional.empty(), commit, applied, 9);
+    }
+
+    @Test
+    void waitsForEntriesThatLeaveTheRevisionUnchanged() {
+        CatchUp catchUp = new CatchUp(0, Map.of());
+
+        assertThat(catchUp.behind(1, sameRevision(40, 40))).containsExactly(N2);
+        assertThat(catchUp.behind(2, sameRevision(50, 50))).isEmpty();
+        assertThat(catchUp.withStaleIndex()).isEmpty();
+    }
+
+    @Test
+    void namesANodeWhoseAppliedIndexAloneIsBehind() {
+        for (Map<Node, NodeStatus> round : List.of(sameRevision(50, 8), sameRevision(0, 0))) {
+            CatchUp catchUp = new CatchUp(0, Map.of());
+
+            assertThat(catchUp.behind(1, round)).isEmpty();
+            assertThat(catchUp.withStaleIndex()).containsExactly(N2);
+        }
     }
 }

@@ -454,7 +454,12 @@ public final class EtcdSystem
 
     @Override
     public UpgradeControl upgrades(Environment environment) {
-        return EtcdUpgrades.of(operator(environment), roster, release, settings.get(EtcdSettings.UPGRADE_TO));
+        return EtcdUpgrades.of(
+                operator(environment), roster, release, settings.get(EtcdSettings.UPGRADE_TO), effective -> {
+                    if (events != null) {
+                        etcdOperator(environment).downgradeCancelled(effective);
+                    }
+                });
     }
 
     @Override

@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Prepares a cluster of etcd 3.6 or later for a downgrade to the previous minor version (see "Downgrading etcd
@@ -52,8 +54,10 @@ final class EtcdDowngrade {
             .build();
 
     private final OperatorClient<PinnedChannel> operator;
+    private final Consumer<Boolean> cancellations;
 
-    EtcdDowngrade(OperatorClient<PinnedChannel> operator) {
+    EtcdDowngrade(OperatorClient<PinnedChannel> operator, Consumer<Boolean> cancellations) {
+        this.cancellations = cancellations;
         this.operator = operator;
     }
 
@@ -88,22 +92,40 @@ final class EtcdDowngrade {
 
     /**
      * Cancels the downgrade if one is in progress. A member reports success even if the cancellation was not committed,
-     * so its status is checked as well.
+     * so its status is checked as well ({@code etcd-failed-cancel-succeeds}).
+     *
+     * @throws FaultException if the downgrade is still in progress after {@link #REQUEST_TIMEOUT}
      */
     void cancel() {
         operator.callWithQuorum("cancel the downgrade", REQUEST_TIMEOUT, channel -> {
-            try {
-                call(channel, CANCEL, "");
-            } catch (StoreException e) {
-                if (!String.valueOf(e.getMessage()).contains("no inflight downgrade")) {
-                    throw e;
-                }
-            }
-            if (isInProgress(EtcdMembers.status(channel))) {
-                throw new StoreException(Kind.OTHER, "the downgrade is still in progress", null);
-            }
+            cancelOnce(() -> call(channel, CANCEL, ""), () -> isInProgress(EtcdMembers.status(channel)), cancellations);
             return true;
         });
+    }
+
+    /**
+     * Sends one request. If it is acknowledged during a downgrade, reports whether it took effect.
+     *
+     * @throws StoreException if the request must be repeated
+     */
+    static void cancelOnce(Runnable request, BooleanSupplier inProgress, Consumer<Boolean> cancellations) {
+        boolean before = inProgress.getAsBoolean();
+        boolean acknowledged = true;
+        try {
+            request.run();
+        } catch (StoreException e) {
+            if (!String.valueOf(e.getMessage()).contains("no inflight downgrade")) {
+                throw e;
+            }
+            acknowledged = false;
+        }
+        boolean after = inProgress.getAsBoolean();
+        if (acknowledged && (before || after)) {
+            cancellations.accept(!after);
+        }
+        if (after) {
+            throw new StoreException(Kind.OTHER, "the downgrade is still in progress", null);
+        }
     }
 
     private Map<Node, String> storageVersions() {

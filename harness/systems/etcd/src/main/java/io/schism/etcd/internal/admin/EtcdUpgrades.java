@@ -14,6 +14,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.control.UpgradeControl;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +35,13 @@ public final class EtcdUpgrades implements UpgradeControl {
     private EtcdUpgrades(
             OperatorClient<PinnedChannel> operator,
             EtcdRoster roster,
+            EtcdDowngrade downgrade,
             EtcdRelease old,
             @Nullable EtcdRelease target,
             String missingTargetMessage) {
         this.operator = operator;
         this.roster = roster;
-        this.downgrade = new EtcdDowngrade(operator);
+        this.downgrade = downgrade;
         this.old = old;
         this.target = target;
         this.missingTargetMessage = missingTargetMessage;
@@ -49,13 +51,20 @@ public final class EtcdUpgrades implements UpgradeControl {
      * Creates the upgrade control and resolves the release to upgrade to.
      *
      * @param selector a version, a path, or {@link EtcdSettings#NEWEST}
+     * @param cancellations receives, for each acknowledged cancellation of a downgrade, whether it took effect
      */
     public static EtcdUpgrades of(
-            OperatorClient<PinnedChannel> operator, EtcdRoster roster, EtcdRelease old, String selector) {
+            OperatorClient<PinnedChannel> operator,
+            EtcdRoster roster,
+            EtcdRelease old,
+            String selector,
+            Consumer<Boolean> cancellations) {
+        EtcdDowngrade downgrade = new EtcdDowngrade(operator, cancellations);
         try {
             return new EtcdUpgrades(
                     operator,
                     roster,
+                    downgrade,
                     old,
                     target(old, selector).orElse(null),
                     "there is no release to upgrade etcd " + old.version().text() + " to in "
@@ -65,7 +74,7 @@ public final class EtcdUpgrades implements UpgradeControl {
                             + ", or give --set upgrade-to=PATH");
         } catch (EnvironmentException e) {
             return new EtcdUpgrades(
-                    operator, roster, old, null, "--set upgrade-to=" + selector + ": " + e.getMessage());
+                    operator, roster, downgrade, old, null, "--set upgrade-to=" + selector + ": " + e.getMessage());
         }
     }
 

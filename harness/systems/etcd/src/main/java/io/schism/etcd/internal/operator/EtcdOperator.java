@@ -97,6 +97,11 @@ public record EtcdOperator(
         return !alarms.isEmpty();
     }
 
+    /** Publishes that a member has acknowledged the cancellation of a downgrade, and whether it took effect. */
+    public void downgradeCancelled(boolean effective) {
+        events().publish(new OperatorEvent.DowngradeCancelled(events().nanos(), effective));
+    }
+
     /** Publishes that a fault has tested a guarantee. */
     void tested(String guarantee, Optional<OperatorViolation> violation) {
         events().publish(new OperatorEvent.Tested(events().nanos(), guarantee, violation));

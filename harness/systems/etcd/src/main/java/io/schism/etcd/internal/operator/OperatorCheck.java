@@ -6,6 +6,7 @@ import io.schism.api.event.RunEvent.OperationRecorded;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.Exemption;
@@ -14,6 +15,7 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.spi.Formats;
 import io.schism.etcd.internal.operator.OperatorEvent.Alarmed;
+import io.schism.etcd.internal.operator.OperatorEvent.DowngradeCancelled;
 import io.schism.etcd.internal.operator.OperatorEvent.Rejected;
 import io.schism.etcd.internal.operator.OperatorEvent.Tested;
 import io.schism.etcd.internal.operator.OperatorEvent.Views;
@@ -49,6 +51,9 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
     private static final ExemptionRule INJECTED_CORRUPTION =
             new ExemptionRule("injected-corruption", "the node's files were corrupted");
 
+    private static final ExemptionRule FAILED_CANCEL =
+            new ExemptionRule("failed-cancel", "etcd acknowledges the cancellation of a downgrade even if it failed");
+
     /** How long after a corrupt member was replaced an alarm about it may still be noticed. */
     private static final Duration ALARM_DELAY = Duration.ofSeconds(15);
 
@@ -59,6 +64,7 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
     private final Map<String, Long> passed = new TreeMap<>();
     private final List<Tested> failed = new ArrayList<>();
     private final Map<String, Rejected> rejected = new LinkedHashMap<>();
+    private final List<DowngradeCancelled> cancellations = new ArrayList<>();
     private long now;
 
     @Override
@@ -77,6 +83,8 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
             rejected.put(request.request(), request);
         } else if (event instanceof Alarmed alarmed) {
             add(new Tested(alarmed.time(), "no-false-alarm", Optional.of(violation(alarmed))));
+        } else if (event instanceof DowngradeCancelled cancelled) {
+            cancellations.add(cancelled);
         } else if (event instanceof Views views) {
             check(views);
         }
@@ -170,6 +178,14 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
         ViolationCollector collector =
                 new ViolationCollector(NAME, Budget.ofDefaults().withEvidence(Integer.MAX_VALUE));
         passed.forEach((guarantee, cases) -> collector.guarantee(guarantee).checked(cases));
+        for (DowngradeCancelled cancelled : cancellations) {
+            GuaranteeTally tally = collector.guarantee("cancel-ends-downgrade");
+            if (cancelled.effective()) {
+                tally.checked();
+            } else {
+                tally.excuse(FAILED_CANCEL.between(cancelled.time(), cancelled.time()));
+            }
+        }
         Set<List<String>> reported = new HashSet<>();
         for (Tested tested : failed) {
             OperatorViolation found = tested.violation().orElseThrow();

@@ -30,6 +30,9 @@ sealed interface OperatorEvent extends RunEvent {
      */
     record Alarmed(long time, Node node, EtcdAlarm alarm, boolean emptyStore) implements OperatorEvent {}
 
+    /** A member has acknowledged the cancellation of a downgrade. One that was not effective is repeated. */
+    record DowngradeCancelled(long time, boolean effective) implements OperatorEvent {}
+
     /** A fault has tested a guarantee itself, and found it broken if there is a violation. */
     record Tested(long time, String guarantee, Optional<OperatorViolation> violation) implements OperatorEvent {}
 }

@@ -6,9 +6,11 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.schism.api.event.RunEvent;
 import io.schism.api.event.RunEvent.OperationRecorded;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.etcd.internal.operator.OperatorEvent.Alarmed;
+import io.schism.etcd.internal.operator.OperatorEvent.DowngradeCancelled;
 import io.schism.etcd.internal.operator.OperatorEvent.Rejected;
 import io.schism.etcd.internal.operator.OperatorEvent.Views;
 import io.schism.etcd.internal.operator.RecoveryDrill.Contents;
@@ -140,5 +142,15 @@ class OperatorCheckTest {
         OperatorCheck check = new OperatorCheck();
         Stream.of(events).forEach(check::accept);
         return check.finish();
+    }
+
+    @Test
+    void countsACancellationWithoutEffectAsExcused() {
+        CheckResult result = check(new DowngradeCancelled(SECOND, false), new DowngradeCancelled(2 * SECOND, true));
+
+        assertThat(result.verdict()).isEqualTo(Verdict.VALID);
+        assertThat(result.guarantees())
+                .map(Guarantee::describe)
+                .containsExactly("cancel-ends-downgrade: 1 checked, 1 excused by failed-cancel");
     }
 }
