@@ -69,7 +69,7 @@ final class RunSizer {
         boolean searched = CampaignTarget.named(target, targets)
                 .filter(found -> !plannedOn(found.exploredAs(), runs).isEmpty())
                 .isPresent();
-        return searched && needed.compareTo(SHORTEST_TEST) <= 0
+        return (searched && needed.compareTo(SHORTEST_TEST) <= 0)
                 ? time.fitsBeforeDeadline(needed)
                 : time.fitsWithOverrun(needed);
     }

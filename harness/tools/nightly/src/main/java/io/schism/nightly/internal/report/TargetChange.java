@@ -191,7 +191,7 @@ record TargetChange(String target, long episodes, List<String> newFailures, bool
 
     /** Failures with the same anomaly are the same, unless different known bugs explain them. */
     private static boolean isSame(Fix fix, String bug, List<Anomaly> anomalies) {
-        return bug.isEmpty() || fix.bug().isEmpty()
+        return (bug.isEmpty() || fix.bug().isEmpty())
                 ? anomalies.stream().map(Anomaly::id).anyMatch(fix.anomaly()::equals)
                 : bug.equals(fix.bug());
     }
