@@ -77,6 +77,9 @@ class TestFileTest {
             target-name: our fork, local
             expect: {guarantee: durability, bug: b, violation: "Lost: x", build: v1, failed: 1, runs: 2, conditions: [c]}
             against: bin/etcd-old
+            set-both: {pre-vote: "off"}
+            expect-same: true
+            diff: change.diff
             needs: [binary]
             steps: ["timeout n2 -> n2: candidate", "deliver n2 n3"]
             case: figure-8
