@@ -1,5 +1,6 @@
 package io.schism.explore.internal.run;
 
+import io.schism.api.system.EmbeddedServers;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.explore.internal.change.CodeChange;
@@ -85,6 +86,14 @@ final class ChangeAnalysis {
                 || episode.result().verdict() == Verdict.INVALID
                 || origin.index() < FIRST_EPISODES
                 || origin.index() % SAMPLED == 0;
+    }
+
+    /**
+     * Returns whether an episode should be added only after the trials of its violations. Confirming a difference of
+     * native servers takes many replays, which must not delay the verdict.
+     */
+    boolean waitsForTrials(Episode episode) {
+        return !expectsSame && !(pool.servers(episode.shape().settings()) instanceof EmbeddedServers);
     }
 
     /** Takes the next episode of the search. */

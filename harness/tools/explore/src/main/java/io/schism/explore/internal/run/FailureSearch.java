@@ -237,7 +237,9 @@ final class FailureSearch {
             unclassified = Optional.of(run.save("unclassified", Hit.of(episode, violations.get(0)), List.of())
                     .file());
         }
-        if (change.isPresent()) {
+        boolean deferred =
+                change.filter(analysis -> analysis.waitsForTrials(episode)).isPresent();
+        if (change.isPresent() && !deferred) {
             change.get().add(episode, origin);
         }
         Optional<Hit> difference = change.flatMap(ChangeAnalysis::unexpectedDifference);
@@ -249,6 +251,9 @@ final class FailureSearch {
         timer.pause();
         keepIfConfirmed(comparison.add(episode, violations, origin.proposal().isPresent()));
         timer.resume();
+        if (deferred && newFailure.isEmpty()) {
+            change.orElseThrow().add(episode, origin);
+        }
         reference.release(episode);
         if (unclassified.isPresent()) {
             Files.delete(unclassified.get());
