@@ -104,7 +104,7 @@ final class EtcdDowngrade {
     }
 
     /**
-     * Sends one request. If it is acknowledged during a downgrade, reports whether it took effect.
+     * Sends one request. If it is acknowledged during a downgrade, reports whether it was applied.
      *
      * @throws StoreException if the request must be repeated
      */

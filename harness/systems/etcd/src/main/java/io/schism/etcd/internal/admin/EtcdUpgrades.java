@@ -51,7 +51,7 @@ public final class EtcdUpgrades implements UpgradeControl {
      * Creates the upgrade control and resolves the release to upgrade to.
      *
      * @param selector a version, a path, or {@link EtcdSettings#NEWEST}
-     * @param cancellations receives, for each acknowledged cancellation of a downgrade, whether it took effect
+     * @param cancellations receives, for each acknowledged cancellation of a downgrade, whether it was applied
      */
     public static EtcdUpgrades of(
             OperatorClient<PinnedChannel> operator,

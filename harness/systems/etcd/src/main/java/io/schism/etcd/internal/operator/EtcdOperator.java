@@ -97,7 +97,7 @@ public record EtcdOperator(
         return !alarms.isEmpty();
     }
 
-    /** Publishes that a member has acknowledged the cancellation of a downgrade, and whether it took effect. */
+    /** Publishes that a member has acknowledged the cancellation of a downgrade, and whether it was applied. */
     public void downgradeCancelled(boolean effective) {
         events().publish(new OperatorEvent.DowngradeCancelled(events().nanos(), effective));
     }

@@ -26,7 +26,7 @@ final class ShutdownWatch {
     /** Blocks until a started server closes its group. Halts the JVM if that is a crash, and returns otherwise. */
     static void await(RaftServer server, StateMachineProbe probe) throws IOException, InterruptedException {
         if (!NodeLogging.seesErrors()) {
-            return; // without the cause, an injected error could not be told from a bug
+            return; // without the cause, an injected error is indistinguishable from a bug
         }
         RaftServer.Division division = server.getDivision(RatisConfiguration.GROUP);
         while (!hasStopped(division)) {

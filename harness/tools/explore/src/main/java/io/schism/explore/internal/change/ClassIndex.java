@@ -86,7 +86,7 @@ final class ClassIndex implements AutoCloseable {
         return found;
     }
 
-    /** A dash rules out {@code META-INF}, {@code module-info} and {@code package-info}. */
+    /** Names with a dash are not classes: {@code META-INF}, {@code module-info} and {@code package-info}. */
     private static Optional<String> className(String path) {
         return path.endsWith(SUFFIX) && !path.contains("-")
                 ? Optional.of(path.substring(0, path.length() - SUFFIX.length()))
