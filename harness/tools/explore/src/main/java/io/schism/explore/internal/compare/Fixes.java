@@ -61,14 +61,23 @@ public final class Fixes {
         tested = reference.reversed();
         unplayed = new LinkedHashMap<>(catalog.schedules());
         tested.observe(this::addOfBuild);
-        reference.observe(episode -> catalog.symptomsIn(episode)
-                .forEach((symptom, hit) -> ofReference.merge(
-                        symptom, hit, (first, latest) -> latest.step() < first.step() ? latest : first)));
+        reference.observe(this::addOfReference);
     }
 
     /** Notes the symptoms in an episode of the tested build, none of which is fixed. */
     public void addOfBuild(Episode episode) {
         ofBuild.addAll(catalog.symptomsIn(episode).keySet());
+    }
+
+    /** Replays an episode of the tested build on the reference, whose symptoms in it become candidates. */
+    public void replayOnReference(Episode episode) throws IOException {
+        addOfReference(reference.replay(episode).episode());
+    }
+
+    private void addOfReference(Episode episode) {
+        catalog.symptomsIn(episode)
+                .forEach((symptom, hit) -> ofReference.merge(
+                        symptom, hit, (first, latest) -> latest.step() < first.step() ? latest : first));
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.schism.explore.internal.run;
 
-import io.schism.api.system.EmbeddedServers;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.explore.internal.change.CodeChange;
@@ -88,14 +87,6 @@ final class ChangeAnalysis {
                 || origin.index() % SAMPLED == 0;
     }
 
-    /**
-     * Returns whether an episode should be added only after the trials of its violations. Confirming a difference of
-     * native servers takes many replays, which must not delay the verdict.
-     */
-    boolean waitsForTrials(Episode episode) {
-        return !expectsSame && !(pool.servers(episode.shape().settings()) instanceof EmbeddedServers);
-    }
-
     /** Takes the next episode of the search. */
     void add(Episode episode, RandomSearch.Origin origin) throws IOException {
         fixes.addOfBuild(episode);
@@ -106,7 +97,7 @@ final class ChangeAnalysis {
         }
         if (continued) {
             // Its difference is known, but the reference may fail after it.
-            var unused = reference.violationsIn(episode);
+            fixes.replayOnReference(episode);
         } else {
             differences
                     .add(episode, running)

@@ -237,9 +237,9 @@ final class FailureSearch {
             unclassified = Optional.of(run.save("unclassified", Hit.of(episode, violations.get(0)), List.of())
                     .file());
         }
-        boolean deferred =
-                change.filter(analysis -> analysis.waitsForTrials(episode)).isPresent();
-        if (change.isPresent() && !deferred) {
+        // Confirming a difference takes many replays, so it precedes the trials only if it can fail the run.
+        boolean expectsSame = options.reference().expectsSame();
+        if (change.isPresent() && expectsSame) {
             change.get().add(episode, origin);
         }
         Optional<Hit> difference = change.flatMap(ChangeAnalysis::unexpectedDifference);
@@ -251,8 +251,8 @@ final class FailureSearch {
         timer.pause();
         keepIfConfirmed(comparison.add(episode, violations, origin.proposal().isPresent()));
         timer.resume();
-        if (deferred && newFailure.isEmpty()) {
-            change.orElseThrow().add(episode, origin);
+        if (change.isPresent() && !expectsSame && newFailure.isEmpty()) {
+            change.get().add(episode, origin);
         }
         reference.release(episode);
         if (unclassified.isPresent()) {
