@@ -126,7 +126,7 @@ public final class Explorer {
         return this;
     }
 
-    /** Sets the duration of the search. At least one episode runs. */
+    /** Sets the duration of the search. At least one episode runs, and a changed build needs 10 to pass. */
     public Explorer timeLimit(Duration limit) {
         timeLimit = limit;
         return this;

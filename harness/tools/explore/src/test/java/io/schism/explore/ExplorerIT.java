@@ -93,7 +93,7 @@ class ExplorerIT {
                 .nodes(1)
                 .seed(SEED)
                 .timeLimit(Duration.ZERO)
-                .shrinkLimit(Duration.ZERO)
+                .shrinkLimit(Duration.ofMinutes(5))
                 .runs(directory)
                 .against(release)
                 .explore();

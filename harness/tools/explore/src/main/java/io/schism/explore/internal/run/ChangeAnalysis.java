@@ -26,6 +26,9 @@ import java.util.Optional;
 
 /** Gathers the {@link ChangeReport} of a search whose builds differ. Not thread-safe. */
 final class ChangeAnalysis {
+    /** How many episodes a change needs to pass. A busy machine may complete only one or two within the time limit. */
+    private static final int MIN_EPISODES = 10;
+
     /** How many episodes are all compared. Most differences show in them, and a replay costs about one episode. */
     private static final int FIRST_EPISODES = 100;
 
@@ -163,13 +166,23 @@ final class ChangeAnalysis {
         return rejected;
     }
 
-    /** Returns why a search that expects equal behavior cannot pass. */
+    /** Returns whether the search has too few episodes for the change to pass. Thread-safe. */
+    boolean needsEpisodes() {
+        return progress.totals().episodes() < MIN_EPISODES;
+    }
+
+    /** Returns why the change cannot pass, although it has no new failure. */
     Optional<String> doubt() {
-        if (!expectsSame) {
-            return Optional.empty();
-        }
         if (unexpectedDifference().isPresent()) {
             return Optional.of("the search ended at its first difference");
+        }
+        if (needsEpisodes() && !progress.stopped()) {
+            return Optional.of("the search completed "
+                    + Formats.count(progress.totals().episodes(), "episode") + ", and a change needs " + MIN_EPISODES
+                    + " to pass; allow more time, or use a less busy machine");
+        }
+        if (!expectsSame) {
+            return Optional.empty();
         }
         String hint = "; search for longer, or remove --expect-same";
         if (differences.unconfirmed() > 0 && 2 * differences.unconfirmed() >= differences.compared()) {

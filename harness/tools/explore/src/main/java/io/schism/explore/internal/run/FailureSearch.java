@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -186,13 +187,15 @@ final class FailureSearch {
             throws IOException {
         progress.enter("searching");
         long start = System.nanoTime();
+        Deadline extended = running.within(options.timeLimit().plus(shrinkShare(3)));
+        BooleanSupplier needsEpisodes = () -> progress.totals().episodes() == 0
+                || (change.filter(ChangeAnalysis::needsEpisodes).isPresent() && extended.getAsBoolean());
         try {
             return search.explore(
                     options.voters(),
                     variants,
                     examiner,
-                    () -> !progress.stopped()
-                            && (timer.hasTime() || progress.totals().episodes() == 0));
+                    () -> !progress.stopped() && (timer.hasTime() || needsEpisodes.getAsBoolean()));
         } finally {
             searchTime = Duration.ofNanos(System.nanoTime() - start);
         }

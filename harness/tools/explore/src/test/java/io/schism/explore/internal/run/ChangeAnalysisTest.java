@@ -54,16 +54,35 @@ class ChangeAnalysisTest {
                 onBoth ? target.settings() : Map.of(),
                 expectsSame,
                 Optional.empty());
-        Exploration.Options oneEpisode = new Exploration.Options(
-                OptionalInt.of(1), Duration.ZERO, Duration.ZERO, 1, SearchFocus.NONE, reference, Optional.empty());
+        Exploration.Options shortest = new Exploration.Options(
+                OptionalInt.of(1),
+                Duration.ZERO,
+                Duration.ofMinutes(5),
+                1,
+                SearchFocus.NONE,
+                reference,
+                Optional.empty());
 
-        Exploration.Result result = new Exploration(target, oneEpisode, line -> {}).execute();
+        Exploration.Result result = new Exploration(target, shortest, line -> {}).execute();
 
         assertThat(result.outcome().verdict().verdict()).isEqualTo(verdict);
         assertThat(result.change().orElseThrow().differences())
                 .hasSize(differences)
                 .allMatch(
                         difference -> Files.exists(result.outcome().directory().resolve(difference.reproducer())));
+    }
+
+    @Test
+    void aChangeIsUnknownIfBothLimitsEndBeforeItHasEnoughEpisodes() throws IOException {
+        ReferenceOptions reference =
+                new ReferenceOptions(Optional.of("target/test-classes"), true, Map.of(), false, Optional.empty());
+        Exploration.Options oneEpisode = new Exploration.Options(
+                OptionalInt.of(1), Duration.ZERO, Duration.ZERO, 1, SearchFocus.NONE, reference, Optional.empty());
+
+        Exploration.Result result = new Exploration(target("miscount"), oneEpisode, line -> {}).execute();
+
+        assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.outcome().verdict().reason()).contains("completed 1 episode, and a change needs 10");
     }
 
     @Test
