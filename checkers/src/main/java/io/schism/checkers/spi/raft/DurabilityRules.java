@@ -134,14 +134,14 @@ final class DurabilityRules {
     void acknowledge(MemberState member, TermState term, Traced sent) {
         RaftMessage ack = sent.message();
         long entryTerm = logs.termAt(term.number, ack.index());
+        Predicate<Content> hasEntry = content -> content.hasEntry(entryTerm, ack.index());
         // A later leader can overwrite an entry before it is written, while its acknowledgement is still queued.
-        Predicate<Content> hasEntry =
-                content -> content.hasEntry(entryTerm, ack.index()) || content.hasTerm(term.number + 1);
-        if (entryTerm != LeaderLogs.UNKNOWN && unsynced(RaftRule.ACK_SYNCED, member, hasEntry)) {
+        Predicate<Content> overwritten = content -> content.hasTerm(term.number + 1) && reachedByLaterLeader(ack);
+        if (entryTerm != LeaderLogs.UNKNOWN && unsynced(RaftRule.ACK_SYNCED, member, hasEntry, overwritten)) {
             report(
                     RaftRule.ACK_SYNCED,
                     member,
-                    hasEntry,
+                    hasEntry.or(overwritten),
                     ack.from() + " acknowledged entry " + ack.index() + " of term " + entryTerm,
                     sent,
                     cite(term.offered.get(ack.from()))
@@ -151,6 +151,11 @@ final class DurabilityRules {
         } else {
             member.lastAck = sent;
         }
+    }
+
+    private boolean reachedByLaterLeader(RaftMessage ack) {
+        return logs.terms.tailMap(ack.term(), false).values().stream()
+                .anyMatch(later -> later.offered.containsKey(ack.from()));
     }
 
     /** Checks the log that a restarted member has recovered, which its pre-votes describe even if nobody grants them. */
@@ -222,10 +227,16 @@ final class DurabilityRules {
     }
 
     private boolean unsynced(RaftRule rule, MemberState member, Predicate<Content> needed) {
+        return unsynced(rule, member, needed, content -> false);
+    }
+
+    private boolean unsynced(
+            RaftRule rule, MemberState member, Predicate<Content> needed, Predicate<Content> obsolete) {
         if (!member.disk.observed() || !tally.violated(rule, needed.test(member.disk.synced))) {
             return false;
         }
-        boolean excused = needed.test(member.disk.possiblyDurable);
+        boolean excused =
+                obsolete.test(member.disk.synced) || needed.or(obsolete).test(member.disk.possiblyDurable);
         if (excused) {
             tally.excuse();
         }

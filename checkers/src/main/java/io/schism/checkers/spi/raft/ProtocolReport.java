@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param elections the number of elections that produced a leader
  * @param cases how often each rule was applied, by id; without those of joint consensus for a system that has none
- * @param excused the cases in which a member relied on an unsynced write that may have survived a power failure
+ * @param excused the cases in which a member relied on an unsynced write that may have survived a power failure, or
+ *     acknowledged an unsynced entry that a later leader may have overwritten
  * @param findings the broken rules, in the order of their first violations
  * @param syncsNotSeen the members whose messages needed a sync, but none of whose writes was observed
  * @param notChecked why the trace, or a part of it, was not checked

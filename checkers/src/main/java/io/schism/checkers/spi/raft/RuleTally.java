@@ -106,7 +106,7 @@ final class RuleTally {
         return !holds && !suspended;
     }
 
-    /** Counts a case that is not reported, because the data may have been durable without a sync. */
+    /** Counts a case that is not reported, because the data may have been durable without a sync, or overwritten. */
     void excuse() {
         excused++;
     }
