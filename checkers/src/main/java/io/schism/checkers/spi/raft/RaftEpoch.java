@@ -149,8 +149,17 @@ final class RaftEpoch {
                 elections.campaign(term, sent);
                 membership.ask(sent);
             }
-            case APPEND, HEARTBEAT, SNAPSHOT -> lead(sender, term, sent);
-            case SNAPSHOT_RESPONSE -> sender.disk.synced.addSnapshot(message.rejected() ? 0 : message.index());
+            case APPEND, HEARTBEAT -> lead(sender, term, sent);
+            case SNAPSHOT -> {
+                lead(sender, term, sent);
+                replication.snapshot(sent);
+            }
+            case SNAPSHOT_RESPONSE -> {
+                if (!message.rejected()) {
+                    replication.snapshot(sent);
+                    sender.disk.synced.addSnapshot(message.index());
+                }
+            }
             default -> replication.reportedCommit(sent);
         }
         if (!sender.boundBy(sent)) {

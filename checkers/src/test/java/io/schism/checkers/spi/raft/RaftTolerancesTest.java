@@ -5,6 +5,8 @@ import static io.schism.checkers.spi.raft.RaftScript.append;
 import static io.schism.checkers.spi.raft.RaftScript.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.MessageType;
 import org.junit.jupiter.api.Test;
 
 /** What the rules tolerate, each beside a bug that the tolerance must not hide. */
@@ -27,5 +29,25 @@ final class RaftTolerancesTest {
         assertThat(acknowledgesUnsyncedInLaterTerm(false).broken()).containsExactly("ack-synced");
         acknowledgesUnsyncedInLaterTerm(true).assertClean();
         assertThat(acknowledgesUnsyncedInLaterTerm(true).report().excused()).isOne();
+    }
+
+    @Test
+    void snapshotHoldsOnlyCommittedEntries() {
+        RaftMessage snapshot = RaftMessage.of(MessageType.SNAPSHOT, "a", "c", 1);
+        RaftMessage response = RaftMessage.of(MessageType.SNAPSHOT_RESPONSE, "c", "a", 1);
+
+        new RaftScript()
+                .firstTerm()
+                .pass(snapshot.at(1, 1))
+                .pass(response.at(0, 1))
+                .assertClean();
+        assertThat(new RaftScript().firstTerm().pass(snapshot.at(1, 2)).broken())
+                .containsExactly("member-commit-justified");
+        assertThat(new RaftScript()
+                        .firstTerm()
+                        .pass(response.at(0, 2))
+                        .commit("a", 1, 2)
+                        .broken())
+                .containsExactly("member-commit-justified");
     }
 }
