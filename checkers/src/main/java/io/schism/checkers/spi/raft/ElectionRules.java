@@ -81,6 +81,7 @@ final class ElectionRules {
         String sender = sent.message().from();
         if (!term.hasLeader()) {
             checkOwnVote(term, sent);
+            checkElectionHeld(term, sent);
             elect(term, sent);
             return term.hasLeader();
         }
@@ -119,6 +120,21 @@ final class ElectionRules {
                     "%s voted for %s in term %s, but led that term"
                             .formatted(leader, candidate(vote.message()), term.number),
                     cite(vote).cite(led).fact("formerLeader", ledBefore(term, leader)));
+        }
+    }
+
+    /** A coordinator may request the votes for another member, but only a single voter needs no requests at all. */
+    private void checkElectionHeld(TermState term, Traced led) {
+        String leader = led.message().from();
+        if (anyElected
+                && term.campaigns.isEmpty()
+                && term.votes.isEmpty()
+                && !logs.mayBeOnlyVoter(leader)
+                && tally.violated(RaftRule.ELECTED_BY_QUORUM, false)) {
+            tally.report(
+                    RaftRule.ELECTED_BY_QUORUM,
+                    "%s led term %s, in which no member had requested a vote".formatted(leader, term.number),
+                    cite(led));
         }
     }
 

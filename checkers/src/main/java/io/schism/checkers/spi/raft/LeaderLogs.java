@@ -217,6 +217,12 @@ final class LeaderLogs {
                         .sameVoters(voters);
     }
 
+    /** Returns whether a change that was never sent, or a rejected addition, may have left a member as the only voter. */
+    boolean mayBeOnlyVoter(String member) {
+        return quorums.changes() == Quorums.Changes.ON_APPEND
+                || terms.values().stream().anyMatch(term -> term.hasLeader() && confirms(term, 0, member::equals));
+    }
+
     boolean hasSingleVoter(TermState term) {
         return configurations(term).stream()
                 .anyMatch(voters -> voters.incoming().size() < 2);

@@ -1,10 +1,14 @@
 package io.schism.checkers.spi.raft;
 
 import static io.schism.checkers.spi.raft.RaftScript.ack;
+import static io.schism.checkers.spi.raft.RaftScript.adding;
 import static io.schism.checkers.spi.raft.RaftScript.append;
 import static io.schism.checkers.spi.raft.RaftScript.entry;
+import static io.schism.checkers.spi.raft.RaftScript.removing;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.raft.Quorums;
+import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import org.junit.jupiter.api.Test;
@@ -49,5 +53,24 @@ final class RaftTolerancesTest {
                         .commit("a", 1, 2)
                         .broken())
                 .containsExactly("member-commit-justified");
+    }
+
+    private static RaftScript firstTerm(Changes changes) {
+        return new RaftScript(Quorums.majorities(changes)).firstTerm();
+    }
+
+    @Test
+    void onlyASingleVoterLeadsATermWithoutVoteRequests() {
+        RaftMessage leads = append("a", "b", 2);
+        RaftScript alone = firstTerm(Changes.ON_APPLY)
+                .replicate("a", "b", 1, adding(1, 2, "rejected"))
+                .replicate("a", "b", 1, removing(1, 3, "c"))
+                .replicate("a", "b", 1, removing(1, 4, "b"))
+                .send(leads);
+
+        assertThat(firstTerm(Changes.JOINT).send(leads).broken()).containsExactly("elected-by-quorum");
+        assertThat(firstTerm(Changes.ON_APPLY).send(leads).broken()).containsExactly("elected-by-quorum");
+        assertThat(alone.broken()).isEmpty();
+        assertThat(alone.report().notChecked()).singleElement().asString().contains("lacks the vote requests");
     }
 }
