@@ -238,7 +238,23 @@ final class LeaderLogs {
         while (end > 1 && all.get(end - 2).index() >= index) {
             end--;
         }
-        return quorum(term, all.subList(0, end), index, supports, voters -> commitQuorum(term, voters));
+        int start = 0;
+        while (index > term.matchedAtChange && start < end - 1 && all.get(start).index() < term.appliedChange) {
+            start++;
+        }
+        return quorum(term, all.subList(start, end), index, supports, voters -> commitQuorum(term, voters));
+    }
+
+    /** Notes that a leader has applied a change of its log without rejecting it, so that its next commits must obey it. */
+    void applied(TermState term, Voters voters) {
+        if (voters.index() > term.appliedChange) {
+            term.appliedChange = voters.index();
+            term.matchedAtChange = term.matched.values().stream()
+                    .mapToLong(Traced::lastIndex)
+                    .max()
+                    .orElse(0);
+            voters.incoming().forEach(voter -> member(voter).active = true);
+        }
     }
 
     /** Returns whether the supporters can confirm a read index. Several changes may complete while a read waits. */

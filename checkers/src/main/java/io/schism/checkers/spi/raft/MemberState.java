@@ -31,7 +31,7 @@ final class MemberState {
 
     @Nullable Traced powerLoss;
 
-    /** Whether the member has sent a message. */
+    /** Whether the member has sent a message, or a leader has reported it as a voter. */
     boolean active;
 
     /** The last snapshot that was delivered to the member. */

@@ -201,6 +201,9 @@ final class MembershipRules {
         boolean byLog = quorums.changes() != Changes.ON_APPLY;
         Voters expected = byLog ? logged : voters((Configured) first.event());
         Voters actual = voters(report);
+        if (!byLog && committer.leader.equals(report.member()) && actual.sameVoters(logged)) {
+            logs.applied(committer, logged);
+        }
         if (tally.violated(RaftRule.CONFIGURATION_MATCHES, actual.sameVoters(expected))) {
 
             // A member that joins has no voters before its first configuration.

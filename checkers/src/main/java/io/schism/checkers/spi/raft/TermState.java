@@ -50,6 +50,12 @@ final class TermState {
     /** The index up to which all entries of this term have been seen in messages. */
     long seen;
 
+    /** The index of the latest change that the leader has reported as applied. */
+    long appliedChange;
+
+    /** The highest index that had been acknowledged by then, which an earlier configuration may have committed. */
+    long matchedAtChange;
+
     /** A member's first message of a later term, and the highest index that it could have acknowledged until then. */
     record Departure(Traced message, long index) {}
 

@@ -73,4 +73,28 @@ final class RaftTolerancesTest {
         assertThat(alone.broken()).isEmpty();
         assertThat(alone.report().notChecked()).singleElement().asString().contains("lacks the vote requests");
     }
+
+    private static RaftScript addedSilentVoter() {
+        return firstTerm(Changes.ON_APPLY)
+                .replicate("a", "b", 1, adding(1, 2, "d"))
+                .commit("a", 1, 2);
+    }
+
+    private static RaftScript commitWithTwo(RaftScript script) {
+        return script.replicate("a", "b", 1, entry(1, 3)).commit("a", 1, 3);
+    }
+
+    @Test
+    void previousQuorumCommitsOnlyUntilTheLeaderReportsTheChange() {
+        assertThat(commitWithTwo(addedSilentVoter().reports("a", 2, "a", "b", "c", "d"))
+                        .broken())
+                .containsExactly("commit-by-quorum");
+        commitWithTwo(addedSilentVoter().reports("b", 2, "a", "b", "c", "d")).assertClean();
+        commitWithTwo(addedSilentVoter().reports("a", 2, "a", "b", "c")).assertClean();
+        addedSilentVoter()
+                .replicate("a", "b", 1, entry(1, 3))
+                .reports("a", 2, "a", "b", "c", "d")
+                .commit("a", 1, 3)
+                .assertClean();
+    }
 }
