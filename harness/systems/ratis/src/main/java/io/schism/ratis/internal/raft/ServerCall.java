@@ -152,7 +152,9 @@ public final class ServerCall {
         }
         boolean accepted = reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS;
         // The reply carries the term that the follower had before the request.
-        long term = accepted ? requestTerm : Math.max(requestTerm, reply.getTerm());
+        // An acknowledgement belongs to the log of the request's term. A heartbeat confirms no leader of an earlier
+        // term.
+        long term = accepted && !reply.getIsHearbeat() ? requestTerm : Math.max(requestTerm, reply.getTerm());
         return newResponse(reply.getIsHearbeat() ? MessageType.HEARTBEAT_RESPONSE : MessageType.APPEND_RESPONSE, term)
                 .at(0, accepted ? LogSegment.index(reply.getMatchIndex()) : 0)
                 .withCommit(LogSegment.index(reply.getFollowerCommit()))

@@ -26,6 +26,7 @@ import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class RatisDecoderTest {
@@ -144,5 +145,19 @@ final class RatisDecoderTest {
                 .contains(new Configured(0, "n1", 5, 0, none, none));
         assertThat(RatisDecoder.configured(0, "n1", new Reply.MemberList(List.of("n1"), none, 7, 4)))
                 .contains(new Configured(0, "n1", 5, 8, List.of("n1"), none));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 3", "3, 3", "4, 4"})
+    void heartbeatResponseKeepsALaterTermOfTheFollower(long followerTerm, long decoded) throws IOException {
+        ConnectionDecoder connection = connection();
+        connection.fromClient(
+                concat(REQUESTS, data(3, AppendEntriesRequestProto.newBuilder().setLeaderTerm(3))));
+        messages.clear();
+
+        connection.fromServer(
+                data(3, AppendEntriesReplyProto.newBuilder().setIsHearbeat(true).setTerm(followerTerm)));
+
+        assertThat(messages).extracting(RaftMessage::term).containsExactly(decoded);
     }
 }
