@@ -197,13 +197,19 @@ public final class EtcdDriver implements LockStep.Driver {
                 .readTree(ask(node, "client", request))
                 .path("raftAppliedIndex")
                 .asLong();
+        return configured(time, node, applied, memberList(node));
+    }
+
+    /** Converts a member list, unless the node did not respond with both the list and its applied index. */
+    static Optional<RaftEvent.Configured> configured(long time, Node node, long applied, String list)
+            throws IOException {
         List<String> names = new ArrayList<>();
-        for (JsonNode member : GatewayCall.JSON.readTree(memberList(node))) {
+        for (JsonNode member : GatewayCall.JSON.readTree(list)) {
             if (!member.path("isLearner").asBoolean()) {
                 nodeIn(member.path("peerURLs").toString()).ifPresent(voter -> names.add(voter.name()));
             }
         }
-        return applied == 0 || names.isEmpty()
+        return applied == 0 || list.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new RaftEvent.Configured(time, node.name(), applied, 0, names, List.of()));
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.spi.tap.DecoderFixture;
 import io.schism.api.spi.tap.DecoderFixture.Sink;
 import io.schism.api.system.RaftProtocol;
+import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
@@ -224,5 +225,11 @@ final class EtcdDecoderTest {
         fuzz(PIPELINE, this::request);
         fuzz(SNAPSHOT, this::request);
         fuzz(WAL, () -> new EtcdDecoder().file(N1, "member/wal/0.wal", new DecoderFixture())::write);
+    }
+
+    @Test
+    void convertsAMemberListWithoutVotersButNoMissingResponse() throws IOException {
+        assertThat(EtcdDriver.configured(0, N1, 5, "[]")).contains(new Configured(0, "n1", 5, 0, List.of(), List.of()));
+        assertThat(EtcdDriver.configured(0, N1, 5, "")).isEmpty();
     }
 }
