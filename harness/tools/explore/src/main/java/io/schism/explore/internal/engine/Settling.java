@@ -118,10 +118,13 @@ final class Settling {
     /** Returns what is missing for the first condition that does not hold yet. */
     private List<Stall> stallsUnder(SteppedNode leader, FairRounds rounds) throws IOException {
         Set<Node> members = cluster.members(leader);
-        List<SteppedNode> followers = stepper.running().stream()
-                .filter(node -> !node.equals(leader) && !node.removalRequested && members.contains(node.name()))
+        List<SteppedNode> replicas = stepper.running().stream()
+                .filter(node -> !node.equals(leader) && members.contains(node.name()))
                 .toList();
-        List<Stall> stalls = lagging(leader, followers, members);
+        // A node that is being removed may drop requests, but must catch up for as long as its leader lists it.
+        List<SteppedNode> followers =
+                replicas.stream().filter(node -> !node.removalRequested).toList();
+        List<Stall> stalls = lagging(leader, replicas, members);
         if (stalls.isEmpty()) {
             stalls = unanswered(leader, followers);
         }
@@ -139,7 +142,7 @@ final class Settling {
                     new Stall(StallKind.NO_READ, leader.name(), "the leader " + leader.name() + " served no read"));
         }
         // A new leader may have applied its log only since the first comparison.
-        stalls = lagging(leader, followers, members);
+        stalls = lagging(leader, replicas, members);
         return stalls.isEmpty() ? unanswered(leader, followers) : stalls;
     }
 

@@ -38,6 +38,7 @@ class SettlingTest {
     @CsvSource({
         "lazy, write n1; settle, no-progress (lagging member)",
         "ignoring, write n1; settle, no-progress (ignored member)",
+        "half-removing, remove n1 n3; write n1; settle, no-progress (ignored member)",
         "refusing, write n1; settle, no-progress (refusing member)",
         "mute-write, write n1; settle, no-progress (unanswered write)",
         "mute-follower, settle, no-progress (unanswered read)",
@@ -210,6 +211,9 @@ class SettlingTest {
         public CompletableFuture<?> administer(Request request) {
             if (flaw.equals("idle-admin")) {
                 return CompletableFuture.completedFuture(true);
+            } else if (flaw.equals("half-removing")) {
+                flaw = "ignoring";
+                throw new IllegalStateException("the removal failed");
             } else if (request instanceof Request.Add add) {
                 members.add(add.member().name());
             } else if (request instanceof Request.Remove remove) {
