@@ -88,7 +88,11 @@ final class StoreAudit {
                     .filter(SteppedNode::leads)
                     .max(Comparator.comparingLong(node -> node.state().term()))
                     .orElse(stepper.runningOrAll().get(0));
-            List<Entry> leased = execute(leader, new Get(ALL)).response.stream()
+            Call read = execute(leader, new Get(ALL));
+            if (read.response.isEmpty()) {
+                break;
+            }
+            List<Entry> leased = read.response.stream()
                     .flatMap(found -> ((GetResult) found).entries().stream())
                     .filter(entry -> entry.lease() > 0)
                     .toList();
@@ -118,7 +122,7 @@ final class StoreAudit {
             }
             round();
         }
-        // A new leader restarts every TTL.
+        // A new leader restarts every TTL, and one that serves no read shows no lease.
         cluster.log.unsettled += stepper.ended() ? 0 : 1;
     }
 

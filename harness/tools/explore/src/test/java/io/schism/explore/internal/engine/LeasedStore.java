@@ -5,6 +5,7 @@ import io.schism.api.system.LockStep;
 import io.schism.api.system.SteppedStore;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreRequest.Get;
@@ -102,6 +103,9 @@ public final class LeasedStore extends ToyStore {
 
         @Override
         public void execute(Node node, long id, StoreRequest request, Listener listener) {
+            if (flaw.equals("unreadable") && request.equals(new Get(KeyRange.from("!")))) {
+                return;
+            }
             listener.received(
                     flaw.equals("uncached") ? apply(request) : cache.computeIfAbsent(id, first -> apply(request)));
         }

@@ -72,6 +72,12 @@ class StoreEpisodeTest {
     }
 
     @Test
+    void countsAnAuditOfLeasesWhoseReadGetsNoResponse() throws IOException {
+        assertThat(play("unreadable", STEPS).unsettled()).isOne();
+        assertThat(play("none", STEPS).unsettled()).isZero();
+    }
+
+    @Test
     void measuresATtlOnTheClockAndNamesTheStep() throws IOException {
         assertThat(play("unrenewed", STEPS).result().reason()).contains("at 10.000 s", "at least 2.00 s of its TTL");
     }
