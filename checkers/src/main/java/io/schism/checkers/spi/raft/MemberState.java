@@ -37,6 +37,9 @@ final class MemberState {
     /** The last snapshot that was delivered to the member. */
     @Nullable Traced snapshot;
 
+    /** Where the last delivered append ended that began with the first entry of the log, or 0. */
+    long firstBatchEnd;
+
     Loss loss = new Loss(-1, 0, 0);
 
     /** The last incarnation whose data was destroyed, and the highest term and index that it may have known. */
@@ -62,6 +65,9 @@ final class MemberState {
             return;
         }
         long last = append.entries().get(append.entries().size() - 1).index();
+        if (append.index() == 0) {
+            firstBatchEnd = last;
+        }
         if (append.term() != receivedInTerm) {
             forgetReceived();
             receivedInTerm = append.term();

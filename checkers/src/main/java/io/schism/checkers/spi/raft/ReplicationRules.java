@@ -221,8 +221,15 @@ final class ReplicationRules {
                     RaftRule.MEMBER_COMMIT_MATCHES,
                     "%s committed entry %s without having received the one of term %s"
                             .formatted(member, index, author.number),
-                    cite(logs.announcement).cite(sent));
+                    cite(logs.announcement)
+                            .cite(sent)
+                            .fact("afterFirstBatch", commitsOneAfterFirstBatch(sent.message())));
         }
+    }
+
+    private boolean commitsOneAfterFirstBatch(RaftMessage response) {
+        long end = logs.member(response.from()).firstBatchEnd;
+        return end > 0 && response.index() == end && response.commit() == end + 1;
     }
 
     /** Checks a snapshot that a member sends or acknowledges. Other rules trust it to hold only committed entries. */

@@ -97,4 +97,21 @@ final class RaftTolerancesTest {
                 .commit("a", 1, 3)
                 .assertClean();
     }
+
+    private static RaftScript catchingUp(long acknowledged, long commit) {
+        RaftScript script =
+                new RaftScript().firstTerm().replicate("a", "b", 1, entry(1, 2)).replicate("a", "b", 1, entry(1, 3));
+        for (long index = 1; index <= acknowledged; index++) {
+            script.pass(append("a", "c", 1, entry(1, index)).withCommit(3));
+        }
+        return script.send(ack("c", "a", 1, acknowledged).withCommit(commit));
+    }
+
+    @Test
+    void notesWhetherACommitExceedsTheFirstBatchByOne() {
+        catchingUp(1, 1).assertClean();
+        assertThat(catchingUp(1, 2).facts()).containsExactly("member-commit-matches afterFirstBatch");
+        assertThat(catchingUp(1, 3).facts()).containsExactly("member-commit-matches");
+        assertThat(catchingUp(2, 3).facts()).containsExactly("member-commit-matches");
+    }
 }

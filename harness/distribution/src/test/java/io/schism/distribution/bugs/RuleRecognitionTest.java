@@ -74,7 +74,8 @@ final class RuleRecognitionTest extends RecognitionFixture {
         "elected-by-quorum, unusedVotes,  ratis-unelected-leader",
         "commit-by-quorum,  firstEntry,   ratis-replied-index",
         "ack-synced,        firstIndex,   ratis-unsynced-first-entry",
-        "ack-synced,        resentEntry,  ratis-resent-append"
+        "ack-synced,        resentEntry,  ratis-resent-append",
+        "member-commit-matches, afterFirstBatch, ratis-overstated-commit"
     })
     void leavesTheSameRuleWithOtherFactsUnexplained(String rule, String fact, String bug) {
         Map<String, String> settings = Map.of(

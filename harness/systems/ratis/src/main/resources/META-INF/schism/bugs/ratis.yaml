@@ -133,6 +133,14 @@
       evidence: {firstIndex: true, recovered: absent}
   reproducer: ratis-unsynced-first-entry.schedule
 
+- id: ratis-overstated-commit
+  reason: A new member reports an entry as committed that it has not received
+  versions: [3.3.0]
+  settings: {bootstrap: per-node}
+  match:
+    - anomaly: member-commit-matches
+      evidence: {afterFirstBatch: true}
+
 - id: ratis-single-voter-stale-read
   reason: A single voter serves a stale linearizable read after a restart
   versions: [3.2.2, 3.3.0]
