@@ -1,10 +1,8 @@
 package io.schism.etcd.internal;
 
 import io.etcd.jetcd.api.StatusResponse;
-import io.grpc.ClientInterceptor;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.Environment;
-import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.event.EventStream;
@@ -16,7 +14,6 @@ import io.schism.api.system.AdminRequests;
 import io.schism.api.system.Administration;
 import io.schism.api.system.CapabilityProbe;
 import io.schism.api.system.ClientContext;
-import io.schism.api.system.CompositeSession;
 import io.schism.api.system.DataFiles;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.Database;
@@ -38,22 +35,11 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.Guarantee;
 import io.schism.etcd.internal.admin.EtcdMaintenance;
 import io.schism.etcd.internal.admin.EtcdMembership;
-import io.schism.etcd.internal.admin.EtcdReplica;
 import io.schism.etcd.internal.admin.EtcdRetuning;
 import io.schism.etcd.internal.admin.EtcdRoster;
 import io.schism.etcd.internal.admin.EtcdSnapshots;
 import io.schism.etcd.internal.admin.EtcdUpgrades;
-import io.schism.etcd.internal.client.EtcdErrors;
-import io.schism.etcd.internal.client.EtcdLeases;
 import io.schism.etcd.internal.client.EtcdMembers;
-import io.schism.etcd.internal.client.EtcdStore;
-import io.schism.etcd.internal.client.OptionalApi;
-import io.schism.etcd.internal.client.PinnedLibrary;
-import io.schism.etcd.internal.client.RangeStream;
-import io.schism.etcd.internal.external.ExternalEtcd;
-import io.schism.etcd.internal.external.Sandbox;
-import io.schism.etcd.internal.external.SharedHistory;
-import io.schism.etcd.internal.jetcd.ReleasedJetcd;
 import io.schism.etcd.internal.operator.AdminSequence;
 import io.schism.etcd.internal.operator.EtcdOperator;
 import io.schism.etcd.internal.operator.OperatorCheck;
@@ -65,8 +51,6 @@ import io.schism.etcd.internal.security.EtcdCertificates;
 import io.schism.etcd.internal.settings.EtcdFlags;
 import io.schism.etcd.internal.settings.EtcdIssue;
 import io.schism.etcd.internal.settings.EtcdSettings;
-import io.schism.etcd.internal.settings.EtcdSettings.Client;
-import io.schism.etcd.internal.settings.EtcdSettings.Read;
 import io.schism.etcd.internal.settings.EtcdSettings.Tls;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.AdminControl;
@@ -79,21 +63,12 @@ import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.Durations;
 import io.schism.results.RoleChange.Role;
-import io.schism.workloads.client.ClientLibrary;
-import io.schism.workloads.client.KeyValue;
-import io.schism.workloads.client.Locks;
-import io.schism.workloads.client.RevisionedKeyValue;
 import io.schism.workloads.client.RevisionedStore.Feature;
-import io.schism.workloads.client.RevisionedStore.StreamingStore;
 import io.schism.workloads.client.Session;
-import io.schism.workloads.client.Transactions;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +76,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
@@ -143,13 +117,11 @@ public final class EtcdSystem
     private final Optional<EtcdCertificates> certificates;
     private final Optional<EtcdAuth> auth;
     private final EtcdRoster roster;
-    private final Set<EtcdIssue> checkedIssues;
+    private final EtcdClients clients;
     /** The newest version that any member may run during this run. */
     private final EtcdVersion newest;
     /** The oldest version that any member may run during this run. */
     private final EtcdVersion oldest;
-    /** What the {@link #probe} found the server to lack. */
-    private volatile Set<OptionalApi> missing = Set.of();
 
     private final Optional<GrpcProxies> proxies;
 
@@ -161,17 +133,10 @@ public final class EtcdSystem
     /** The longest election timeout that the user's members have logged. */
     private volatile Optional<Duration> loggedTimeout = Optional.empty();
 
-    /** Confines the workload if the user's cluster already has data. */
-    private volatile Optional<Sandbox> sandbox = Optional.empty();
-
     /** The events of the run, unless the system is used outside of one or the user has configured the members. */
     private volatile @Nullable EventStream events;
 
-    /** The jetcd release that the settings select, if any. */
-    private final Optional<ReleasedJetcd> jetcd;
-
     private final Map<Long, Node> members = new ConcurrentHashMap<>();
-    private final Map<Environment, OperatorClient<PinnedChannel>> operators = new ConcurrentHashMap<>();
 
     /**
      * Creates the system. If {@code versionsChange} is set, clients avoid the known bugs of both the initial release
@@ -183,16 +148,12 @@ public final class EtcdSystem
         this.certificates =
                 settings.get(EtcdSettings.TLS) == Tls.MUTUAL ? Optional.of(new EtcdCertificates()) : Optional.empty();
         this.auth = settings.get(EtcdSettings.AUTH) ? Optional.of(new EtcdAuth()) : Optional.empty();
-        this.jetcd = Optional.of(settings.get(EtcdSettings.CLIENT))
-                .filter(client -> client != Client.PINNED)
-                .map(ReleasedJetcd::new);
+
         this.roster = new EtcdRoster(release);
-        this.checkedIssues = EtcdIssue.checkedIssues(release.version(), settings.get(EtcdSettings.KNOWN_BUGS));
+
         this.upgradeTarget =
                 versionsChange ? EtcdUpgrades.target(release, settings.get(EtcdSettings.UPGRADE_TO)) : Optional.empty();
         Optional<EtcdVersion> other = upgradeTarget.map(EtcdRelease::version);
-        other.ifPresent(version ->
-                checkedIssues.retainAll(EtcdIssue.checkedIssues(version, settings.get(EtcdSettings.KNOWN_BUGS))));
         List<EtcdVersion> versions = Stream.concat(Stream.of(release.version()), other.stream())
                 .sorted()
                 .toList();
@@ -201,6 +162,7 @@ public final class EtcdSystem
                 : Optional.empty();
         this.oldest = versions.get(0);
         this.newest = versions.get(versions.size() - 1);
+        this.clients = new EtcdClients(settings, versions, certificates, auth, proxies);
     }
 
     /** Declares that Schism does not choose the members' flags, so that the description claims none. */
@@ -228,7 +190,7 @@ public final class EtcdSystem
         description.putAll(settings.all());
         description.put(EtcdSettings.UNSAFE_NO_FSYNC.name(), raftSkipsSyncs() ? "on" : "off");
         description.remove(EtcdSettings.PREFIX.name());
-        jetcd.ifPresent(client -> description.put("jetcd", client.version()));
+        clients.jetcd().ifPresent(client -> description.put("jetcd", client.version()));
         description.put("pre-vote", EtcdFlags.preVote(release.version(), settings) ? "on" : "off");
         if (configuredByUser) {
             settings.all().keySet().stream()
@@ -351,7 +313,7 @@ public final class EtcdSystem
 
     @Override
     public Optional<Node> leader(Environment environment, Duration deadline) {
-        OperatorClient<PinnedChannel> operator = operator(environment);
+        OperatorClient<PinnedChannel> operator = clients.operator(environment);
         return NodePoll.leader(
                 environment.nodes(), node -> operator.query(node, deadline, EtcdMembers::status), this::leaders);
     }
@@ -390,7 +352,7 @@ public final class EtcdSystem
         Environment environment = context.environment();
         Node node = context.node();
         Duration deadline = context.timeout();
-        return operator(environment)
+        return clients.operator(environment)
                         .query(node, deadline, EtcdMembers::revision)
                         .isPresent()
                 && proxies.map(all -> all.ready(context, logs)).orElse(true);
@@ -437,25 +399,25 @@ public final class EtcdSystem
 
     @Override
     public Optional<Sequence> adminRequests(Environment environment, RandomGenerator random) {
-        boolean updatesLearner = checkedIssues.contains(EtcdIssue.LEARNER_UPDATE);
+        boolean updatesLearner = clients.mayTrigger(EtcdIssue.LEARNER_UPDATE);
         return configuredByUser
                 ? Optional.empty()
                 : Optional.of(new AdminSequence(etcdOperator(environment), auth, updatesLearner, random));
     }
 
     private EtcdOperator etcdOperator(Environment environment) {
-        return new EtcdOperator(operator(environment), roster, settings, () -> Objects.requireNonNull(events));
+        return new EtcdOperator(clients.operator(environment), roster, settings, () -> Objects.requireNonNull(events));
     }
 
     @Override
     public AdminControl admin(Environment environment) {
-        return new EtcdMaintenance(operator(environment), electionTimeout());
+        return new EtcdMaintenance(clients.operator(environment), electionTimeout());
     }
 
     @Override
     public UpgradeControl upgrades(Environment environment) {
         return EtcdUpgrades.of(
-                operator(environment), roster, release, settings.get(EtcdSettings.UPGRADE_TO), effective -> {
+                clients.operator(environment), roster, release, settings.get(EtcdSettings.UPGRADE_TO), effective -> {
                     if (events != null) {
                         etcdOperator(environment).downgradeCancelled(effective);
                     }
@@ -465,7 +427,7 @@ public final class EtcdSystem
     @Override
     public SnapshotControl snapshots(Environment environment) {
         return new EtcdSnapshots(
-                operator(environment),
+                clients.operator(environment),
                 roster,
                 EtcdFlags.initialCluster(settings, environment.nodeConfigs()),
                 site -> EtcdFlags.peerUrl(settings, site));
@@ -473,144 +435,41 @@ public final class EtcdSystem
 
     @Override
     public MembershipControl membership(Environment environment) {
-        return new EtcdMembership(operator(environment), roster, site -> EtcdFlags.peerUrl(settings, site));
-    }
-
-    private Session pinnedSession(ClientContext context) {
-        InetSocketAddress address = clientAddress(context);
-        Duration deadline = context.timeout();
-        Optional<Sandbox> confined = sandbox.filter(any -> context.workload().isPresent());
-        if (confined.isPresent()) {
-            return ExternalEtcd.sharedSession(
-                    PinnedChannel.open(address, deadline, EtcdErrors::kindOf, Optional.empty(), confined.get()),
-                    settings,
-                    checkedIssues);
-        }
-        PinnedChannel channel = channel(address, deadline);
-        boolean serializable = settings.get(EtcdSettings.READ) == Read.SERIALIZABLE;
-        EtcdLeases leases = new EtcdLeases(channel);
-        EtcdStore store = new EtcdStore(channel, leases, serializable, checkedIssues);
-        RevisionedKeyValue keys = new RevisionedKeyValue(store);
-        List<Object> abilities = new ArrayList<>(List.of(
-                keys,
-                new Locks(keys),
-                store,
-                leases,
-                new EtcdReplica(channel, address, certificates.map(EtcdCertificates::socketFactory), status -> {
-                    if (events != null) {
-                        etcdOperator(context.environment()).noticeAlarms(context.node(), status, channel);
-                    }
-                })));
-        if (oldest.atLeast(3, 7) && !missing.contains(OptionalApi.RANGE_STREAM)) {
-            abilities.add(new RangeStream(channel, store));
-        }
-        if (Set.of("watch", "kubernetes").contains(context.workload().orElse(""))) {
-            // Their watches always ask for prev_kv, which a compaction by the nemesis may remove.
-            abilities.add(0, new SharedHistory(store));
-        }
-        PinnedLibrary library = new PinnedLibrary(
-                limit -> channel(address, limit),
-                limited -> new EtcdStore(limited, new EtcdLeases(limited), serializable, checkedIssues),
-                deadline);
-        abilities.add(library);
-        return new CompositeSession(
-                () -> {
-                    library.close();
-                    channel.close();
-                },
-                abilities.toArray());
+        return new EtcdMembership(clients.operator(environment), roster, site -> EtcdFlags.peerUrl(settings, site));
     }
 
     @Override
     public Set<Feature> storeFeatures() {
-        if (sandbox.isPresent()) {
-            return ExternalEtcd.sharedFeatures(checkedIssues);
-        }
-        Set<Feature> features = EnumSet.allOf(Feature.class);
-        for (EtcdIssue issue : EtcdIssue.values()) {
-            issue.extra().filter(feature -> !checkedIssues.contains(issue)).ifPresent(features::remove);
-        }
-        if (proxies.isPresent()) {
-            features.removeAll(EtcdStore.MEMBERS_ONLY);
-        }
-        return features;
+        return clients.storeFeatures();
     }
 
     @Override
     public Set<Class<?>> capabilities() {
-        if (jetcd.isPresent()) {
-            return Set.of(KeyValue.class, Transactions.class, ClientLibrary.class);
-        }
-        Set<Class<?>> abilities = new HashSet<>(EtcdStore.CAPABILITIES);
-        abilities.add(ClientLibrary.class);
-        if (oldest.atLeast(3, 7) && sandbox.isEmpty()) {
-            abilities.add(StreamingStore.class);
-        }
-        return OptionalApi.without(missing, abilities);
+        return clients.capabilities();
     }
 
     @Override
     public List<Guarantee> probe(ClientContext context) {
-        try (PinnedChannel channel = channel(clientAddress(context), context.timeout())) {
-            if (configuredByUser) {
-                confineIfUsed(context.workload().orElse(""), EtcdMembers.revision(channel));
-            }
-            missing = OptionalApi.missing(partsToProbe(context.workload().orElse("")), channel, "probe");
-        }
-        List<Guarantee> notTested = new ArrayList<>(OptionalApi.notTested(missing));
-        notTested.addAll(EtcdIssue.avoided(context.workload().orElse(""), checkedIssues));
-        if (missing.contains(OptionalApi.PROGRESS)) {
-            checkedIssues.remove(EtcdIssue.PROGRESS);
-        }
-        return notTested;
-    }
-
-    /** Checkers expect a new store, but earlier tests of a class may have written to its cluster. */
-    private void confineIfUsed(String workload, long revision) {
-        if (revision == 1 || workload.equals("none")) {
-            return;
-        }
-        if (jetcd.isPresent() || !ExternalEtcd.WORKLOADS.contains(workload)) {
-            throw new EnvironmentException("the cluster is at revision " + revision + ", but this client and workload"
-                    + " need an empty one; start a new cluster, or use Schism's client with one of "
-                    + String.join(", ", ExternalEtcd.WORKLOADS));
-        }
-        long offset = EtcdStore.REPLAYED_WORKLOADS.contains(workload) ? revision - 1 : 0;
-        sandbox = Optional.of(new Sandbox("/schism/" + UUID.randomUUID() + "/", offset, Double.POSITIVE_INFINITY));
-    }
-
-    /** Returns the parts to probe. etcd itself answers progress requests, so only a proxy's silence excuses them. */
-    Set<OptionalApi> partsToProbe(String workload) {
-        Set<OptionalApi> parts = OptionalApi.usedBy(workload);
-        if (proxies.isEmpty()) {
-            parts.remove(OptionalApi.PROGRESS);
-        }
-        return parts;
-    }
-
-    /** Returns where a client connects: a workload to the node's proxy, if it has one, and the harness to the node. */
-    private InetSocketAddress clientAddress(ClientContext context) {
-        return proxies.filter(any -> context.workload().isPresent())
-                .map(all -> all.address(context))
-                .orElse(context.address());
+        return clients.probe(context, configuredByUser);
     }
 
     @Override
     public boolean pinsClients() {
-        return jetcd.isEmpty();
+        return clients.jetcd().isEmpty();
     }
 
     @Override
     public Optional<String> capabilitiesLimitedBy(List<Class<?>> missing) {
-        return jetcd.map(any -> "--set client=" + settings.get(EtcdSettings.CLIENT));
+        return clients.jetcd().map(any -> "--set client=" + settings.get(EtcdSettings.CLIENT));
     }
 
-    /** Connects a workload through the client that the settings select. The harness always probes members directly. */
     @Override
     public Session connect(ClientContext context) {
-        return context.workload().isPresent() && jetcd.isPresent()
-                ? jetcd.get().connect(context)
-                : pinnedSession(context);
+        return clients.connect(context, (status, channel) -> {
+            if (events != null) {
+                etcdOperator(context.environment()).noticeAlarms(context.node(), status, channel);
+            }
+        });
     }
 
     @Override
@@ -620,25 +479,7 @@ public final class EtcdSystem
                     .flatMap(node -> environment.liveLog(node).flatMap(UserMember::electionTimeout).stream())
                     .max(Comparator.naturalOrder());
         }
-        jetcd.ifPresent(client -> client.warmUp(environment));
-        auth.ifPresent(users -> users.enable(operator(environment), this::channel));
-    }
-
-    private OperatorClient<PinnedChannel> operator(Environment environment) {
-        return operators.computeIfAbsent(
-                environment,
-                env -> new OperatorClient<>(
-                        env,
-                        (node, deadline) -> channel(env.clientAddress(node), deadline),
-                        new EtcdMembers.ReadQuorumFinder()));
-    }
-
-    private PinnedChannel channel(InetSocketAddress address, Duration deadline) {
-        return PinnedChannel.open(
-                address,
-                deadline,
-                EtcdErrors::kindOf,
-                certificates.map(EtcdCertificates::clientContext),
-                auth.stream().toArray(ClientInterceptor[]::new));
+        clients.jetcd().ifPresent(client -> client.warmUp(environment));
+        auth.ifPresent(users -> users.enable(clients.operator(environment), clients::channel));
     }
 }

@@ -60,8 +60,8 @@ class ProbesTest {
 
     @Test
     void probesProgressRequestsOnlyBehindTheProxy() throws IOException {
-        assertThat(etcd(Map.of(), false).partsToProbe("store")).doesNotContain(OptionalApi.PROGRESS);
-        assertThat(etcd(Map.of("proxy", "grpc"), false).partsToProbe("store")).contains(OptionalApi.PROGRESS);
+        assertThat(EtcdClients.partsToProbe("store", false)).doesNotContain(OptionalApi.PROGRESS);
+        assertThat(EtcdClients.partsToProbe("store", true)).contains(OptionalApi.PROGRESS);
     }
 
     @Test

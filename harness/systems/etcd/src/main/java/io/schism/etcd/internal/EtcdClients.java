@@ -1,0 +1,249 @@
+package io.schism.etcd.internal;
+
+import io.etcd.jetcd.api.StatusResponse;
+import io.grpc.ClientInterceptor;
+import io.schism.api.environment.Environment;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.admin.OperatorClient;
+import io.schism.api.system.ClientContext;
+import io.schism.api.system.CompositeSession;
+import io.schism.api.system.Settings;
+import io.schism.checkers.Guarantee;
+import io.schism.etcd.internal.admin.EtcdReplica;
+import io.schism.etcd.internal.client.EtcdErrors;
+import io.schism.etcd.internal.client.EtcdLeases;
+import io.schism.etcd.internal.client.EtcdMembers;
+import io.schism.etcd.internal.client.EtcdStore;
+import io.schism.etcd.internal.client.OptionalApi;
+import io.schism.etcd.internal.client.PinnedLibrary;
+import io.schism.etcd.internal.client.RangeStream;
+import io.schism.etcd.internal.external.ExternalEtcd;
+import io.schism.etcd.internal.external.Sandbox;
+import io.schism.etcd.internal.external.SharedHistory;
+import io.schism.etcd.internal.jetcd.ReleasedJetcd;
+import io.schism.etcd.internal.release.EtcdVersion;
+import io.schism.etcd.internal.security.EtcdAuth;
+import io.schism.etcd.internal.security.EtcdCertificates;
+import io.schism.etcd.internal.settings.EtcdIssue;
+import io.schism.etcd.internal.settings.EtcdSettings;
+import io.schism.etcd.internal.settings.EtcdSettings.Client;
+import io.schism.etcd.internal.settings.EtcdSettings.Read;
+import io.schism.grpc.spi.PinnedChannel;
+import io.schism.workloads.client.ClientLibrary;
+import io.schism.workloads.client.KeyValue;
+import io.schism.workloads.client.Locks;
+import io.schism.workloads.client.RevisionedKeyValue;
+import io.schism.workloads.client.RevisionedStore.Feature;
+import io.schism.workloads.client.RevisionedStore.StreamingStore;
+import io.schism.workloads.client.Session;
+import io.schism.workloads.client.Transactions;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+
+/** Opens the connections to an {@link EtcdSystem}, and decides which features its clients use. Thread-safe once probed. */
+final class EtcdClients {
+    private final Settings settings;
+
+    /** The oldest version that any member may run during this run. */
+    private final EtcdVersion oldest;
+
+    private final Optional<EtcdCertificates> certificates;
+    private final Optional<EtcdAuth> auth;
+    private final Optional<GrpcProxies> proxies;
+    private final Optional<ReleasedJetcd> jetcd;
+    private final Set<EtcdIssue> checkedIssues = EnumSet.allOf(EtcdIssue.class);
+    private final Map<Environment, OperatorClient<PinnedChannel>> operators = new ConcurrentHashMap<>();
+
+    /** What the {@link #probe} found the server to lack. */
+    private volatile Set<OptionalApi> missing = Set.of();
+
+    /** Confines the workload if the user's cluster already has data. */
+    private volatile Optional<Sandbox> sandbox = Optional.empty();
+
+    /** Creates clients that avoid the known bugs of all {@code versions} that a member may run. */
+    EtcdClients(
+            Settings settings,
+            List<EtcdVersion> versions,
+            Optional<EtcdCertificates> certificates,
+            Optional<EtcdAuth> auth,
+            Optional<GrpcProxies> proxies) {
+        this.settings = settings;
+        this.oldest = Collections.min(versions);
+        this.certificates = certificates;
+        this.auth = auth;
+        this.proxies = proxies;
+        this.jetcd = Optional.of(settings.get(EtcdSettings.CLIENT))
+                .filter(client -> client != Client.PINNED)
+                .map(ReleasedJetcd::new);
+        for (EtcdVersion version : versions) {
+            checkedIssues.retainAll(EtcdIssue.checkedIssues(version, settings.get(EtcdSettings.KNOWN_BUGS)));
+        }
+    }
+
+    /** Returns the jetcd release that the settings select, if any. */
+    Optional<ReleasedJetcd> jetcd() {
+        return jetcd;
+    }
+
+    boolean mayTrigger(EtcdIssue issue) {
+        return checkedIssues.contains(issue);
+    }
+
+    /**
+     * Connects a workload through the client that the settings select. The harness always probes members directly.
+     *
+     * @param statuses receives each status that the session polls, with its channel
+     */
+    Session connect(ClientContext context, BiConsumer<StatusResponse, PinnedChannel> statuses) {
+        return context.workload().isPresent() && jetcd.isPresent()
+                ? jetcd.get().connect(context)
+                : pinnedSession(context, statuses);
+    }
+
+    private Session pinnedSession(ClientContext context, BiConsumer<StatusResponse, PinnedChannel> statuses) {
+        InetSocketAddress address = clientAddress(context);
+        Duration deadline = context.timeout();
+        Optional<Sandbox> confined = sandbox.filter(any -> context.workload().isPresent());
+        if (confined.isPresent()) {
+            return ExternalEtcd.sharedSession(
+                    PinnedChannel.open(address, deadline, EtcdErrors::kindOf, Optional.empty(), confined.get()),
+                    settings,
+                    checkedIssues);
+        }
+        PinnedChannel channel = channel(address, deadline);
+        boolean serializable = settings.get(EtcdSettings.READ) == Read.SERIALIZABLE;
+        EtcdLeases leases = new EtcdLeases(channel);
+        EtcdStore store = new EtcdStore(channel, leases, serializable, checkedIssues);
+        RevisionedKeyValue keys = new RevisionedKeyValue(store);
+        List<Object> abilities = new ArrayList<>(List.of(
+                keys,
+                new Locks(keys),
+                store,
+                leases,
+                new EtcdReplica(
+                        channel,
+                        address,
+                        certificates.map(EtcdCertificates::socketFactory),
+                        status -> statuses.accept(status, channel))));
+        if (oldest.atLeast(3, 7) && !missing.contains(OptionalApi.RANGE_STREAM)) {
+            abilities.add(new RangeStream(channel, store));
+        }
+        if (Set.of("watch", "kubernetes").contains(context.workload().orElse(""))) {
+            // Their watches always ask for prev_kv, which a compaction by the nemesis may remove.
+            abilities.add(0, new SharedHistory(store));
+        }
+        PinnedLibrary library = new PinnedLibrary(
+                limit -> channel(address, limit),
+                limited -> new EtcdStore(limited, new EtcdLeases(limited), serializable, checkedIssues),
+                deadline);
+        abilities.add(library);
+        return new CompositeSession(
+                () -> {
+                    library.close();
+                    channel.close();
+                },
+                abilities.toArray());
+    }
+
+    Set<Feature> storeFeatures() {
+        if (sandbox.isPresent()) {
+            return ExternalEtcd.sharedFeatures(checkedIssues);
+        }
+        Set<Feature> features = EnumSet.allOf(Feature.class);
+        for (EtcdIssue issue : EtcdIssue.values()) {
+            issue.extra().filter(feature -> !checkedIssues.contains(issue)).ifPresent(features::remove);
+        }
+        if (proxies.isPresent()) {
+            features.removeAll(EtcdStore.MEMBERS_ONLY);
+        }
+        return features;
+    }
+
+    Set<Class<?>> capabilities() {
+        if (jetcd.isPresent()) {
+            return Set.of(KeyValue.class, Transactions.class, ClientLibrary.class);
+        }
+        Set<Class<?>> abilities = new HashSet<>(EtcdStore.CAPABILITIES);
+        abilities.add(ClientLibrary.class);
+        if (oldest.atLeast(3, 7) && sandbox.isEmpty()) {
+            abilities.add(StreamingStore.class);
+        }
+        return OptionalApi.without(missing, abilities);
+    }
+
+    /** Finds out what the server lacks, and returns the guarantees that the workload will not test. */
+    List<Guarantee> probe(ClientContext context, boolean mayHaveData) {
+        try (PinnedChannel channel = channel(clientAddress(context), context.timeout())) {
+            if (mayHaveData) {
+                confineIfUsed(context.workload().orElse(""), EtcdMembers.revision(channel));
+            }
+            missing = OptionalApi.missing(
+                    partsToProbe(context.workload().orElse(""), proxies.isPresent()), channel, "probe");
+        }
+        List<Guarantee> notTested = new ArrayList<>(OptionalApi.notTested(missing));
+        notTested.addAll(EtcdIssue.avoided(context.workload().orElse(""), checkedIssues));
+        if (missing.contains(OptionalApi.PROGRESS)) {
+            checkedIssues.remove(EtcdIssue.PROGRESS);
+        }
+        return notTested;
+    }
+
+    /** Checkers expect a new store, but earlier tests of a class may have written to its cluster. */
+    private void confineIfUsed(String workload, long revision) {
+        if (revision == 1 || workload.equals("none")) {
+            return;
+        }
+        if (jetcd.isPresent() || !ExternalEtcd.WORKLOADS.contains(workload)) {
+            throw new EnvironmentException("the cluster is at revision " + revision + ", but this client and workload"
+                    + " need an empty one; start a new cluster, or use Schism's client with one of "
+                    + String.join(", ", ExternalEtcd.WORKLOADS));
+        }
+        long offset = EtcdStore.REPLAYED_WORKLOADS.contains(workload) ? revision - 1 : 0;
+        sandbox = Optional.of(new Sandbox("/schism/" + UUID.randomUUID() + "/", offset, Double.POSITIVE_INFINITY));
+    }
+
+    /** Returns the parts to probe. etcd itself answers progress requests, so only a proxy's silence excuses them. */
+    static Set<OptionalApi> partsToProbe(String workload, boolean proxied) {
+        Set<OptionalApi> parts = OptionalApi.usedBy(workload);
+        if (!proxied) {
+            parts.remove(OptionalApi.PROGRESS);
+        }
+        return parts;
+    }
+
+    /** Returns where a client connects: a workload to the node's proxy, if it has one, and the harness to the node. */
+    private InetSocketAddress clientAddress(ClientContext context) {
+        return proxies.filter(any -> context.workload().isPresent())
+                .map(all -> all.address(context))
+                .orElse(context.address());
+    }
+
+    OperatorClient<PinnedChannel> operator(Environment environment) {
+        return operators.computeIfAbsent(
+                environment,
+                env -> new OperatorClient<>(
+                        env,
+                        (node, deadline) -> channel(env.clientAddress(node), deadline),
+                        new EtcdMembers.ReadQuorumFinder()));
+    }
+
+    PinnedChannel channel(InetSocketAddress address, Duration deadline) {
+        return PinnedChannel.open(
+                address,
+                deadline,
+                EtcdErrors::kindOf,
+                certificates.map(EtcdCertificates::clientContext),
+                auth.stream().toArray(ClientInterceptor[]::new));
+    }
+}
