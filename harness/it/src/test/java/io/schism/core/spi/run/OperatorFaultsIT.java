@@ -35,6 +35,15 @@ class OperatorFaultsIT {
     }
 
     @Test
+    void detectsTheRejectedUpdateWhileNoClientWrites() throws IOException {
+        String pause = fault(1, "idle", "catch-up", "").replace("100ms", "4s");
+        String requests =
+                fault(2, "operator", "invalid-requests", "\"target\":\"all\"").replace("\"id\":1", "\"id\":2");
+
+        assertDetected("etcd-rejected-update-applied", run("3.7", "register", 6, pause + requests));
+    }
+
+    @Test
     void passesAReleaseOnWhichRejectedRequestsHaveNoEffect() throws IOException {
         RunOutcome outcome = WholeRun.of(run("3.6", "register", 3, INVALID_REQUESTS));
 

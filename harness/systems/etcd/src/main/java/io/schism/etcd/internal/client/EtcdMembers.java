@@ -2,6 +2,7 @@ package io.schism.etcd.internal.client;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.ClusterGrpc;
+import io.etcd.jetcd.api.HashRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.Member;
@@ -63,6 +64,13 @@ public final class EtcdMembers {
                 .setSerializable(true)
                 .build();
         return channel.call(KVGrpc.getRangeMethod(), count).getCount() == 0;
+    }
+
+    /** Commits the member's backend, which is a side effect of the Hash call, and returns its revision. */
+    public static long commitBackend(PinnedChannel channel) {
+        return channel.call(MaintenanceGrpc.getHashMethod(), HashRequest.getDefaultInstance())
+                .getHeader()
+                .getRevision();
     }
 
     /** Returns the member's status. */

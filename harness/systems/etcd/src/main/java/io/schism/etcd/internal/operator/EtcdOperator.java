@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -56,12 +57,16 @@ public record EtcdOperator(
         return "http://127.0.0.1:" + number;
     }
 
-    /** Reads and publishes the views of all members, and the alarms in them. */
-    public void compareViews() {
+    /** Reads and publishes the views of all members, and the alarms in them. Returns the nodes that responded. */
+    public Set<Node> compareViews() {
+        long start = events().nanos();
         Map<Node, MemberView> first = views(environment().nodes());
         Map<Node, MemberView> second = views(List.copyOf(first.keySet()));
         first.keySet().retainAll(second.keySet());
         events().publish(new OperatorEvent.Views(events().nanos(), first, second));
+        environment().nodes().stream()
+                .filter(node -> !second.containsKey(node))
+                .forEach(node -> events().publish(new OperatorEvent.ViewUnread(events().nanos(), start, node)));
         // All members agree on an alarm, and a run whose clients use jetcd polls no status that would show it.
         second.forEach((node, view) -> {
             if (!view.only("alarm " + EtcdAlarm.Type.CORRUPT).isEmpty()) {
@@ -69,6 +74,7 @@ public record EtcdOperator(
                         node, VIEW_TIMEOUT, channel -> noticeAlarms(node, EtcdMembers.status(channel), channel));
             }
         });
+        return second.keySet();
     }
 
     private Map<Node, MemberView> views(List<Node> nodes) {

@@ -20,6 +20,7 @@ import io.etcd.jetcd.api.MemberUpdateRequest;
 import io.etcd.jetcd.api.Permission;
 import io.grpc.MethodDescriptor;
 import io.schism.api.event.EventStream;
+import io.schism.api.spi.admin.NodePoll;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
 import io.schism.etcd.internal.client.Bytes;
@@ -49,6 +50,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -56,8 +58,9 @@ import java.util.stream.Stream;
  * applied, so they stay in the log, where a restart finds them again.
  *
  * <h2>Phases</h2>
- * The requests are sent, and the targets restart at once, before a snapshot covers the last of them. Healing compares the
- * members' views, and then undoes any change of a peer URL. Every later comparison looks for the effects again.
+ * The requests are sent. The targets commit their backends and restart at once, before a snapshot covers the last
+ * request. Healing compares the members' views, and then undoes any change of a peer URL. Every later comparison looks
+ * for the effects again.
  *
  * <h2>Failure modes</h2>
  * The fault is skipped if the first target has no quorum. A request that times out must have no effect either.
@@ -77,8 +80,7 @@ public record InvalidRequests(List<Node> targets, Controls controls, EtcdOperato
     private static final String MISSING = "missing";
     private static final String ROOT = "root";
 
-    /** Longer than the interval at which etcd commits its backend. */
-    private static final Duration COMMIT_TIME = Duration.ofMillis(150);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
     /**
      * One invalid request.
@@ -139,27 +141,45 @@ public record InvalidRequests(List<Node> targets, Controls controls, EtcdOperato
         } catch (FaultException e) {
             throw new FaultSkippedException(e);
         }
-        restartWhileRepeating(sent.update(), sent.before());
+        int committed = restartWhileRepeating(sent.update(), sent.before());
         Verification verification = new Verification(
                 sent.rejected() > 0,
-                Formats.count(sent.rejected(), "invalid request") + " rejected",
-                Map.of("rejected", sent.rejected()));
+                Formats.count(sent.rejected(), "invalid request") + " rejected, and "
+                        + Formats.count(committed, "backend") + " committed before the restart",
+                Map.of("rejected", sent.rejected(), "committed", committed));
         return ActiveFault.of(() -> verification, () -> heal(sent.updated()));
     }
 
     private record Sent(long rejected, MemberView before, Member updated, Invalid update) {}
 
-    /** A member replays only what follows its last snapshot, which in a targeted run is a fraction of a second old. */
-    private void restartWhileRepeating(Invalid request, MemberView before) {
-        try (RecurringTask repetitions = RecurringTask.start(
-                name(),
-                Duration.ofMillis(1),
-                round -> operator.client()
-                        .query(targets.get(0), channel -> isRejected(request, channel, before))
-                        .orElse(false))) {
-            Polling.sleep(COMMIT_TIME);
+    /**
+     * A member replays only what follows its last snapshot, which in a targeted run is a fraction of a second old.
+     *
+     * @return the number of targets that had committed their backends
+     */
+    private int restartWhileRepeating(Invalid request, MemberView before) {
+        Supplier<Boolean> repeat = () -> operator.client()
+                .query(targets.get(0), channel -> isRejected(request, channel, before))
+                .orElse(false);
+        // Only a response shows that the request is in the log.
+        var unused = Polling.until(Boolean::booleanValue, repeat, RETRY_INTERVAL, REQUEST_TIMEOUT);
+        try (RecurringTask repetitions = RecurringTask.start(name(), Duration.ofMillis(1), round -> repeat.get())) {
+            int committed = NodePoll.query(
+                            targets,
+                            node -> operator.client().query(node, REQUEST_TIMEOUT, InvalidRequests::applyAndCommit))
+                    .size();
             PerNode.of(targets, controls.processes()::kill).close();
+            return committed;
         }
+    }
+
+    /**
+     * Makes a member store that it has applied the requests. Waiting would not do: a rejected request writes nothing,
+     * and etcd commits its backend periodically only if something was written.
+     */
+    private static long applyAndCommit(PinnedChannel channel) {
+        EtcdMembers.servesLinearizableReads(channel);
+        return EtcdMembers.commitBackend(channel);
     }
 
     private Sent send(PinnedChannel channel) {
@@ -343,7 +363,14 @@ public record InvalidRequests(List<Node> targets, Controls controls, EtcdOperato
 
     private void heal(Member updated) {
         targets.forEach(node -> Recovery.awaitUnlessStopped(controls, node, TIMEOUT));
-        operator.compareViews();
+        // The update below erases the evidence, so wait for a target that is slow to report its view.
+        var unusedNodes = Polling.until(
+                read -> targets.stream()
+                        .allMatch(node ->
+                                read.contains(node) || controls.processes().stopped(node)),
+                operator::compareViews,
+                RETRY_INTERVAL,
+                TIMEOUT);
         // This valid update also follows the rejected one in every later replay of the log.
         var request = MemberUpdateRequest.newBuilder()
                 .setID(updated.getID())

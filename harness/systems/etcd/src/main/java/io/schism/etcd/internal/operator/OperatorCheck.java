@@ -18,6 +18,7 @@ import io.schism.etcd.internal.operator.OperatorEvent.Alarmed;
 import io.schism.etcd.internal.operator.OperatorEvent.DowngradeCancelled;
 import io.schism.etcd.internal.operator.OperatorEvent.Rejected;
 import io.schism.etcd.internal.operator.OperatorEvent.Tested;
+import io.schism.etcd.internal.operator.OperatorEvent.ViewUnread;
 import io.schism.etcd.internal.operator.OperatorEvent.Views;
 import io.schism.nemesis.control.Node;
 import java.time.Duration;
@@ -54,6 +55,9 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
     private static final ExemptionRule FAILED_CANCEL =
             new ExemptionRule("failed-cancel", "etcd acknowledges the cancellation of a downgrade even if it failed");
 
+    private static final ExemptionRule UNREAD_VIEW =
+            new ExemptionRule("unread-view", "the member did not report its members, leases and users");
+
     /** How long after a corrupt member was replaced an alarm about it may still be noticed. */
     private static final Duration ALARM_DELAY = Duration.ofSeconds(15);
 
@@ -65,6 +69,7 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
     private final List<Tested> failed = new ArrayList<>();
     private final Map<String, Rejected> rejected = new LinkedHashMap<>();
     private final List<DowngradeCancelled> cancellations = new ArrayList<>();
+    private final List<ViewUnread> unread = new ArrayList<>();
     private long now;
 
     @Override
@@ -85,7 +90,9 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
             add(new Tested(alarmed.time(), "no-false-alarm", Optional.of(violation(alarmed))));
         } else if (event instanceof DowngradeCancelled cancelled) {
             cancellations.add(cancelled);
-        } else if (event instanceof Views views) {
+        } else if (event instanceof ViewUnread view) {
+            unread.add(view);
+        } else if (event instanceof Views views && !views.second().isEmpty()) {
             check(views);
         }
     }
@@ -178,6 +185,11 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
         ViolationCollector collector =
                 new ViolationCollector(NAME, Budget.ofDefaults().withEvidence(Integer.MAX_VALUE));
         passed.forEach((guarantee, cases) -> collector.guarantee(guarantee).checked(cases));
+        for (ViewUnread view : unread) {
+            collector
+                    .guarantee("view-agreement")
+                    .excuse(UNREAD_VIEW.on(List.of(view.node().name()), view.since(), view.time()));
+        }
         for (DowngradeCancelled cancelled : cancellations) {
             GuaranteeTally tally = collector.guarantee("cancel-ends-downgrade");
             if (cancelled.effective()) {

@@ -14,6 +14,9 @@ sealed interface OperatorEvent extends RunEvent {
      */
     record Views(long time, Map<Node, MemberView> first, Map<Node, MemberView> second) implements OperatorEvent {}
 
+    /** A node did not report its view for the comparison that began at {@code since}. */
+    record ViewUnread(long time, long since, Node node) implements OperatorEvent {}
+
     /**
      * A request that did not succeed, and must never have an effect.
      *

@@ -2,9 +2,7 @@ package io.schism.etcd.internal.operator;
 
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DeleteRangeRequest;
-import io.etcd.jetcd.api.HashRequest;
 import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.Provisioning;
@@ -245,12 +243,8 @@ record RecoveryDrill(Source source, Node target, Controls controls, EtcdOperator
     private String copy(NodeConfig spare) {
         Path from = Path.of(operator.client().site(target).dataDirectory());
         Path to = Path.of(spare.dataDirectory(), "copy");
-        // Hash commits the backend. etcd drops the entries that a member has not stored as committed or applied.
-        var unused = operator.client()
-                .call(
-                        target,
-                        "commit its backend",
-                        channel -> channel.call(MaintenanceGrpc.getHashMethod(), HashRequest.getDefaultInstance()));
+        // etcd drops the entries that a member has not stored as committed or applied.
+        var unused = operator.client().call(target, "commit its backend", EtcdMembers::commitBackend);
         try (Hold stopped = controls.processes().kill(target);
                 Stream<Path> files = Files.walk(from)) {
             for (Path file :

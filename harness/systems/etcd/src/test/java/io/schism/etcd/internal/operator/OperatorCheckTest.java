@@ -12,6 +12,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.etcd.internal.operator.OperatorEvent.Alarmed;
 import io.schism.etcd.internal.operator.OperatorEvent.DowngradeCancelled;
 import io.schism.etcd.internal.operator.OperatorEvent.Rejected;
+import io.schism.etcd.internal.operator.OperatorEvent.ViewUnread;
 import io.schism.etcd.internal.operator.OperatorEvent.Views;
 import io.schism.etcd.internal.operator.RecoveryDrill.Contents;
 import io.schism.nemesis.control.Node;
@@ -63,6 +64,17 @@ class OperatorCheckTest {
         assertThat(check(MOVE, views(HEALTHY, MOVED), views(MOVED, MOVED)).evidence())
                 .map(found -> found.anomaly().id())
                 .containsExactly("rejected-request-applied");
+    }
+
+    @Test
+    void anUnreadViewIsNotCheckedAndExcusesNoOther() {
+        ViewUnread unread = new ViewUnread(2 * SECOND, SECOND, new Node("n3"));
+
+        assertThat(check(MOVE, new Views(2 * SECOND, Map.of(), Map.of()), unread)
+                        .guarantees())
+                .singleElement()
+                .matches(counts -> counts.checked() == 0 && counts.excusedCases() == 1);
+        assertThat(check(MOVE, views(HEALTHY, MOVED), unread).verdict()).isEqualTo(Verdict.INVALID);
     }
 
     @Test
