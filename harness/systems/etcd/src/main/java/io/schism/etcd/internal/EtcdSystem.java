@@ -417,9 +417,9 @@ public final class EtcdSystem
     @Override
     public UpgradeControl upgrades(Environment environment) {
         return EtcdUpgrades.of(
-                clients.operator(environment), roster, release, settings.get(EtcdSettings.UPGRADE_TO), effective -> {
+                clients.operator(environment), roster, release, settings.get(EtcdSettings.UPGRADE_TO), response -> {
                     if (events != null) {
-                        etcdOperator(environment).downgradeCancelled(effective);
+                        etcdOperator(environment).downgradeCancelled(response);
                     }
                 });
     }

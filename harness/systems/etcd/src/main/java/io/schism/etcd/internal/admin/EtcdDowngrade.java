@@ -5,6 +5,7 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
+import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -23,8 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Prepares a cluster of etcd 3.6 or later for a downgrade to the previous minor version (see "Downgrading etcd
@@ -54,9 +55,9 @@ final class EtcdDowngrade {
             .build();
 
     private final OperatorClient<PinnedChannel> operator;
-    private final Consumer<Boolean> cancellations;
+    private final Consumer<CancelAcknowledgement> cancellations;
 
-    EtcdDowngrade(OperatorClient<PinnedChannel> operator, Consumer<Boolean> cancellations) {
+    EtcdDowngrade(OperatorClient<PinnedChannel> operator, Consumer<CancelAcknowledgement> cancellations) {
         this.cancellations = cancellations;
         this.operator = operator;
     }
@@ -98,7 +99,11 @@ final class EtcdDowngrade {
      */
     void cancel() {
         operator.callWithQuorum("cancel the downgrade", REQUEST_TIMEOUT, channel -> {
-            cancelOnce(() -> call(channel, CANCEL, ""), () -> isInProgress(EtcdMembers.status(channel)), cancellations);
+            cancelOnce(
+                    memberName(channel),
+                    () -> call(channel, CANCEL, ""),
+                    () -> EtcdMembers.status(channel),
+                    cancellations);
             return true;
         });
     }
@@ -108,8 +113,13 @@ final class EtcdDowngrade {
      *
      * @throws StoreException if the request must be repeated
      */
-    static void cancelOnce(Runnable request, BooleanSupplier inProgress, Consumer<Boolean> cancellations) {
-        boolean before = inProgress.getAsBoolean();
+    static void cancelOnce(
+            String node,
+            Runnable request,
+            Supplier<StatusResponse> status,
+            Consumer<CancelAcknowledgement> cancellations) {
+        StatusResponse before = status.get();
+        long sent = System.nanoTime();
         boolean acknowledged = true;
         try {
             request.run();
@@ -119,13 +129,23 @@ final class EtcdDowngrade {
             }
             acknowledged = false;
         }
-        boolean after = inProgress.getAsBoolean();
-        if (acknowledged && (before || after)) {
-            cancellations.accept(!after);
+        Duration latency = Duration.ofNanos(System.nanoTime() - sent);
+        StatusResponse after = status.get();
+        if (acknowledged && (isInProgress(before) || isInProgress(after))) {
+            cancellations.accept(new CancelAcknowledgement(node, latency, before, after));
         }
-        if (after) {
+        if (isInProgress(after)) {
             throw new StoreException(Kind.OTHER, "the downgrade is still in progress", null);
         }
+    }
+
+    private static String memberName(PinnedChannel channel) {
+        long id = EtcdMembers.status(channel).getHeader().getMemberId();
+        return EtcdMembers.list(channel).stream()
+                .filter(member -> member.getID() == id)
+                .map(Member::getName)
+                .findFirst()
+                .orElse(Long.toHexString(id));
     }
 
     private Map<Node, String> storageVersions() {
@@ -145,7 +165,7 @@ final class EtcdDowngrade {
                 DOWNGRADE, Empty.newBuilder().setUnknownFields(fields).build());
     }
 
-    private static boolean isInProgress(StatusResponse status) {
+    static boolean isInProgress(StatusResponse status) {
         return bytes(status, DOWNGRADE_INFO)
                 .filter(info -> {
                     try {

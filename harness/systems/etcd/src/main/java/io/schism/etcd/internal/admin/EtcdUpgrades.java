@@ -51,14 +51,14 @@ public final class EtcdUpgrades implements UpgradeControl {
      * Creates the upgrade control and resolves the release to upgrade to.
      *
      * @param selector a version, a path, or {@link EtcdSettings#NEWEST}
-     * @param cancellations receives, for each acknowledged cancellation of a downgrade, whether it was applied
+     * @param cancellations receives each acknowledged cancellation of a downgrade
      */
     public static EtcdUpgrades of(
             OperatorClient<PinnedChannel> operator,
             EtcdRoster roster,
             EtcdRelease old,
             String selector,
-            Consumer<Boolean> cancellations) {
+            Consumer<CancelAcknowledgement> cancellations) {
         EtcdDowngrade downgrade = new EtcdDowngrade(operator, cancellations);
         try {
             return new EtcdUpgrades(

@@ -10,6 +10,7 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.event.EventStream;
 import io.schism.api.spi.admin.OperatorClient;
 import io.schism.api.system.Settings;
+import io.schism.etcd.internal.admin.CancelAcknowledgement;
 import io.schism.etcd.internal.admin.EtcdMembership;
 import io.schism.etcd.internal.admin.EtcdRoster;
 import io.schism.etcd.internal.client.EtcdMembers;
@@ -104,8 +105,10 @@ public record EtcdOperator(
     }
 
     /** Publishes that a member has acknowledged the cancellation of a downgrade, and whether it was applied. */
-    public void downgradeCancelled(boolean effective) {
-        events().publish(new OperatorEvent.DowngradeCancelled(events().nanos(), effective));
+    public void downgradeCancelled(CancelAcknowledgement response) {
+        long now = events().nanos();
+        events().publish(new OperatorEvent.DowngradeCancelled(
+                now, now - response.latency().toNanos(), response.node(), response.effective(), response.hindered()));
     }
 
     /** Publishes that a fault has tested a guarantee. */

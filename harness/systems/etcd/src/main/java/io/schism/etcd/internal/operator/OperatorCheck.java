@@ -6,7 +6,7 @@ import io.schism.api.event.RunEvent.OperationRecorded;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.Exemption;
@@ -40,6 +40,7 @@ import java.util.stream.Collectors;
  *   <li>All members have the same {@link MemberView} ({@code views-diverged}).
  *   <li>A rejected request never has an effect ({@code rejected-request-applied}).
  *   <li>etcd's own corruption checks raise no alarm ({@code corruption-alarm}).
+ *   <li>A member that can commit requests ends a downgrade when asked to ({@code cancel-ignored}).
  *   <li>The guarantees that the faults of {@link EtcdFaults} test themselves.
  * </ul>
  *
@@ -51,9 +52,6 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
 
     private static final ExemptionRule INJECTED_CORRUPTION =
             new ExemptionRule("injected-corruption", "the node's files were corrupted");
-
-    private static final ExemptionRule FAILED_CANCEL =
-            new ExemptionRule("failed-cancel", "etcd acknowledges the cancellation of a downgrade even if it failed");
 
     private static final ExemptionRule UNREAD_VIEW =
             new ExemptionRule("unread-view", "the member did not report its members, leases and users");
@@ -68,7 +66,7 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
     private final Map<String, Long> passed = new TreeMap<>();
     private final List<Tested> failed = new ArrayList<>();
     private final Map<String, Rejected> rejected = new LinkedHashMap<>();
-    private final List<DowngradeCancelled> cancellations = new ArrayList<>();
+    private final CancellationCheck cancellations = new CancellationCheck();
     private final List<ViewUnread> unread = new ArrayList<>();
     private long now;
 
@@ -89,7 +87,10 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
         } else if (event instanceof Alarmed alarmed) {
             add(new Tested(alarmed.time(), "no-false-alarm", Optional.of(violation(alarmed))));
         } else if (event instanceof DowngradeCancelled cancelled) {
-            cancellations.add(cancelled);
+            cancellations
+                    .check(cancelled)
+                    .ifPresent(found ->
+                            add(new Tested(cancelled.time(), CancellationCheck.GUARANTEE, Optional.of(found))));
         } else if (event instanceof ViewUnread view) {
             unread.add(view);
         } else if (event instanceof Views views && !views.second().isEmpty()) {
@@ -190,13 +191,9 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
                     .guarantee("view-agreement")
                     .excuse(UNREAD_VIEW.on(List.of(view.node().name()), view.since(), view.time()));
         }
-        for (DowngradeCancelled cancelled : cancellations) {
-            GuaranteeTally tally = collector.guarantee("cancel-ends-downgrade");
-            if (cancelled.effective()) {
-                tally.checked();
-            } else {
-                tally.excuse(FAILED_CANCEL.between(cancelled.time(), cancelled.time()));
-            }
+        Guarantee cancelled = cancellations.counts();
+        if (cancelled.checked() + cancelled.excusedCases() > 0) {
+            collector.guarantee(cancelled.id()).add(cancelled);
         }
         Set<List<String>> reported = new HashSet<>();
         for (Tested tested : failed) {

@@ -33,8 +33,13 @@ sealed interface OperatorEvent extends RunEvent {
      */
     record Alarmed(long time, Node node, EtcdAlarm alarm, boolean emptyStore) implements OperatorEvent {}
 
-    /** A member has acknowledged the cancellation of a downgrade. One that was not effective is repeated. */
-    record DowngradeCancelled(long time, boolean effective) implements OperatorEvent {}
+    /**
+     * A member has acknowledged the cancellation of a downgrade. One that was not effective is repeated.
+     *
+     * @param hindered whether a timeout, an election or a backlog on that member can explain a failure
+     */
+    record DowngradeCancelled(long time, long sent, String node, boolean effective, boolean hindered)
+            implements OperatorEvent {}
 
     /** A fault has tested a guarantee itself, and found it broken if there is a violation. */
     record Tested(long time, String guarantee, Optional<OperatorViolation> violation) implements OperatorEvent {}

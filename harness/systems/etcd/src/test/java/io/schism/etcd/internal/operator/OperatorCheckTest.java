@@ -158,11 +158,27 @@ class OperatorCheckTest {
 
     @Test
     void countsACancellationWithoutEffectAsExcused() {
-        CheckResult result = check(new DowngradeCancelled(SECOND, false), new DowngradeCancelled(2 * SECOND, true));
+        CheckResult result = check(
+                new DowngradeCancelled(SECOND, 0, "n1", false, false),
+                new DowngradeCancelled(2 * SECOND, SECOND, "n1", true, false));
 
         assertThat(result.verdict()).isEqualTo(Verdict.VALID);
         assertThat(result.guarantees())
                 .map(Guarantee::describe)
                 .containsExactly("cancel-ends-downgrade: 1 checked, 1 excused by failed-cancel");
+        assertThat(result.guarantees().get(0).excused().get(0).scopes().get(0).nodes())
+                .containsExactly("n1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 12, n2, INVALID", "1, 12, n1, VALID", "1, 9, n2, VALID", "3, 30, n2, VALID"})
+    void reportsAMemberThatKeepsIgnoringCancellations(int interval, int last, String hindered, Verdict expected) {
+        OperatorCheck check = new OperatorCheck();
+        for (long time = 0; time <= last * SECOND; time += interval * SECOND) {
+            check.accept(new DowngradeCancelled(time, time, "n1", false, false));
+            check.accept(new DowngradeCancelled(time, time, hindered, false, true));
+        }
+
+        assertThat(check.finish().verdict()).isEqualTo(expected);
     }
 }
