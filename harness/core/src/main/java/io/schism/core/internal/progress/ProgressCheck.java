@@ -20,6 +20,7 @@ import io.schism.workloads.client.Replica.NodeStatus;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,10 +127,13 @@ public final class ProgressCheck {
                 catchUp.disturbed(now);
             }
             polled = now;
-            if (waiting.isEmpty() || waiting.stream().anyMatch(node -> isFutile(node, catchUp.idle(node, now)))) {
+            List<Node> expected = waiting.stream()
+                    .filter(node -> !isFutile(node, catchUp.idle(node, now)))
+                    .toList();
+            if (expected.isEmpty() || (expected.size() < waiting.size() && !worksWithout(waiting, statuses))) {
                 break;
             }
-            List<Node> stuck = waiting.stream()
+            List<Node> stuck = expected.stream()
                     .filter(node -> catchUp.idle(node, now).compareTo(recovery.stallLimit()) > 0)
                     .toList();
             if (!stuck.isEmpty()) {
@@ -173,6 +177,15 @@ public final class ProgressCheck {
         return reported.contains(node)
                 || environment.lossReason().isPresent()
                 || (idle.compareTo(HALT_TIMEOUT) > 0 && recovery.mayHaveStopped(node));
+    }
+
+    /** Returns whether the other nodes are a majority with the latest leader, so that none of these can hold up another. */
+    private boolean worksWithout(Set<Node> nodes, Map<Node, NodeStatus> statuses) {
+        long term = statuses.values().stream().mapToLong(NodeStatus::term).max().orElse(0);
+        Map<Node, NodeStatus> others = new HashMap<>(statuses);
+        others.keySet().removeAll(nodes);
+        return 2 * others.size() > environment.nodes().size()
+                && others.values().stream().anyMatch(status -> status.isLeader() && status.term() == term);
     }
 
     /** Returns whether a fault that can hold up a node is active. */

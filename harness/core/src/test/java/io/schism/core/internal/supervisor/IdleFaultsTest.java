@@ -19,9 +19,11 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.workloads.client.Replica;
+import io.schism.workloads.client.Replica.NodeStatus;
 import io.schism.workloads.client.Session;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -44,7 +46,7 @@ class IdleFaultsTest {
         FORGETS_USER
     }
 
-    private static final class Replicas extends ScriptedCluster implements AdminRequests, AdminRequests.Sequence {
+    private static class Replicas extends ScriptedCluster implements AdminRequests, AdminRequests.Sequence {
         private final Bug bug;
         private final Set<Node> restarted = ConcurrentHashMap.newKeySet();
 
@@ -58,15 +60,18 @@ class IdleFaultsTest {
             super.start(node);
         }
 
-        @Override
-        public Session connect(ClientContext context) {
-            Node node = context.node();
+        NodeStatus statusOf(Node node) {
             boolean behind =
                     bug == Bug.STAYS_BEHIND ? node.equals(N2) : bug == Bug.LOSES_REVISION && restarted.contains(node);
+            return NodeStatus.ofRevision(node.name(), behind ? 4 : 5);
+        }
+
+        @Override
+        public Session connect(ClientContext context) {
             return new CompositeSession(() -> {}, new Replica() {
                 @Override
                 public NodeStatus status() {
-                    return NodeStatus.ofRevision(node.name(), behind ? 4 : 5);
+                    return statusOf(context.node());
                 }
 
                 @Override
@@ -177,5 +182,47 @@ class IdleFaultsTest {
         }
         assertThat(incidents.result().allEvidence())
                 .anyMatch(found -> found.anomaly().id().startsWith("no-progress"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n1, n3, 0", "n2, n3, 1", "n1, n3 n4, 1"})
+    void aStuckReplicaExcusesOthersOnlyIfTheyMayDependOnIt(
+            String leader, String others, long excused, @TempDir Path directory) {
+        Set<String> behind = ConcurrentHashMap.newKeySet();
+        Replicas cluster = new Replicas(Bug.NONE) {
+            @Override
+            public List<Node> nodes() {
+                return Stream.of("n1", "n2", "n3", "n4", "n5").map(Node::new).toList();
+            }
+
+            @Override
+            NodeStatus statusOf(Node node) {
+                String name = node.name();
+                long index = behind.contains(name) ? 4 : 5;
+                return new NodeStatus(
+                        name, true, name.equals(leader), 1, Optional.empty(), Optional.of(leader), index, index, index);
+            }
+        };
+        IncidentLog incidents = new IncidentLog(directory.resolve("incidents.jsonl"));
+        EventBus events = new EventBus(Duration.ZERO);
+        events.useClock(Clock.startingNow());
+        try (events;
+                Supervisor supervisor = new Supervisor(cluster, cluster, cluster.controls, incidents, events)) {
+            events.start();
+            RecoveryCheck recovery = new RecoveryCheck(supervisor, Duration.ofMillis(100), new ScriptedRun());
+            ProgressCheck progress = new ProgressCheck(cluster, cluster, events, recovery, () -> false);
+
+            behind.add("n2");
+            assertThat(progress.awaitCatchUp()).isFalse();
+            behind.addAll(List.of(others.split(" ")));
+            assertThat(progress.awaitCatchUp()).isFalse();
+
+            assertThat(progress.counts().excusedCases()).isEqualTo(excused);
+        }
+        assertThat(incidents
+                        .result()
+                        .allEvidence()
+                        .anyMatch(found -> found.message().contains("n3 lagged")))
+                .isEqualTo(excused == 0);
     }
 }
