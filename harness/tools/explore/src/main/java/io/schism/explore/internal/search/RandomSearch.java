@@ -208,8 +208,14 @@ public final class RandomSearch {
         // Only on a shared clock can a disk be slow, so more of those episodes get one.
         boolean onDisks = shape.disks() || (disks && kind.sharedClock() && random.nextBoolean());
         return new Draw(
-                new ClusterShape(shape.voters(), shape.learners(), onDisks, shape.settings(), kind),
+                new ClusterShape(
+                        shape.voters(), hasLearners(servers) ? shape.learners() : 0, onDisks, shape.settings(), kind),
                 cluster -> play(cluster, random, length));
+    }
+
+    private static boolean hasLearners(LockStep.Servers servers) {
+        return !(servers instanceof EmbeddedServers library)
+                || library.supports(new LockStep.Request.Add(ClusterShape.node(2), true));
     }
 
     private void play(Stepper cluster, RandomGenerator random, int length) throws IOException {

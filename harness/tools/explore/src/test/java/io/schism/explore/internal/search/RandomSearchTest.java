@@ -63,6 +63,18 @@ class RandomSearchTest {
     }
 
     @Test
+    void drawsNoLearnerForALibraryThatCannotAddOne() throws IOException {
+        try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
+            RandomSearch search = new RandomSearch(pool, 1);
+            RandomGenerator random = new SplittableRandom(1);
+
+            assertThat(Stream.generate(() -> search.draw(random, OptionalInt.empty(), false, SettingSpace.EMPTY))
+                            .limit(100))
+                    .allMatch(draw -> draw.shape().learners() == 0);
+        }
+    }
+
+    @Test
     void drawsASettingThatFailsAtOnceRarelyAndOthersAsBefore() {
         FailingSettings guide = new FailingSettings();
         ClusterShape failing = new ClusterShape(1, 0, false, Map.of("read", "replied", "pre-vote", "on"));
