@@ -137,6 +137,12 @@ public sealed interface Incident {
         LAGGING_MEMBER("lagging member"),
         /** A stable leader serves no linearizable read without a new write. */
         NO_READ("no read"),
+        /** A voter has caught up with a stable leader, but serves no read although its role allows that. */
+        REFUSED_READ("refused read"),
+        /** Like {@link #REFUSED_READ}, for a new write. */
+        REFUSED_WRITE("refused write"),
+        /** Like {@link #REFUSED_READ}, for another attempt at an earlier write. */
+        REFUSED_RETRY("refused retry"),
         /** A read gets no response under a stable leader. */
         UNANSWERED_READ("unanswered read"),
         /** A write gets no response under a stable leader. */

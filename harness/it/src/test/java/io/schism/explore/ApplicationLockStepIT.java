@@ -88,6 +88,19 @@ class ApplicationLockStepIT {
     }
 
     @Test
+    void theAttemptsAtACommandAreOneOperation() throws IOException {
+        Path schedule = schedule(3, """
+                write n2 call=1 open(bob) "open bob"
+                write n1 call=1 open(bob) "open bob"
+                write n1 call=1 open(bob) "open bob"
+                serve n2 balance(bob) "bob"
+                write n1 call=1 open(bob) "open bob"
+                """);
+
+        assertThat(outputOf(() -> explorer(CORRECT).replay(schedule))).doesNotContainPattern("(?m)^failure ");
+    }
+
+    @Test
     void aStallThatTheControlLacksFails() throws IOException {
         Path schedule = schedule(1, "heal open(bob) \"open bob\"");
 

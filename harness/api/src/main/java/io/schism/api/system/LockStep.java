@@ -73,7 +73,13 @@ public interface LockStep extends VariedSettings {
         /** A member responds to every request within 100 ticks, if only with an error, even if messages were lost. */
         ANSWERS_EVERY_REQUEST,
         /** A {@link Request.Transfer} succeeds only once its target has become the leader. */
-        AWAITS_TRANSFERS
+        AWAITS_TRANSFERS,
+        /** A voter that follows a stable leader serves linearizable reads. */
+        FOLLOWERS_SERVE_READS,
+        /** A voter that follows a stable leader serves writes, by forwarding them. */
+        FOLLOWERS_SERVE_WRITES,
+        /** A stable leader acknowledges a retried write, whatever became of its earlier attempts. */
+        COMPLETES_RETRIES
     }
 
     /** What Schism provides to a {@link Driver}. */

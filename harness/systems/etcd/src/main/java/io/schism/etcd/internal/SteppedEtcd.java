@@ -122,7 +122,10 @@ final class SteppedEtcd implements LockStep.Servers {
 
     @Override
     public Set<LockStep.Guarantee> guarantees() {
-        return Set.of(LockStep.Guarantee.AWAITS_TRANSFERS);
+        return Set.of(
+                LockStep.Guarantee.AWAITS_TRANSFERS,
+                LockStep.Guarantee.FOLLOWERS_SERVE_READS,
+                LockStep.Guarantee.FOLLOWERS_SERVE_WRITES);
     }
 
     @Override

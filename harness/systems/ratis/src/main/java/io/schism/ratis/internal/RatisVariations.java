@@ -27,7 +27,7 @@ final class RatisVariations {
             .sometimes("raft.server.snapshot.retention.file.num", "5")
             .sometimes("raft.grpc.server.leader.outstanding.appends.max", "4", "128");
 
-    /** Sizes are scaled to an episode, which has dozens of entries. */
+    /** Sizes are scaled to an episode, which has dozens of entries. The largest are Ratis' defaults. */
     static final SettingSpace LOCK_STEP = SettingSpace.EMPTY
             .always(RatisSettings.ELECTION_TIMEOUT.name(), "300ms")
             .always(RatisSettings.STEP_DOWN_WAIT.name(), "0s")
@@ -61,13 +61,13 @@ final class RatisVariations {
             .sometimes("raft.server.log.async-flush.enabled", "true", "false", "false")
             .sometimes("raft.server.log.force.sync.num", "1")
             .sometimes("raft.server.log.log-metadata.enabled", "false")
-            .sometimes("raft.server.log.purge.gap", "8")
+            .sometimes("raft.server.log.purge.gap", "8", "1024")
             .sometimes("raft.server.log.purge.preservation.log.num", "1", "5")
             .sometimes("raft.server.log.purge.upto.snapshot.index", "false")
             .sometimes("raft.server.log.queue.element-limit", "2")
             .sometimes("raft.server.log.read.lock.enabled", "false")
             .sometimes("raft.server.log.segment.cache.num.max", "1")
-            .sometimes("raft.server.log.segment.size.max", "64B", "512B")
+            .sometimes("raft.server.log.segment.size.max", "64B", "512B", "32MB")
             .sometimes("raft.server.snapshot.retention.file.num", "1")
             .sometimes("raft.server.snapshot.trigger-when-stop.enabled", "false")
             .sometimes("raft.grpc.server.heartbeat.channel", "false")

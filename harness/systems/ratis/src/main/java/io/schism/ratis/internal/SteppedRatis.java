@@ -10,6 +10,8 @@ import io.schism.api.system.Settings;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Node;
 import io.schism.ratis.internal.node.EmbeddedRatis;
+import io.schism.ratis.internal.node.LibraryUsage;
+import io.schism.ratis.internal.node.NodeOptions.ReadMode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -108,7 +110,15 @@ final class SteppedRatis implements EmbeddedServers {
 
     @Override
     public Set<LockStep.Guarantee> guarantees() {
-        return EnumSet.allOf(LockStep.Guarantee.class);
+        Set<LockStep.Guarantee> guarantees =
+                EnumSet.of(LockStep.Guarantee.ANSWERS_EVERY_REQUEST, LockStep.Guarantee.AWAITS_TRANSFERS);
+        if (Set.of(ReadMode.LINEARIZABLE, ReadMode.LEASE).contains(settings.get(RatisSettings.READ))) {
+            guarantees.add(LockStep.Guarantee.FOLLOWERS_SERVE_READS);
+        }
+        if (!settings.get(LibraryUsage.REJECTIONS)) {
+            guarantees.add(LockStep.Guarantee.COMPLETES_RETRIES);
+        }
+        return guarantees;
     }
 
     @Override

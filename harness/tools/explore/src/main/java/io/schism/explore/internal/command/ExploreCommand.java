@@ -191,6 +191,8 @@ public final class ExploreCommand extends LockStepCommand {
             long storeEpisodes,
             long sharedClockEpisodes,
             long unsettled,
+            Map<String, Long> firstRequests,
+            long served,
             Map<String, Long> storeCases,
             Map<String, Long> cases,
 
@@ -223,6 +225,8 @@ public final class ExploreCommand extends LockStepCommand {
                     result.totals().storeEpisodes(),
                     result.totals().sharedClockEpisodes(),
                     result.totals().unsettled(),
+                    result.totals().firstRequests(),
+                    result.totals().served(),
                     result.totals().workloadCases(),
                     result.totals().cases(),
                     result.accepted(),

@@ -2,6 +2,7 @@ package io.schism.explore.internal.command;
 
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.engine.MemberTransitions.MemberTransition;
 import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.InconclusiveEpisodes;
 import io.schism.explore.internal.run.Investigation;
@@ -16,6 +17,7 @@ import io.schism.results.spi.report.ChangeSummary;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -187,10 +189,27 @@ final class ExploreOutput {
         return missed;
     }
 
+    private void printFirstRequests(SearchTotals totals) {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        for (MemberTransition transition : MemberTransition.values()) {
+            counts.put(
+                    transition.id(),
+                    totals.firstRequests().entrySet().stream()
+                            .filter(count -> count.getKey().endsWith(transition.id()))
+                            .mapToLong(Map.Entry::getValue)
+                            .sum());
+        }
+        output.row(
+                "first",
+                "requests right after " + describeCounts(counts) + "; " + Formats.count(totals.served(), "request")
+                        + " served as required");
+    }
+
     private void printThoroughness(Exploration.Result result, boolean isApplication) {
         SearchTotals totals = result.totals();
         List<String> missed =
                 new ArrayList<>(isApplication ? printApplicationChecks(totals) : printSystemChecks(result));
+        printFirstRequests(totals);
         result.disksUnsupportedReason().ifPresent(reason -> missed.add("syncs and power failures: " + reason));
         missed.addAll(result.skipped());
         totals.firstGap()

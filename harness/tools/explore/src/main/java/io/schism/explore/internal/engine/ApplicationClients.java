@@ -13,7 +13,6 @@ import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
-import io.schism.explore.internal.schedule.CommandText;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
@@ -24,12 +23,14 @@ import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -52,6 +53,8 @@ public final class ApplicationClients implements AutoCloseable {
             Route.WRITE,
             StepKind.READ,
             Route.READ,
+            StepKind.SERVE,
+            Route.READ,
             StepKind.READ_LOCAL,
             Route.LOCAL);
 
@@ -67,6 +70,14 @@ public final class ApplicationClients implements AutoCloseable {
 
     private final NavigableSet<Long> commandIndexes = new TreeSet<>();
     private final Map<Node, Long> appliedIndexes = new HashMap<>();
+
+    /** When each node last took its state from elsewhere than its log. */
+    private final Map<Node, Long> restoreTimes = new HashMap<>();
+
+    /** The processes of the calls that have succeeded, and of those that the application has rejected. */
+    private final Set<Integer> succeeded = new HashSet<>();
+
+    private final Set<Integer> rejected = new HashSet<>();
 
     /** The calls of the episode that this one {@linkplain #rejectAsIn follows}, until they are repeated. */
     private final List<RecordedCall> original = new ArrayList<>();
@@ -101,7 +112,7 @@ public final class ApplicationClients implements AutoCloseable {
             return step;
         }
         return follower.generate(route, seeds.nextLong())
-                .map(call -> step.with(CommandText.format(call.request())))
+                .map(call -> step.sending(call.request()))
                 .orElse(step);
     }
 
@@ -129,7 +140,13 @@ public final class ApplicationClients implements AutoCloseable {
      */
     void send(EmbeddedDriver driver, Invocation invocation, Consumer<Response> client) {
         ApplicationCall call = invocation.applicationCall.orElseThrow();
-        recordInvocation(invocation.process + 1, invocation.node, call.f(), call.json());
+        int process = invocation.operation() + 1;
+        if (invocation.attempts.size() == 1) {
+            recordInvocation(process, invocation.node, call.f(), call.json());
+        } else if (!succeeded.contains(process)) {
+            operations.removeIf(
+                    operation -> operation.process() == process && operation.type() != Operation.Type.INVOKE);
+        }
         open.put(invocation, Optional.empty());
         Consumer<Outcome> receiver = outcome -> {
             open.replace(invocation, Optional.of(outcome));
@@ -141,8 +158,20 @@ public final class ApplicationClients implements AutoCloseable {
         if (wasRejected(invocation.node, call)) {
             receiver.accept(Outcome.fail("rejected by the application"));
         } else {
-            driver.call(invocation.node, call, receiver);
+            driver.call(invocation.node, call, invocation.callId, receiver);
         }
+    }
+
+    /**
+     * Returns whether a command that was first sent at some time may be retried at a node. The library need not know
+     * the calls in an application's snapshot, and its control could not repeat an error of the application.
+     */
+    boolean mayRetry(Invocation first, long sent, Node node) {
+        return restoreTimes.getOrDefault(node, 0L) < sent
+                && !rejected.contains(first.process + 1)
+                && first.attempts.stream()
+                        .noneMatch(attempt ->
+                                attempt.node.equals(node) && attempt.response.isPresent() && !attempt.succeeded());
     }
 
     private boolean wasRejected(Node node, ApplicationCall call) {
@@ -176,13 +205,33 @@ public final class ApplicationClients implements AutoCloseable {
     private void complete(Invocation invocation, Outcome outcome) {
         ApplicationCall call = invocation.applicationCall.orElseThrow();
         boolean ok = outcome.type() == Operation.Type.OK;
-        recordCompletion(
-                invocation.process + 1, invocation.node, call.f(), ok ? outcome : outcome.withValue(call.json()));
+        recordAttempt(invocation, call, ok ? outcome : outcome.withValue(call.json()));
         // The recording omits the response, so that it still holds once the state machine is fixed.
         log.reacted(call.request().name() + (ok ? " returns" : FAILS));
         if (ok && call.route() == Route.WRITE) {
             log.milestone(invocation.node + " acknowledged " + call.request().describe() + " at index "
                     + ApplicationReply.fromJson(outcome.value()).from());
+        }
+    }
+
+    /**
+     * Completes the operation of a call with its first success, or with the error of its only attempt. A retry that is
+     * rejected is an operation of its own, for {@link #rejectAsIn}.
+     */
+    private void recordAttempt(Invocation attempt, ApplicationCall call, Outcome outcome) {
+        int process = attempt.operation() + 1;
+        boolean completes = attempt.attempts.size() == 1;
+        if (outcome.type() == Operation.Type.OK) {
+            completes = succeeded.add(process);
+        } else if (outcome.errorKind() == ErrorKind.PRECONDITION_FAILED) {
+            rejected.add(process);
+            if (attempt.process != attempt.operation()) {
+                recordInvocation(attempt.process + 1, attempt.node, call.f(), call.json());
+                recordCompletion(attempt.process + 1, attempt.node, call.f(), outcome);
+            }
+        }
+        if (completes) {
+            recordCompletion(process, attempt.node, call.f(), outcome);
         }
     }
 
@@ -197,6 +246,7 @@ public final class ApplicationClients implements AutoCloseable {
         } else if (event instanceof ReplicaEvent.Restored restored) {
             appliedIndexes.put(node, restored.index());
             if (restored.index() > 0) {
+                restoreTimes.put(node, log.now());
                 log.milestone(node + (restored.installed() ? " installed the snapshot" : " recovered its state")
                         + " at index " + restored.index());
             }
@@ -241,7 +291,7 @@ public final class ApplicationClients implements AutoCloseable {
     }
 
     History history() {
-        return History.of(operations);
+        return SteppedClients.numbered(operations);
     }
 
     Checker checker() {

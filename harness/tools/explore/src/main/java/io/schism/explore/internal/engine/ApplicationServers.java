@@ -95,4 +95,9 @@ record ApplicationServers(
     public Decoder raftDecoder() {
         return library.raftDecoder();
     }
+
+    @Override
+    public Optional<Duration> retryWindow() {
+        return library.retryWindow();
+    }
 }

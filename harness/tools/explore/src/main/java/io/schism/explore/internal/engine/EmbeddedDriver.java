@@ -47,7 +47,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -152,8 +151,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         Member member = member(node);
         member.process.spawn("client", () -> {
             try {
-                listener.received(
-                        member.execute(request, command -> member.started().write(command, id)));
+                listener.received(member.execute(request, id));
             } catch (RuntimeException e) {
                 member.process.abortIfNotAtFault(e);
                 listener.failed(asStoreException(e));
@@ -161,12 +159,12 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         });
     }
 
-    /** Sends a command or a query of the application. */
-    void call(Node node, ApplicationCall call, Consumer<Outcome> receiver) {
+    /** Sends a command or a query of the application. A call ID of 0 means none. */
+    void call(Node node, ApplicationCall call, long callId, Consumer<Outcome> receiver) {
         Member member = member(node);
         Transport transport = request -> {
             try {
-                return member.serve(request, member.started()::write);
+                return member.serve(request, callId);
             } catch (RuntimeException e) {
                 member.process.abortIfNotAtFault(e);
                 throw asStoreException(e.getCause() instanceof StoreException cause ? cause : e);
@@ -205,11 +203,15 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
 
     @Override
     public void invoke(Node node, Request request, Consumer<Response> response) {
+        invoke(node, request, 0, response);
+    }
+
+    void invoke(Node node, Request request, long callId, Consumer<Response> response) {
         Member member = member(node);
         member.process.spawn("client", () -> {
             Response result;
             try {
-                result = new Response(Optional.empty(), member.execute(request));
+                result = new Response(Optional.empty(), member.execute(request, callId));
             } catch (Exception e) {
                 member.process.abortIfNotAtFault(e);
                 result = new Response(Optional.of(e.toString()), List.of());
@@ -293,13 +295,13 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         }
 
         /** Returns the list that a read returns, and otherwise an empty one. */
-        List<Long> execute(Request request) throws Exception {
+        List<Long> execute(Request request, long callId) throws Exception {
             if (request instanceof Request.Append append) {
                 int padding = append.large() ? EmbeddedServers.LARGE_COMMAND_BYTES : 0;
-                var unused = execute(new StoreRequest.Append(KEY, append.element() + PADDING.repeat(padding)));
+                var unused = execute(new StoreRequest.Append(KEY, append.element() + PADDING.repeat(padding)), callId);
             } else if (request instanceof Request.Read read) {
                 var get = new StoreRequest.Get(KeyRange.one(KEY), 0, 0, null, StoreRequest.Part.ENTRIES, read.local());
-                return ((StoreResponse.GetResult) execute(get))
+                return ((StoreResponse.GetResult) execute(get, 0))
                         .entries().stream()
                                 .flatMap(list -> Arrays.stream(
                                         Objects.requireNonNull(list.value()).split(" ")))
@@ -320,20 +322,16 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
             }
         }
 
-        private StoreResponse execute(StoreRequest request) {
-            return execute(request, started()::write);
-        }
-
-        private StoreResponse execute(StoreRequest request, Function<byte[], CompletableFuture<byte[]>> write) {
-            try (StateMachineClient client = new StateMachineClient(name(), bytes -> serve(bytes, write))) {
+        private StoreResponse execute(StoreRequest request, long callId) {
+            try (StateMachineClient client = new StateMachineClient(name(), bytes -> serve(bytes, callId))) {
                 return client.require(RevisionedStore.class).execute(request);
             }
         }
 
-        private byte[] serve(byte[] request, Function<byte[], CompletableFuture<byte[]>> write) {
+        private byte[] serve(byte[] request, long callId) {
             EmbeddedNode server = started();
             return switch (Route.of(request)) {
-                case WRITE -> join(write.apply(request));
+                case WRITE -> join(callId == 0 ? server.write(request) : server.write(request, callId));
                 case READ -> join(server.read(request));
                 case LOCAL -> server.readLocal(request);
             };

@@ -46,6 +46,9 @@ import java.util.stream.LongStream;
  * @param elections the number of elections that produced a leader, after the first
  * @param shutdowns how often an added node shut itself down although its removal was not requested, which is no crash
  * @param unsettled how many checks of progress or lease expiry reached no verdict, for lack of a stable leader
+ * @param firstRequests how often a kind of request reached a member between a {@linkplain MemberTransitions transition}
+ *     and its next message, by IDs such as {@code read-after-restart}
+ * @param served how many requests succeeded that a {@code serve} step required
  * @param milestones the events that tell its story
  * @param observations what is compared with another build
  * @param powerFailures what each power failure discarded, in the form that known bugs are matched against
@@ -64,6 +67,8 @@ public record Episode(
         int elections,
         int shutdowns,
         int unsettled,
+        Map<String, Long> firstRequests,
+        int served,
         List<Milestone> milestones,
         List<NodeActivity> observations,
         List<FaultPeriod> powerFailures,

@@ -65,6 +65,8 @@ final class EpisodeCheck {
                 log.elections(),
                 log.shutdowns,
                 log.unsettled,
+                cluster.transitions.firstRequests(),
+                log.served,
                 log.milestones,
                 log.observations,
                 log.powerFailures,
@@ -85,6 +87,10 @@ final class EpisodeCheck {
         int shutdowns = cluster.log.shutdowns;
         String excused =
                 shutdowns == 0 ? "" : ", apart from " + Formats.count(shutdowns, "shutdown") + " of added nodes";
+        if (cluster.log.unsettled > 0) {
+            excused += "; " + Formats.count(cluster.log.unsettled, "check")
+                    + " of progress or lease expiry reached no verdict";
+        }
         return evidence.isEmpty()
                 ? CheckResult.valid(Episode.SYSTEM_CHECKER, "no crash or stall was observed" + excused)
                 : Episode.invalid(Episode.SYSTEM_CHECKER, evidence);

@@ -52,6 +52,9 @@ final class EpisodeLog {
     /** See {@link Episode#unsettled}. */
     int unsettled;
 
+    /** See {@link Episode#served}. */
+    int served;
+
     /** Whether a leader may serve reads without confirming its leadership. Only the history can then show a wrong read. */
     boolean leaderLeases;
 
@@ -78,11 +81,7 @@ final class EpisodeLog {
                 ? "nothing"
                 : String.join("; ", reactions.stream().distinct().sorted().toList());
         // Healing adapts to the cluster, so its course is not a part of the recording.
-        Line line = new Line(
-                applied,
-                applied.kind() == StepKind.HEAL || applied.kind() == StepKind.SETTLE
-                        ? Optional.empty()
-                        : Optional.of(reaction));
+        Line line = new Line(applied, applied.kind().adapts() ? Optional.empty() : Optional.of(reaction));
         lines.add(line);
         return line;
     }

@@ -154,6 +154,8 @@ final class FinalHeal {
                 rounds.reportStall(
                         rounds.lagOf(node, StallKind.MEMBER), List.of(node), node + " did not apply a new write");
             }
+        } else if (cluster.membership.lastVoterMissedRemoval()) {
+            cluster.log.unsettled++;
         } else if (running.size() > 1 && stepper.running().stream().noneMatch(SteppedNode::leads)) {
             rounds.reportStall(StallKind.NO_LEADER, running, "no node became a working leader");
         } else {

@@ -10,6 +10,7 @@ import io.schism.explore.internal.schedule.StepKind;
 import io.schism.results.Incident;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** The step {@code restart}: a shutdown that must end although no peer responds, and a start. */
 final class GracefulRestart {
@@ -23,7 +24,7 @@ final class GracefulRestart {
         if (node.removalRequested || node.holdsSyncs || !cluster.supports(new Request.ShutDown())) {
             return false;
         }
-        Invocation shutdown = cluster.invoke(node, new Request.ShutDown());
+        Invocation shutdown = cluster.invoke(node, new Request.ShutDown(), Optional.empty());
         cluster.threads.release(node);
         for (int i = 0; i < MAX_TICKS && shutdown.response.isEmpty(); i++) {
             if (!stepper.perform(ScheduleStep.of(StepKind.TICK, node.name()))) {

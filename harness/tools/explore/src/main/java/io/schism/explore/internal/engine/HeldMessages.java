@@ -61,7 +61,7 @@ public final class HeldMessages {
     }
 
     /** Returns how many messages have been sent. */
-    long sent() {
+    public long sent() {
         return count;
     }
 

@@ -5,6 +5,7 @@ import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Incident.StallKind;
@@ -52,13 +53,29 @@ final class Settling {
     /** The round since which neither the leader nor {@link #awaited} has changed. */
     private int stableSince;
 
-    private record Stall(StallKind kind, Node node, String clause) {}
+    /** The {@code serve} step that this is a part of, and its requests under the current leader. */
+    private Optional<ScheduleStep> serve = Optional.empty();
+
+    private Optional<MemberService> service = Optional.empty();
+
+    record Stall(StallKind kind, Node node, String clause) {}
 
     Settling(Stepper stepper, SteppedCluster cluster) {
         this.stepper = stepper;
         this.cluster = cluster;
         awaited = new ArrayList<>(cluster.invocations);
         awaitedOfStore = cluster.store.map(StoreClients::unanswered).orElse(List.of());
+    }
+
+    /** Applies a {@code serve} step, and returns false unless its node is sure to be a voter. */
+    static boolean serve(Stepper stepper, SteppedNode node, ScheduleStep step) throws IOException {
+        if (!stepper.membership().stayingVoters().contains(node)) {
+            return false;
+        }
+        Settling settling = new Settling(stepper, stepper.cluster);
+        settling.serve = Optional.of(step);
+        settling.run();
+        return true;
     }
 
     void run() throws IOException {
@@ -82,8 +99,16 @@ final class Settling {
                 term = leader.get().state().term();
                 stableSince = rounds.count();
                 reads.clear();
+                service = Optional.empty();
             }
             stalls = stallsUnder(leader.get(), rounds);
+            if (stalls.isEmpty() && serve.isPresent()) {
+                MemberService requests =
+                        service.orElseGet(() -> new MemberService(stepper, serve.orElseThrow(), leader.get()));
+                service = Optional.of(requests);
+                stalls = requests.attempt(rounds.count());
+                stableSince = Math.max(stableSince, requests.owedSince());
+            }
             if (stalls.isEmpty()) {
                 if (leader.get().running()) {
                     long now = cluster.log.now();
@@ -96,7 +121,9 @@ final class Settling {
         if (stepper.ended()) {
             return;
         }
-        if (stalls.isEmpty() || rounds.count() - stableSince < STABLE_ROUNDS) {
+        if (stalls.isEmpty()
+                || rounds.count() - stableSince < STABLE_ROUNDS
+                || cluster.membership.lastVoterMissedRemoval()) {
             cluster.log.unsettled++;
         } else {
             for (Stall stall : stalls) {
@@ -111,7 +138,7 @@ final class Settling {
     /** The only node of a cluster sends no message that would show its role. */
     private Optional<SteppedNode> leader() {
         return stepper.running().stream()
-                .filter(node -> node.leads() || cluster.nodes().size() == 1)
+                .filter(node -> node.leads() || cluster.membership.isAlone(node))
                 .max(Comparator.comparingLong(node -> node.state().term()));
     }
 

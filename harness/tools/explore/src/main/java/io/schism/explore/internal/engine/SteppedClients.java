@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,10 +68,30 @@ final class SteppedClients {
         /** Whether the node has asked another for a read index since the invocation. */
         private boolean forwarded;
 
-        private Invocation(int process, Node node, Request request) {
+        /** See {@link ScheduleStep#callId}. */
+        long callId;
+
+        /** All attempts at its request, in order. They share this list. */
+        final List<Invocation> attempts;
+
+        private Invocation(int process, Node node, Request request, List<Invocation> attempts) {
+            this.attempts = attempts;
+            attempts.add(this);
             this.process = process;
             this.node = node;
             this.request = request;
+        }
+
+        /** Returns the process of its operation in the history, which is that of the first attempt. */
+        int operation() {
+            return attempts.get(0).process;
+        }
+
+        Optional<Node> removedMember() {
+            if (request instanceof Request.Replace replace) {
+                return Optional.of(replace.member());
+            }
+            return request instanceof Request.Remove remove ? Optional.of(remove.member()) : Optional.empty();
         }
 
         boolean succeeded() {
@@ -103,13 +124,8 @@ final class SteppedClients {
         return open.stream().filter(call -> call.node.equals(node)).count();
     }
 
-    /** Returns whether a request that adds the node has succeeded. */
-    boolean added(Node node) {
-        return added.contains(node);
-    }
-
     Invocation invoke(Node node, Request request, Optional<ApplicationCall> applicationCall) {
-        Invocation call = new Invocation(invocations++, node, request);
+        Invocation call = new Invocation(invocations++, node, request, new ArrayList<>());
         open.add(call);
         call.addedBefore = Set.copyOf(added);
         call.applicationCall = applicationCall;
@@ -123,6 +139,16 @@ final class SteppedClients {
         if (call.isLinearizableRead()) {
             traceOwnRead(call, MessageType.READ_INDEX);
         }
+        return call;
+    }
+
+    /** Returns another attempt at a write, whose operation is open again unless it has succeeded. */
+    Invocation retry(Node node, Invocation first) {
+        Invocation call = new Invocation(invocations++, node, first.request, first.attempts);
+        call.applicationCall = first.applicationCall;
+        open.add(call);
+        operations.removeIf(
+                operation -> operation.process() == first.process && operation.type() == Operation.Type.INFO);
         return call;
     }
 
@@ -209,6 +235,11 @@ final class SteppedClients {
     }
 
     private void record(Invocation call, Operation.Type type, @Nullable String error) {
+        boolean firstSuccess = call.succeeded()
+                && call.attempts.stream().filter(Invocation::succeeded).count() == 1;
+        if (call.attempts.size() > 1 && !firstSuccess) {
+            return;
+        }
         List<@Nullable Object> access;
         if (call.request instanceof Request.Append append) {
             access = Arrays.asList("append", KEY, append.element());
@@ -220,7 +251,7 @@ final class SteppedClients {
         operations.add(new Operation(
                 operations.size(),
                 log.now(),
-                call.process,
+                call.operation(),
                 type,
                 "txn",
                 null,
@@ -252,7 +283,14 @@ final class SteppedClients {
     }
 
     History history() {
-        return History.of(operations);
+        return numbered(operations);
+    }
+
+    /** Returns a history of operations from which retries may have removed some. */
+    static History numbered(List<Operation> operations) {
+        return History.of(IntStream.range(0, operations.size())
+                .mapToObj(i -> operations.get(i).withIndex(i))
+                .toList());
     }
 
     /** Returns whether a linearizable read has succeeded, and a write is known to have taken effect. */

@@ -53,6 +53,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     final SteppedClients clients = new SteppedClients(log);
     final HeldMessages messages = new HeldMessages();
     final NodeThreads threads = new NodeThreads(this);
+    final RetriedWrites retries = new RetriedWrites(this);
+    final MemberTransitions transitions = new MemberTransitions(this);
+    final AcknowledgedMembers membership = new AcknowledgedMembers(this);
     final List<Incident.Failed> failures = new ArrayList<>();
     final List<Invocation> invocations = new ArrayList<>();
     final LineRecorder changedLines;
@@ -297,6 +300,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         SteppedNode receiver = find(message.to()).orElseThrow();
         prompt(receiver, () -> {
             log.delivered(held);
+            transitions.delivering(message);
             message.raft().ifPresent(receiver::received);
             driver.deliver(message);
         });
@@ -308,23 +312,26 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                 : driver.supports(request);
     }
 
-    Invocation invoke(SteppedNode node, Request request) throws IOException {
-        return invoke(node, request, Optional.empty());
-    }
-
     Invocation invoke(SteppedNode node, Request request, Optional<ApplicationCall> applicationCall) throws IOException {
         Invocation call = clients.invoke(node.name(), request, applicationCall);
+        send(node, call);
+        return call;
+    }
+
+    void send(SteppedNode node, Invocation call) throws IOException {
+        Request request = call.request;
         call.ledTerm = node.leads() ? node.state().term() : -1;
         invocations.add(call);
         Consumer<LockStep.Response> client = response -> responses.put(call, response);
-        if (applicationCall.isPresent()) {
+        if (call.applicationCall.isPresent()) {
             prompt(node, () -> application.orElseThrow().send((EmbeddedDriver) driver, call, client));
         } else if (store.isPresent() && (request instanceof Request.Append || request instanceof Request.Read)) {
             prompt(node, () -> store.get().sendToList(node.name(), request, client));
+        } else if (call.callId > 0) {
+            prompt(node, () -> ((EmbeddedDriver) driver).invoke(node.name(), request, call.callId, client));
         } else {
             prompt(node, () -> driver.invoke(node.name(), request, client));
         }
-        return call;
     }
 
     /** Adds the configuration that a node reports to the trace. */

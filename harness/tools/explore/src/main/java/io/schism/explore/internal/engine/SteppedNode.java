@@ -48,6 +48,7 @@ public final class SteppedNode {
     boolean followsLeader;
     boolean passive;
     int campaigns;
+    int restarts;
     private Role role = Role.FOLLOWER;
     private long term;
     private long commit;
@@ -138,6 +139,7 @@ public final class SteppedNode {
 
     void restarted() {
         rebuilds += started ? 1 : 0;
+        restarts += started ? 1 : 0;
         role = Role.FOLLOWER;
         followsLeader = false;
         holdsSyncs = false;

@@ -194,13 +194,19 @@ public final class Stepper {
                 .toList();
     }
 
-    /** Returns the initial members and those whose addition has succeeded, unless their removal was requested. */
-    public List<Node> staying() {
-        return cluster.nodes().stream()
-                .filter(node -> !node.removalRequested)
-                .map(SteppedNode::name)
-                .filter(node -> ClusterShape.nodes(shape.size()).contains(node) || cluster.clients.added(node))
-                .toList();
+    /** Returns what is known about the members. */
+    public AcknowledgedMembers membership() {
+        return cluster.membership;
+    }
+
+    /** Returns the transitions of the members. */
+    public MemberTransitions transitions() {
+        return cluster.transitions;
+    }
+
+    /** Returns the writes that can be retried. */
+    public RetriedWrites retries() {
+        return cluster.retries;
     }
 
     /** Returns how many nodes have ever been members or been named in an addition. */
@@ -270,7 +276,9 @@ public final class Stepper {
         if (cluster.log.stuck.isPresent()) {
             cluster.log.lines.add(new Line(step, Optional.empty()));
         }
-        return applied ? Optional.of(cluster.log.endStep(step)) : Optional.empty();
+        Optional<Line> line = applied ? Optional.of(cluster.log.endStep(step)) : Optional.empty();
+        cluster.transitions.notifyListener();
+        return line;
     }
 
     /**
@@ -285,14 +293,16 @@ public final class Stepper {
     boolean perform(ScheduleStep step) throws IOException {
         requireWanted();
         int before = unrolled.size();
+        Optional<String> request = cluster.transitions.requestOf(step);
         boolean applied = !ended()
                 && StoreLimits.problem(cluster.servers, shape.kind(), step).isEmpty()
                 && dispatch(step);
 
         if (applied) {
             counts.merge(step.kind(), 1L, Long::sum);
+            cluster.transitions.applied(step, request);
         }
-        if (applied && step.kind() != StepKind.SETTLE && step.kind() != StepKind.HEAL) {
+        if (applied && !step.kind().adapts()) {
             unrolled.subList(before, unrolled.size()).clear();
             unrolled.add(step);
         }
@@ -370,6 +380,7 @@ public final class Stepper {
     private boolean actOn(SteppedNode node, ScheduleStep step) throws IOException {
         return switch (step.kind()) {
             case TICK, WAIT, TIMEOUT, PAUSE -> passTime(node, step.kind());
+            case SERVE -> Settling.serve(this, node, step);
             case RESTART -> GracefulRestart.run(this, cluster, node);
             case PARK, UNPARK -> cluster.threads.apply(node, step);
             case HOLD_SYNC, SYNC -> shape.disks() && outages.holdSyncs(node, step);
@@ -444,6 +455,8 @@ public final class Stepper {
                 || newcomer.flatMap(cluster::find).isPresent()
                 || !members.stream().allMatch(this::hasStarted)) {
             return false;
+        } else if (step.callId() > 0) {
+            return cluster.retries.send(node, step);
         }
         if (newcomer.isPresent()) {
             SteppedNode added = cluster.add(newcomer.get());

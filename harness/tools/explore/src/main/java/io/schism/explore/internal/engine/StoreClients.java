@@ -23,6 +23,7 @@ import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.checkers.store.StoreResponse.LeaseList;
 import io.schism.checkers.store.StoreResponse.LeaseResponse;
+import io.schism.explore.internal.engine.RetriedWrites.WriteState;
 import io.schism.explore.internal.schedule.RequestText;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
@@ -75,7 +76,7 @@ public final class StoreClients {
         Optional<StoreResponse> response = Optional.empty();
         private final long sent = cluster.elapsed();
         private final Set<Long> knownLeases = Set.copyOf(grants.keySet());
-        private final Map<Node, Long> clocks = new HashMap<>();
+        private final RetryWindow window = new RetryWindow(cluster);
         private int attempts;
 
         /** For a {@code write} or {@code read} of the list: the client that receives and records the outcome. */
@@ -83,7 +84,18 @@ public final class StoreClients {
 
         private Call(StoreRequest request) {
             this.request = request;
-            cluster.nodes().forEach(node -> clocks.put(node.name(), node.elapsed));
+        }
+
+        private WriteState state() {
+            return WriteState.of(response.isPresent(), ended());
+        }
+
+        private boolean mayRetryAt(SteppedNode node) {
+            return !request.readOnly()
+                    && listClient == null
+                    && support.retryWindow()
+                            .filter(length -> window.isOpenAt(node, length))
+                            .isPresent();
         }
 
         boolean ended() {
@@ -187,14 +199,24 @@ public final class StoreClients {
         return !(part instanceof KeepAlive keepAlive) || grants.containsKey(keepAlive.lease());
     }
 
-    /** Half of the window is left for the time until the node handles the retry. */
+    /** See {@link RetriedWrites#retriesAt}. */
+    List<ScheduleStep> retriesAt(SteppedNode node, WriteState state) {
+        return calls.stream()
+                .filter(call -> call.mayRetryAt(node) && call.state() == state)
+                .map(call -> ScheduleStep.of(StepKind.RETRY, node.name()).with(RequestText.format(call.request)))
+                .toList();
+    }
+
+    Optional<WriteState> stateOf(StoreRequest request) {
+        return latest(request).map(Call::state);
+    }
+
+    private Optional<Call> latest(StoreRequest request) {
+        return calls.stream().filter(call -> call.request.equals(request)).reduce((first, last) -> last);
+    }
+
     private boolean retry(SteppedNode node, StoreRequest request) throws IOException {
-        long window = support.retryWindow().orElseThrow().toNanos() / 2;
-        Optional<Call> earlier = calls.stream()
-                .filter(call -> call.request.equals(request) && !request.readOnly() && call.listClient == null)
-                .reduce((first, last) -> last)
-                .filter(call ->
-                        Math.max(node.elapsed, cluster.elapsed()) - call.clocks.getOrDefault(node.name(), 0L) < window);
+        Optional<Call> earlier = latest(request).filter(call -> call.mayRetryAt(node));
         if (earlier.isPresent()) {
             cluster.prompt(node, () -> attempt(earlier.get(), node.name()));
         }

@@ -28,7 +28,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 
 /** The history of a {@code store} episode, and the violations that only lock-step can see. Not thread-safe. */
 public final class StoreHistory {
@@ -133,9 +132,7 @@ public final class StoreHistory {
     }
 
     History history() {
-        return History.of(IntStream.range(0, operations.size())
-                .mapToObj(i -> operations.get(i).withIndex(i))
-                .toList());
+        return SteppedClients.numbered(operations);
     }
 
     Checker checker() {

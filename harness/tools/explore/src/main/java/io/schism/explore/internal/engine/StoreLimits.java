@@ -94,6 +94,10 @@ public final class StoreLimits {
                         || step.kind() == StepKind.WRITE_LARGE
                         || step.kind() == StepKind.RESTORE)) {
             return Optional.of("Schism's own state machine; remove it");
+        } else if (step.callId() > 0 && kind.store()) {
+            return Optional.of("another workload for its call ID; use the steps request and retry");
+        } else if (step.callId() > 0 && RetriedWrites.windowOf(servers).isEmpty()) {
+            return Optional.of("retries, which this system lacks in lock-step; remove its call ID");
         } else if (!step.kind().needsStore()) {
             return Optional.empty();
         } else if (!kind.store()) {

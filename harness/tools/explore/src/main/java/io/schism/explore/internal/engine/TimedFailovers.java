@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.SplittableRandom;
@@ -172,7 +173,7 @@ public final class TimedFailovers implements Stepper.Script {
                     return;
                 }
                 long asked = term;
-                SteppedClients.Invocation call = cluster.invoke(nodes.get(leader), request.get());
+                SteppedClients.Invocation call = cluster.invoke(nodes.get(leader), request.get(), Optional.empty());
                 runUntil(deadline, () -> call.response.isPresent() || term != asked);
                 if (call.succeeded()) {
                     return;

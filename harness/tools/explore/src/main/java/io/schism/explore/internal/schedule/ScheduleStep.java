@@ -65,8 +65,8 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
             }
             return step.request()
                     .map(RequestText::format)
-                    .or(() -> step.applicationRequest().map(CommandText::format))
                     .map(step::with)
+                    .or(() -> step.applicationRequest().map(step::sending))
                     .orElse(step);
         }
         Matcher delivery = DELIVERY.matcher(String.join(" ", words));
@@ -106,7 +106,20 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
 
     /** Returns the command or query of an application that this step spells out, if it does. */
     public Optional<ApplicationRequest> applicationRequest() {
-        return CommandText.parse(argument);
+        return CommandText.parse(
+                callId() == 0
+                        ? argument
+                        : argument.substring(subject().length()).strip());
+    }
+
+    /** Returns this step with another command or query, and the same call ID. */
+    public ScheduleStep sending(ApplicationRequest request) {
+        return with((callId() == 0 ? "" : subject() + " ") + CommandText.format(request));
+    }
+
+    /** Returns the ID by which the servers recognize the attempts at this write, or 0 if it has none. */
+    public int callId() {
+        return kind == StepKind.WRITE && argument.startsWith("call=") ? option("call") : 0;
     }
 
     /** Returns the first word of the argument. */

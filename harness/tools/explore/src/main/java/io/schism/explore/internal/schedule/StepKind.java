@@ -21,8 +21,11 @@ public enum StepKind {
     TIMEOUT(1),
     /** Advances A's clock by more than an election timeout at once. */
     PAUSE(1),
-    /** Asks A to append a new number to the list, or sends it a command of an application; see {@link CommandText}. */
-    WRITE(1, CommandText.OPTIONAL, CommandText.EXAMPLE),
+    /**
+     * Asks A to append a new number to the list, or sends it a command of an application; see {@link CommandText}.
+     * Steps with the same {@linkplain ScheduleStep#callId call ID} are attempts at one write.
+     */
+    WRITE(1, "(call=[1-9]\\d{0,5}( |$))?" + CommandText.OPTIONAL, CommandText.EXAMPLE),
     /** Like {@link #WRITE}, with an entry that fills a message. */
     WRITE_LARGE(1),
     /** Asks A for a linearizable read. */
@@ -90,6 +93,8 @@ public enum StepKind {
     RESTORE(0),
     /** Like {@link #HEAL}, but without a write: runs until all members have caught up and responded. */
     SETTLE(0),
+    /** Like {@link #SETTLE}, after which the voter A must serve requests. For an application, it gets this query. */
+    SERVE(1, CommandText.OPTIONAL, CommandText.EXAMPLE),
     /**
      * Drops all waiting messages, then runs all nodes fairly until each has served a new write. With {@code campaign}, each
      * new voter must then start an election. For an application, the argument is the command to write.
@@ -149,6 +154,11 @@ public enum StepKind {
                     COMPACT -> true;
             default -> false;
         };
+    }
+
+    /** Returns whether a step of this kind ends all faults, and then takes other steps that adapt to the cluster. */
+    public boolean adapts() {
+        return this == SETTLE || this == SERVE || this == HEAL;
     }
 
     /** Returns whether a step of this kind belongs to the {@code store} workload. */

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.search;
 
 import io.schism.explore.internal.engine.HeldMessages.Held;
+import io.schism.explore.internal.engine.RetriedWrites.WriteState;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -44,6 +45,10 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
     /** How often a membership change gets a ready leader and a newcomer that catches up, and so reaches the log. */
     private final double smoothChanges;
 
+    /** Whether writes have call IDs, where the system supports them. */
+    private final boolean retriable;
+
+    private final int minVoters;
     private final Set<Node> learners = new HashSet<>();
     private int largeWrites;
     private String maintenance = "";
@@ -62,6 +67,9 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
         staleResponses = oneOf(0.1, 0.5, 0.9);
         outages = new RandomOutages(this, cluster, extras);
         preemption = new RandomPreemption(this, cluster, extras);
+        retriable = chance(0.6);
+        // The rules of Raft cannot be checked once a single voter is left.
+        minVoters = chance(0.4) ? 1 : 2;
         if (cluster.shape().learners() > 0) {
             learners.add(ClusterShape.node(cluster.shape().size()));
         }
@@ -75,6 +83,8 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
         policy.weights.include(focus.steps());
         Optional<StoreTraffic> traffic =
                 cluster.store().map(store -> new StoreTraffic(policy, cluster, store, focus.requests()));
+        FirstRequests first = new FirstRequests(policy, traffic);
+        cluster.transitions().listen(first);
         // Steps that do not apply are not counted, so bound the attempts too.
         for (int i = 0; i < 2 * length && cluster.length() < length && !cluster.ended(); i++) {
             if (traffic.isPresent() && (i == 0 || !(policy instanceof SingleSteps) || policy.chance(0.1))) {
@@ -82,7 +92,8 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
             }
             policy.next();
         }
-        policy.finish();
+        cluster.transitions().listen((node, transition) -> {});
+        policy.finish(first);
     }
 
     private static Policy draw(Stepper cluster, RandomGenerator random, Set<ExtraSteps> extras) {
@@ -101,7 +112,7 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
     }
 
     /** A check can repair what the next would find, and takes time, so an episode has only some of them. */
-    private void finish() throws IOException {
+    private void finish(FirstRequests first) throws IOException {
         if (cluster.store().isPresent() || chance(0.5)) {
             cluster.apply(ScheduleStep.of(StepKind.SETTLE));
         }
@@ -111,6 +122,7 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
             }
             restartAll();
         }
+        first.serve();
         boolean grown = cluster.nodeCount() > cluster.shape().voters();
         cluster.apply(ScheduleStep.of(StepKind.HEAL).with(grown ? "campaign" : ""));
         if (cluster.application().isPresent()) {
@@ -198,9 +210,13 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
     /** Returns whether some leader reaches a majority that has not left its term. */
     final boolean hasLeader() {
         return cluster.running().stream()
-                .filter(node -> node.leads() || cluster.running().size() == 1)
-                .anyMatch(leader -> reachesMajority(
-                        leader, peer -> peer.state().term() <= leader.state().term()));
+                .filter(node -> node.leads()
+                        || cluster.running().size() == 1
+                        || cluster.membership().isAlone(node))
+                .anyMatch(leader -> cluster.membership().isAlone(leader)
+                        || reachesMajority(
+                                leader,
+                                peer -> peer.state().term() <= leader.state().term()));
     }
 
     /** Returns whether some node could win an election in the current partition. */
@@ -344,12 +360,26 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
     final void act(StepKind kind, Node node) throws IOException {
         switch (kind) {
             case POWER -> apply(cluster.shape().disks() ? kind : StepKind.CRASH, node);
+            case WRITE -> apply(newWrite(node), node);
             case WRITE_LARGE -> apply(largeWrites++ < MAX_LARGE_WRITES ? kind : StepKind.WRITE, node);
             case TRANSFER ->
                 apply(kind, node, anyNode(1, peer -> !peer.name().equals(node)).name());
             case ADD_VOTER, ADD_LEARNER, REPLACE, REMOVE, PROMOTE, PREFER -> reconfigure(kind, node);
             case MAINTAIN -> maintain(node);
             default -> apply(kind, node);
+        }
+    }
+
+    final ScheduleStep newWrite(Node node) {
+        return retriable ? cluster.retries().newWrite(node) : ScheduleStep.of(StepKind.WRITE, node);
+    }
+
+    /** Sends a node one of the latest writes in a state again, if there is any. */
+    final void retry(SteppedNode node, WriteState state) throws IOException {
+        List<ScheduleStep> retries = cluster.retries().retriesAt(node, state);
+        if (!retries.isEmpty()) {
+            int age = (int) (2 * random.nextExponential()) % retries.size();
+            cluster.apply(retries.get(retries.size() - 1 - age));
         }
     }
 
@@ -417,13 +447,12 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
         apply(kind, node, newcomer);
     }
 
-    /** Keeps two voters, because Raft cannot survive every removal from two: the one that stays may not learn of it. */
     private void remove(Node node) throws IOException {
         Node member = anyNode(0.3, SteppedNode::leads).name();
-        long staying = cluster.staying().stream()
-                .filter(peer -> !peer.equals(member) && !learners.contains(peer))
+        long staying = cluster.membership().stayingVoters().stream()
+                .filter(peer -> !peer.name().equals(member))
                 .count();
-        if (staying >= 2) {
+        if (staying >= minVoters) {
             apply(StepKind.REMOVE, node, member);
         }
     }

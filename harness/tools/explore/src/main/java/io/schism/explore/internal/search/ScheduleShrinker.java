@@ -145,6 +145,8 @@ public final class ScheduleShrinker {
         List<ShrinkTrial> trials = new ArrayList<>();
         if (shape.kind().workload() != EpisodeWorkload.LIST_APPEND) {
             trials.add(current.onOneNode());
+        } else {
+            trials.add(current.replacing(StepKind.WRITE, StepKind.WRITE)); // without call IDs
         }
         trials.add(current.replacing(StepKind.WRITE_LARGE, StepKind.WRITE));
         trials.add(current.replacing(StepKind.POWER, StepKind.POWER)); // without its options
@@ -191,8 +193,11 @@ public final class ScheduleShrinker {
         for (Node node : ClusterShape.nodes(ScheduleStep.MAX_NODES)) {
             classes.add(item -> item.step().nodes().contains(node));
         }
-        for (String message :
-                current.steps().stream().map(ScheduleStep::subject).distinct().toList()) {
+        for (String message : current.steps().stream()
+                .filter(step -> step.callId() == 0)
+                .map(ScheduleStep::subject)
+                .distinct()
+                .toList()) {
             classes.add(item -> item.step().subject().equals(message)
                     && (item.step().kind().needsStore() || !current.causesDelivery(item)));
         }

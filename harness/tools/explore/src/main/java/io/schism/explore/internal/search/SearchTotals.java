@@ -21,6 +21,8 @@ public final class SearchTotals {
     private final Map<String, Long> cases = new LinkedHashMap<>();
 
     private final Map<String, Long> workloadCases = new TreeMap<>();
+    private final Map<String, Long> firstRequests = new TreeMap<>();
+    private long served;
     private RequestOutcomes requestOutcomes = RequestOutcomes.NONE;
     private long installs;
     private long episodes;
@@ -48,6 +50,8 @@ public final class SearchTotals {
         elections += episode.elections();
         shutdowns += episode.shutdowns();
         unsettled += episode.unsettled();
+        served += episode.served();
+        episode.firstRequests().forEach((id, count) -> firstRequests.merge(id, count, Long::sum));
         operations += episode.history().invocations();
         if (episode.shape().kind().application()) {
             addApplication(episode);
@@ -135,6 +139,16 @@ public final class SearchTotals {
     /** Returns the number of checks that {@linkplain Episode#unsettled reached no verdict}. */
     public synchronized long unsettled() {
         return unsettled;
+    }
+
+    /** Returns the sums of {@link Episode#firstRequests}. */
+    public synchronized Map<String, Long> firstRequests() {
+        return new TreeMap<>(firstRequests);
+    }
+
+    /** Returns the sum of {@link Episode#served}. */
+    public synchronized long served() {
+        return served;
     }
 
     /** Returns the number of reads and writes in the histories. */

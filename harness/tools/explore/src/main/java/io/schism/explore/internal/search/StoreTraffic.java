@@ -6,6 +6,7 @@ import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.checkers.store.StoreRequest.KeepAlive;
 import io.schism.checkers.store.StoreRequest.Part;
 import io.schism.explore.internal.engine.HeldMessages.Held;
+import io.schism.explore.internal.engine.RetriedWrites.WriteState;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.StoreClients;
@@ -22,9 +23,7 @@ import io.schism.workloads.spi.RequestSource.Family;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -49,8 +48,6 @@ final class StoreTraffic {
     /** Each family appears as often as its weight says. */
     private final List<Family> families = new ArrayList<>(List.of(Family.WRITE));
 
-    private final List<String> writes = new ArrayList<>();
-    private final Map<Node, Integer> rebuildsSeen = new HashMap<>();
     private final double persistence;
     private final double atLeader;
     private final double waits;
@@ -96,14 +93,6 @@ final class StoreTraffic {
 
     /** Applies some steps, while the episode is shorter than the given length. */
     void next(int length) throws IOException {
-        for (SteppedNode node : cluster.running()) {
-            // Later writes would cover what its recovery got wrong.
-            if (node.rebuilds() > rebuildsSeen.getOrDefault(node.name(), 0)) {
-                cluster.apply(ScheduleStep.of(StepKind.REQUEST, node.name())
-                        .with(RequestText.format(new Get(KeyRange.from("k"), 0, 0, null, Part.ENTRIES, true))));
-            }
-            rebuildsSeen.put(node.name(), node.rebuilds());
-        }
         // A holder needs a majority that survives its fault, which is likeliest at the start.
         if (expiring
                 && cluster.running().size() > 2
@@ -128,14 +117,13 @@ final class StoreTraffic {
                     cluster.shape().kind().sharedClock() && policy.chance(0.6) ? StepKind.PAUSE : StepKind.TICK, node);
         } else if (store.watchesAt(node) && policy.chance(0.2)) {
             policy.apply(policy.chance(0.2) ? StepKind.CANCEL : StepKind.PROGRESS, node);
-        } else if (!writes.isEmpty() && policy.chance(retries)) {
-            int age = (int) (3 * policy.random.nextExponential()) % writes.size();
-            cluster.apply(ScheduleStep.of(
-                            StepKind.RETRY,
-                            policy.anyNode(0.9, SteppedNode::leads).name())
-                    .with(writes.get(writes.size() - 1 - age)));
+        } else if (policy.chance(retries)) {
+            SteppedNode receiver = policy.anyNode(0.9, SteppedNode::leads);
+            for (WriteState state : WriteState.values()) {
+                policy.retry(receiver, state);
+            }
         } else {
-            send(node);
+            send(node, policy.anyOf(families));
         }
     }
 
@@ -153,7 +141,7 @@ final class StoreTraffic {
         // Its next periodic sync blocks.
         policy.apply(StepKind.TICK, slow);
         for (int i = policy.random.nextInt(MAX_BACKLOG); i >= 0; i--) {
-            send(policy.anyNode(1, node -> !node.holdsStateSyncs()).name());
+            send(policy.anyNode(1, node -> !node.holdsStateSyncs()).name(), policy.anyOf(families));
             deliver();
         }
         if (policy.chance(0.8)) {
@@ -162,12 +150,22 @@ final class StoreTraffic {
         return true;
     }
 
-    private void send(Node node) throws IOException {
+    /** Returns the step that reads all keys. */
+    static ScheduleStep fullRead(Node node, boolean local) {
+        return ScheduleStep.of(StepKind.REQUEST, node)
+                .with(RequestText.format(new Get(KeyRange.from("k"), 0, 0, null, Part.ENTRIES, local)));
+    }
+
+    void write(Node node) throws IOException {
+        send(node, Family.WRITE);
+    }
+
+    private void send(Node node, Family family) throws IOException {
         for (; learned < store.exchanges().size(); learned++) {
             StoreHistory.Exchange exchange = store.exchanges().get(learned);
             requests.succeeded(exchange.request(), exchange.response());
         }
-        StoreRequest request = store.fit(requests.next(policy.anyOf(families)));
+        StoreRequest request = store.fit(requests.next(family));
         String text = RequestText.format(request);
         if (text.length() > MAX_CHARACTERS) {
             return;
@@ -178,10 +176,8 @@ final class StoreTraffic {
             for (SteppedNode each : cluster.running()) {
                 cluster.apply(ScheduleStep.of(StepKind.REQUEST, each.name()).with(text));
             }
-        } else if (cluster.apply(ScheduleStep.of(StepKind.REQUEST, node).with(text))
-                        .isPresent()
-                && !repeatable) {
-            writes.add(text);
+        } else {
+            cluster.apply(ScheduleStep.of(StepKind.REQUEST, node).with(text));
         }
     }
 

@@ -67,6 +67,20 @@ class SettlingTest {
     }
 
     @Test
+    void aFollowerMustServeWhatTheSystemGuarantees() throws IOException {
+        assertThat(failures("none", "settle; serve n1; heal")).isEmpty();
+        assertThat(failures("none", "serve n2")).containsOnly("no-progress (refused read)");
+    }
+
+    @Test
+    void checksTheLastVoterLikeAnyLeader() throws IOException {
+        String steps = "remove n1 n3; remove n1 n2; serve n1";
+
+        assertThat(failures("mute-write", steps)).containsOnly("no-progress (refused write)");
+        assertThat(failures("none", steps)).isEmpty();
+    }
+
+    @Test
     void aNewVoterMustCampaign() throws IOException {
         assertThat(failures("all-vote", "add-voter n1 n4; heal campaign"))
                 .containsOnly("impossible-response (passive voter)");

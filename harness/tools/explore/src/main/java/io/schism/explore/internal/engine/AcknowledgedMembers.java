@@ -1,0 +1,62 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.api.system.LockStep.Request;
+import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** What the responses to an episode's membership changes say about its members. Not thread-safe. */
+public final class AcknowledgedMembers {
+    private final SteppedCluster cluster;
+
+    AcknowledgedMembers(SteppedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Returns the initial, added and promoted voters, unless their removal was requested. */
+    public List<SteppedNode> stayingVoters() {
+        return cluster.nodes().stream()
+                .filter(node -> !node.removalRequested)
+                .filter(node ->
+                        cluster.voters.contains(node.name()) || succeeded(call -> makesVoter(call, node.name())))
+                .toList();
+    }
+
+    /** Returns whether all other nodes have been removed, so that no message shows the role of this one. */
+    public boolean isAlone(SteppedNode node) {
+        return cluster.nodes().stream()
+                .allMatch(other -> other.equals(node)
+                        || succeeded(call -> call.removedMember().equals(Optional.of(other.name()))));
+    }
+
+    /**
+     * Returns whether the last voter still waits for a member that has applied its own removal and left for good. A
+     * system whose changes take effect when they are applied cannot avoid that in a removal from two voters.
+     */
+    boolean lastVoterMissedRemoval() throws IOException {
+        List<SteppedNode> staying = stayingVoters();
+        if (staying.size() != 1 || !staying.get(0).running()) {
+            return false;
+        }
+        Set<Node> members = cluster.members(staying.get(0));
+        List<SteppedNode> peers = cluster.nodes().stream()
+                .filter(node -> node.removalRequested && members.contains(node.name()))
+                .toList();
+        return !peers.isEmpty() && peers.stream().noneMatch(peer -> peer.running() || peer.mayJoin());
+    }
+
+    private boolean succeeded(Predicate<Invocation> request) {
+        return cluster.invocations.stream().filter(Invocation::succeeded).anyMatch(request);
+    }
+
+    private static boolean makesVoter(Invocation call, Node node) {
+        return call.request.equals(new Request.Add(node, false))
+                || call.request.equals(new Request.Promote(node))
+                || (call.request instanceof Request.Replace replace
+                        && replace.replacement().equals(node));
+    }
+}
