@@ -1,6 +1,7 @@
 package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -128,6 +129,28 @@ class LockStepIT {
                 """);
 
         run(0, "replay " + schedule + " --binary 3.7");
+    }
+
+    @Test
+    void repairsATornLogAndSurvivesABrokenStream() throws IOException {
+        Requires.fuse();
+        NeedsEtcd.version("3.7");
+        Path schedule = schedule("voters=3 disks=on", """
+                crash-at n2 sync file=member/wal/#.wal
+                write-large n1
+                deliver append n1>n2 -> stops before sync
+                break append n1>n3 -> nothing
+                power n2 tear=50
+                heal
+                """);
+
+        Path run = Path.of(
+                run(0, "replay " + schedule + " --binary 3.7").get("directory").asText());
+
+        assertThat(run.resolve("nodes/n2"))
+                .isDirectoryContaining(log -> contentOf(log.toFile()).contains("repaired"));
+        assertThat(run.resolve("nodes/n3"))
+                .isDirectoryContaining(log -> contentOf(log.toFile()).contains("unexpected EOF"));
     }
 
     @Test

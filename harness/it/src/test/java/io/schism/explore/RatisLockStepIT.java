@@ -138,6 +138,7 @@ class RatisLockStepIT {
     @ValueSource(
             strings = {
                 "snapshot-files=several",
+                "snapshot-files=large",
                 "raft.server.log.appender.install.snapshot.enabled=false --set bootstrap=per-node",
                 "appender=blocking",
                 "state-machine-data=on"

@@ -42,6 +42,12 @@ public interface EmbeddedNode extends Replicator {
     void receive(String from, Object message) throws Exception;
 
     /**
+     * Reports that the connections to and from a peer have broken, so that the transport can fail its open streams.
+     * Messages that were sent earlier may still arrive. Does nothing by default.
+     */
+    default void disconnected(String peer) {}
+
+    /**
      * Replicates a command that its client may send again, to any member. By default, this is an ordinary write.
      *
      * @param callId positive, and the same only for the attempts of one command, which must take effect at most once

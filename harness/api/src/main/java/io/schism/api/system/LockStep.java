@@ -138,6 +138,12 @@ public interface LockStep extends VariedSettings {
         void deliver(Message message) throws IOException;
 
         /**
+         * Breaks the connections between the two nodes of a message, at one running end. Schism calls this for the
+         * receiver, which may get a part of the message, and then for the sender. By default, the message is only lost.
+         */
+        default void disconnect(Node end, Message message) throws IOException {}
+
+        /**
          * Returns whether the system has such a request. A step whose request is not supported does not apply. By
          * default, appends, reads, transfers, additions, promotions and removals are.
          */

@@ -80,6 +80,7 @@ public final class RacyStore extends ToyStore {
                     return CompletableFuture.completedFuture(new KeyValueStateMachine().apply(1, command));
                 }
             } catch (IOException e) {
+                Runtime.getRuntime().halt(1);
                 throw new UncheckedIOException(e);
             } finally {
                 exclusive.unlock();

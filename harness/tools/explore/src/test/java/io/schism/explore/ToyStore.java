@@ -7,7 +7,6 @@ import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.NodeIsolation;
 import io.schism.statemachine.KeyValueStateMachine;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -187,7 +186,7 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
                     log.force(true);
                 }
             } catch (IOException e) {
-                throw new UncheckedIOException(e);
+                Runtime.getRuntime().halt(1);
             }
             return store.apply(++index, command);
         }

@@ -2,7 +2,7 @@ package io.schism.nemesis.spi.crash;
 
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskControl.FileOperation.Kind;
-import io.schism.nemesis.internal.PathPattern;
+import io.schism.nemesis.spi.event.PathPattern;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;

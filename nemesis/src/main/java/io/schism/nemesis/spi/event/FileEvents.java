@@ -9,7 +9,6 @@ import io.schism.nemesis.control.DiskControl.FileOperation.Phase;
 import io.schism.nemesis.control.DiskControl.Interest;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.EventSource;
-import io.schism.nemesis.internal.PathPattern;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
 import java.util.ArrayList;

@@ -44,7 +44,7 @@ final class RatisSettings {
             "snapshot-files",
             NodeOptions.SnapshotFiles.SINGLE,
             "What a snapshot consists of: a `single` file with an MD5 file, one with `no-digest`, or `several` files, of which"
-                    + " some are in a subdirectory and one is empty.");
+                    + " some are in a subdirectory and one is empty. `large` adds a file that takes several chunks in lock-step.");
     static final Parameter<String> NATIVE = new Parameter<>(
             "raft.*",
             "",

@@ -42,7 +42,7 @@ final class RatisVariations {
                     stateMachineData("on", "false", "false"),
                     stateMachineData("unreliable", "true", "true"),
                     stateMachineData("unreliable", "true", "false")))
-            .sometimes(RatisSettings.SNAPSHOT_FILES.name(), "several", "several", "no-digest")
+            .sometimes(RatisSettings.SNAPSHOT_FILES.name(), "several", "several", "large", "large", "no-digest")
             .sometimes(LibraryUsage.APPENDER.name(), "blocking", "grpc")
             // A new member fetches a snapshot only if it starts without one.
             .sometimes(Stream.of("true", "false", "false")
@@ -59,6 +59,7 @@ final class RatisVariations {
             .sometimes("raft.server.log.appender.buffer.element-limit", "1", "2")
             .sometimes("raft.server.log.appender.snapshot.chunk.size.max", "2KB")
             .sometimes("raft.server.log.async-flush.enabled", "true", "false", "false")
+            .sometimes("raft.server.log.corruption.policy", "WARN_AND_RETURN")
             .sometimes("raft.server.log.force.sync.num", "1")
             .sometimes("raft.server.log.log-metadata.enabled", "false")
             .sometimes("raft.server.log.purge.gap", "8", "1024")

@@ -43,10 +43,12 @@ final class DiskChannel extends FileChannel {
     public int write(ByteBuffer source, long position) throws IOException {
         requireOpen();
         byte[] bytes = new byte[source.remaining()];
-        source.get(bytes);
+        source.get(source.position(), bytes);
         if (bytes.length > 0) {
             disk.changes.write(path, handle, bytes, position, CALLER);
         }
+        // A write that fails consumes nothing.
+        source.position(source.limit());
         return bytes.length;
     }
 
@@ -64,8 +66,10 @@ final class DiskChannel extends FileChannel {
         List<ByteBuffer> parts = List.of(Arrays.copyOfRange(sources, offset, offset + length));
         ByteBuffer all = ByteBuffer.allocate(
                 parts.stream().mapToInt(ByteBuffer::remaining).sum());
-        parts.forEach(all::put);
-        return write(all.flip());
+        parts.forEach(part -> all.put(part.duplicate()));
+        int written = write(all.flip());
+        parts.forEach(part -> part.position(part.limit()));
+        return written;
     }
 
     @Override

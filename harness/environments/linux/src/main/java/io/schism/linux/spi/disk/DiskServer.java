@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * journal NAME FILE PATTERN  records writes and syncs in a {@link SharedJournal}; both are URL-encoded
  * commit NAME                makes all directory changes durable
  * lose NAME SHARE            discards unsynced changes; returns them
+ * power NAME CUT             does the same for a {@link PowerCut}
  * </pre>
  *
  * <p>When stdin closes, for example because the harness was killed, it heals and unmounts all disks and exits.
@@ -191,10 +192,7 @@ public final class DiskServer {
                             volume.commit();
                             yield 0L;
                         }
-                        case "pages" -> {
-                            volume.writeBackPages(Integer.parseInt(fields.get(2)));
-                            yield 0;
-                        }
+                        case "power" -> encode(volume.losePower(PowerCut.parse(fields.get(2))));
                         case "tear" -> String.valueOf(volume.tear(Double.parseDouble(fields.get(2))));
                         case "lose" -> encode(volume.loseUnsynced(Double.parseDouble(fields.get(2))));
                         default -> throw new IllegalArgumentException("unknown command: " + fields.get(0));

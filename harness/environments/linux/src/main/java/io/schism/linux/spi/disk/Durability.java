@@ -10,6 +10,9 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * Tracks the state of one file that would survive a power failure: its durable size, and the durable content of every
@@ -36,7 +39,7 @@ final class Durability {
 
     private long dirtyTo;
 
-    /** Whether the file has shrunk since it was last synced. Later writes cannot reach the disk before that does. */
+    /** Whether a truncation is not durable yet. Later writes cannot reach the disk before it does. */
     private boolean shrunk;
     /** Whether the file had unsynced changes at the last call of {@link #writeBack}. */
     private boolean dirtyAtLastWriteBack;
@@ -80,6 +83,7 @@ final class Durability {
 
     /** Makes a truncation durable, but not the writes since. */
     synchronized void commitTruncation(long truncatedSize) {
+        shrunk = false;
         durableSize = Math.min(durableSize, truncatedSize);
         durablePages.keySet().removeIf(page -> page >= pages(durableSize));
     }
@@ -152,11 +156,7 @@ final class Durability {
 
     /** Makes the first dirty pages durable, like a write-back that is interrupted by a power failure. */
     synchronized void writeBackPages(int count) {
-        int durableEnd = pages(durableSize);
-        for (int page : blocks.stream()
-                .filter(block -> block >= durableEnd || durablePages.containsKey(block))
-                .limit(count)
-                .toArray()) {
+        for (int page : dirtyPages().limit(count).toArray()) {
             durablePages.remove(page);
             durableSize = Math.max(durableSize, Math.min(size, (page + 1L) * PAGE));
         }
@@ -165,25 +165,63 @@ final class Durability {
     /** Makes the unsynced writes durable up to a sector boundary within them, and returns whether there is one. */
     synchronized boolean tear(Path path, double share) throws IOException {
         long first = dirtyFrom / SECTOR + 1;
-        long last = (dirtyTo - 1) / SECTOR;
+        long last = (Math.min(dirtyTo, size) - 1) / SECTOR;
         if (unsynced == 0 || shrunk || first > last) {
             return false;
         }
         long cut = (first + Math.round(share * (last - first))) * SECTOR;
-        durableSize = Math.max(durableSize, cut);
-        durablePages.keySet().removeIf(page -> page < page(cut));
-        byte[] old = durablePages.get(page(cut));
-        if (old != null) {
-            long start = (long) page(cut) * PAGE;
-            byte[] torn = Arrays.copyOf(old, (int) Math.min(PAGE, durableSize - start));
-            try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
-                file.seek(start);
-                file.readFully(torn, 0, (int) (cut - start));
-            }
-            durablePages.put(page(cut), torn);
-        }
+        keepSectors(path, Math.max(durableSize, cut), offset -> offset < cut);
         unsynced = Math.min(unsynced, dirtyTo - cut);
         return true;
+    }
+
+    /** Makes the size durable, and the whole sectors in a share of the unsynced part. The journal must be committed. */
+    synchronized void keepSize(Path path, double share) throws IOException {
+        long cut = dirtyFrom + Math.round(share * (dirtyTo - dirtyFrom));
+        keepSectors(path, size, offset -> offset + SECTOR <= cut);
+    }
+
+    /** Makes nothing durable, everything, or the size and arbitrary sectors. The journal must be committed. */
+    synchronized void scatter(Path path, RandomGenerator random) throws IOException {
+        switch (random.nextInt(4)) {
+            case 0 -> {}
+            case 1 -> markDurable();
+            default -> keepSectors(path, size, offset -> random.nextBoolean());
+        }
+    }
+
+    /** Makes a size durable, and the dirty sectors at the selected offsets. Gives the others their old content. */
+    private void keepSectors(Path path, long keptSize, LongPredicate keeps) throws IOException {
+        int[] dirty = dirtyPages().toArray();
+        if (dirty.length > 0) {
+            try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+                for (int page : dirty) {
+                    byte[] old = durableContent(page);
+                    long start = (long) page * PAGE;
+                    for (int at = 0; at < PAGE && start + at < keptSize; at += SECTOR) {
+                        if (!keeps.test(start + at)) {
+                            file.seek(start + at);
+                            file.write(old, at, (int) Math.min(SECTOR, keptSize - start - at));
+                        }
+                    }
+                }
+            }
+        }
+        durablePages.clear();
+        durableSize = keptSize;
+    }
+
+    /** Returns the old content of a dirty page, with zeros beyond the durable size. */
+    private byte[] durableContent(int page) {
+        byte[] content = Arrays.copyOf(durablePages.getOrDefault(page, HOLE), PAGE);
+        long length = Math.max(0, durableSize - (long) page * PAGE);
+        Arrays.fill(content, (int) Math.min(PAGE, length), PAGE, (byte) 0);
+        return content;
+    }
+
+    private IntStream dirtyPages() {
+        int durableEnd = pages(durableSize);
+        return blocks.stream().filter(block -> block >= durableEnd || durablePages.containsKey(block));
     }
 
     /** Rolls the file back to its durable state and returns the number of unsynced bytes lost. */

@@ -1,5 +1,6 @@
 package io.schism.linux.spi.disk;
 
+import io.schism.nemesis.control.DiskControl.FileListener.Decision;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskControl.Loss;
 import io.schism.nemesis.control.Node;
@@ -16,8 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
 /**
  * The disk of a node that runs inside this JVM. It has the durability model of {@link NodeDisks}, but needs no FUSE: the
@@ -43,11 +43,14 @@ public final class InProcessDisk implements AutoCloseable {
      *
      * @param listener receives each change before and after it is made, on the thread that makes it
      */
-    public InProcessDisk(Node node, Path directory, Consumer<FileOperation> listener) {
+    public InProcessDisk(Node node, Path directory, Function<FileOperation, Decision> listener) {
         root = directory.toAbsolutePath().normalize();
         volume = new Volume(root);
-        changes = new ReportingVolume(
-                volume, (call, phase, caller) -> listener.accept(call.toOperation(node, phase, call.data())));
+        changes = new ReportingVolume(volume, (call, phase, caller) -> {
+            if (listener.apply(call.toOperation(node, phase, call.data())) == Decision.FAIL) {
+                throw new IOException("Input/output error");
+            }
+        });
     }
 
     /** Returns why this machine cannot have such disks, or empty. */
@@ -169,31 +172,23 @@ public final class InProcessDisk implements AutoCloseable {
         volume.writeBack();
     }
 
-    /** See {@link NodeDisks#writeBackPages}. */
-    public void writeBackPages(int count) throws IOException {
-        volume.writeBackPages(count);
-    }
-
     /**
-     * See {@link NodeDisks#loseUnsynced}. What was {@linkplain #bypassedBy written without this class} may have been
+     * See {@link NodeDisks#losePower}. What was {@linkplain #bypassedBy written without this class} may have been
      * synced, so it is kept, along with all directory changes.
      */
-    public Loss loseUnsynced(double undoneShare) throws IOException {
+    public Loss losePower(PowerCut cut) throws IOException {
         if (mapped.isPresent()) {
             syncAll();
         }
-        try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : files.filter(found -> Files.isRegularFile(found, LinkOption.NOFOLLOW_LINKS))
-                    .toList()) {
-                if (volume.adopt(file)) {
-                    unseen = Optional.of(name(file));
-                }
+        for (Path file : volume.regularFiles()) {
+            if (volume.adopt(file)) {
+                unseen = Optional.of(name(file));
             }
         }
         if (unseen.isPresent()) {
             volume.commit();
         }
-        return volume.loseUnsynced(undoneShare);
+        return volume.losePower(cut);
     }
 
     /** Returns the relative path of a file that was found to be written in another way, as by native code. */

@@ -121,12 +121,6 @@ final class MetadataJournal {
         byInode.values().forEach(Durability::writeBack);
     }
 
-    /** Commits, and writes back the first dirty pages of each file. */
-    synchronized void writeBackPages(int count) throws IOException {
-        commit();
-        byInode.values().forEach(file -> file.writeBackPages(count));
-    }
-
     /**
      * Undoes the latest renames and removals, with all that followed them, and describes them, oldest first.
      *
@@ -141,6 +135,15 @@ final class MetadataJournal {
         while (end > 0 && entries.get(end - 1) instanceof Truncated) {
             end--;
         }
+        return undoFrom(end);
+    }
+
+    /** Like {@link #rollBack}, for a share of all changes. */
+    synchronized List<String> rewind(double share) throws IOException {
+        return undoFrom(entries.size() - (int) Math.round(share * entries.size()));
+    }
+
+    private List<String> undoFrom(int end) throws IOException {
         commit(entries.subList(0, end));
         List<String> undone = new ArrayList<>();
         while (!entries.isEmpty()) {

@@ -216,12 +216,10 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         return DiskServer.decodeLoss(server().execute("lose " + node + " " + undoneShare));
     }
 
-    /**
-     * Makes the directory changes and the first unsynced pages of each file durable. A power failure then tears a longer
-     * write at a page boundary.
-     */
-    public void writeBackPages(Node node, int count) {
-        execute("pages " + node + " " + count);
+    /** Like {@link #loseUnsynced}, for any of the states that a power failure can leave. */
+    public Loss losePower(Node node, PowerCut cut) {
+        tap.changed(node, Tappable.NodeChange.POWER_LOST);
+        return DiskServer.decodeLoss(server().execute("power " + node + " " + cut));
     }
 
     @Override

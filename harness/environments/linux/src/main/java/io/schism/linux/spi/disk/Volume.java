@@ -3,6 +3,7 @@ package io.schism.linux.spi.disk;
 import io.schism.linux.spi.disk.ActiveDiskImpairment.Operation;
 import io.schism.nemesis.control.DiskControl.Loss;
 import io.schism.nemesis.control.DiskImpairment;
+import io.schism.nemesis.spi.event.PathPattern;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -102,11 +104,6 @@ final class Volume {
         }
     }
 
-    /** See {@link NodeDisks#writeBackPages}. */
-    void writeBackPages(int count) throws IOException {
-        change(() -> journal.writeBackPages(count));
-    }
-
     /** See {@link MetadataJournal#adopt}. */
     boolean adopt(Path file) throws IOException {
         return journal.adopt(file);
@@ -121,32 +118,70 @@ final class Volume {
     Loss loseUnsynced(double undoneShare) throws IOException {
         volumeLock.writeLock().lock();
         try {
-            List<String> undone = journal.rollBack(undoneShare);
-            Map<String, Long> lost = new HashMap<>();
-            try (Stream<Path> files = Files.walk(root)) {
-                for (Path file : (Iterable<Path>) files::iterator) {
-                    if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-                        lost.put(
-                                root.relativize(file).toString(),
-                                journal.durability(file).restore(file));
-                    }
-                }
-            }
-            lost.values().removeIf(bytes -> bytes == 0);
-            return new Loss(lost, undone);
+            return restoreFiles(journal.rollBack(undoneShare));
         } finally {
             volumeLock.writeLock().unlock();
+        }
+    }
+
+    /** See {@link NodeDisks#losePower}. */
+    Loss losePower(PowerCut cut) throws IOException {
+        volumeLock.writeLock().lock();
+        try {
+            List<String> undone =
+                    switch (cut.kind()) {
+                        case UNDO -> journal.rollBack(cut.share());
+                        case REWIND -> journal.rewind(cut.share());
+                        case PAGES, TEAR, ZEROS, SCATTER -> journal.rewind(0);
+                    };
+            for (Path file : regularFiles()) {
+                keepUnsynced(file, cut);
+            }
+            return restoreFiles(undone);
+        } finally {
+            volumeLock.writeLock().unlock();
+        }
+    }
+
+    private void keepUnsynced(Path file, PowerCut cut) throws IOException {
+        Durability durability = journal.durability(file);
+        switch (cut.kind()) {
+            case UNDO, REWIND -> {}
+            case PAGES -> durability.writeBackPages(cut.amount());
+            case TEAR -> durability.tear(file, cut.share());
+            case ZEROS -> durability.keepSize(file, cut.share());
+            case SCATTER -> {
+                // The numbers in the name of a temporary file differ between replays.
+                long name = PathPattern.of(root.relativize(file).toString()).hashCode();
+                durability.scatter(file, new SplittableRandom((name << Integer.SIZE) + cut.amount()));
+            }
+        }
+    }
+
+    private Loss restoreFiles(List<String> undone) throws IOException {
+        Map<String, Long> lost = new HashMap<>();
+        for (Path file : regularFiles()) {
+            lost.put(root.relativize(file).toString(), journal.durability(file).restore(file));
+        }
+        lost.values().removeIf(bytes -> bytes == 0);
+        return new Loss(lost, undone);
+    }
+
+    /** Returns the backing files. */
+    List<Path> regularFiles() throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+                    .toList();
         }
     }
 
     /** See {@link io.schism.nemesis.control.DiskControl#tear}. */
     int tear(double share) throws IOException {
         volumeLock.writeLock().lock();
-        try (Stream<Path> files = Files.walk(root)) {
+        try {
             int torn = 0;
-            for (Path file : (Iterable<Path>) files::iterator) {
-                if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-                        && journal.durability(file).tear(file, share)) {
+            for (Path file : regularFiles()) {
+                if (journal.durability(file).tear(file, share)) {
                     torn++;
                 }
             }

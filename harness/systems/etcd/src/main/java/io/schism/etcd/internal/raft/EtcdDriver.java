@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -347,18 +348,49 @@ public final class EtcdDriver implements LockStep.Driver {
             relay(message, forwarded);
             return;
         }
+        var unused = transmit(message, 0);
+    }
+
+    /** Sends a message except for its last bytes, and returns the connection that carries it. */
+    private Optional<Connection> transmit(Message message, int withheld) throws IOException {
         Link link = new Link(message.from(), message.to());
         byte[] payload = (byte[]) message.payload();
         boolean snapshot = message.kind().equals("snapshot");
         Connection inbox = inboxes.get(link);
         if (!snapshot && inbox != null && inbox.isOpen()) {
-            inbox.write(ByteBuffer.allocate(Long.BYTES + payload.length)
+            int length = payload.length - withheld;
+            inbox.write(ByteBuffer.allocate(Long.BYTES + length)
                     .putLong(payload.length)
-                    .put(payload)
+                    .put(payload, 0, length)
                     .array());
-        } else {
-            byte[] request = PlainHttp.request("POST", snapshot ? "/raft/snapshot" : "/raft", headers(link), payload);
-            sockets.connect(link.to(), socket("raft", link.to()), request, (connection, response) -> {});
+            return Optional.of(inbox);
+        }
+        byte[] request = PlainHttp.request("POST", snapshot ? "/raft/snapshot" : "/raft", headers(link), payload);
+        return sockets.connect(
+                link.to(),
+                socket("raft", link.to()),
+                Arrays.copyOf(request, request.length - withheld),
+                (connection, response) -> {});
+    }
+
+    /** The sender of a snapshot has had its response already, so it sees only its streams break. */
+    @Override
+    public void disconnect(Node end, Message message) throws IOException {
+        Node peer = end.equals(message.to()) ? message.from() : message.to();
+        List<Connection> broken = new ArrayList<>();
+        if (message.payload() instanceof Forwarded forwarded) {
+            if (end.equals(message.kind().equals(KEEP_ALIVE) ? message.from() : message.to())) {
+                broken.add(forwarded.caller());
+            }
+        } else if (end.equals(message.to())) {
+            transmit(message, ((byte[]) message.payload()).length / 2).ifPresent(broken::add);
+            host.settle(end);
+        }
+        // The member dials again when it loses its inbox, which also replaces the outbox.
+        Optional.ofNullable(outboxes.get(new Link(end, peer))).ifPresent(broken::add);
+        Optional.ofNullable(inboxes.get(new Link(peer, end))).ifPresent(broken::add);
+        for (Connection connection : broken) {
+            connection.close();
         }
     }
 

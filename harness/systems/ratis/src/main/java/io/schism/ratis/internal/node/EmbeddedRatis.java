@@ -189,7 +189,9 @@ public final class EmbeddedRatis implements EmbeddedNode {
         RaftServerConfigKeys.Log.setSegmentSizeMax(
                 properties, SizeInBytes.valueOf(Math.min(2L * batch, 16 * options.snapshotThreshold())));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(2L * batch));
-        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.ONE_MB);
+        boolean chunked = options.log().snapshotFiles() == NodeOptions.SnapshotFiles.LARGE;
+        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
+                properties, chunked ? SizeInBytes.valueOf("2KB") : SizeInBytes.ONE_MB);
         RaftServerConfigKeys.RetryCache.setExpiryTime(
                 properties, TimeDuration.valueOf(RETRY_WINDOW.toSeconds(), TimeUnit.SECONDS));
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
@@ -212,6 +214,11 @@ public final class EmbeddedRatis implements EmbeddedNode {
         } else {
             grpc.receive(from, message);
         }
+    }
+
+    @Override
+    public void disconnected(String peer) {
+        grpc.disconnect(peer);
     }
 
     /**

@@ -115,7 +115,9 @@ public record NodeOptions(
     public enum SnapshotFiles {
         SINGLE,
         NO_DIGEST,
-        SEVERAL
+        SEVERAL,
+        /** Has a further file, which takes several chunks in lock-step. */
+        LARGE
     }
 
     /** How writes reach the leader. */

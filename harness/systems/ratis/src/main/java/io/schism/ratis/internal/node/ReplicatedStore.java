@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
@@ -41,6 +42,10 @@ public class ReplicatedStore extends BaseStateMachine {
     /** The further files of a snapshot that has several, with their content. */
     private static final List<Map.Entry<String, String>> COMPANIONS =
             List.of(Map.entry("meta/format", "1"), Map.entry("meta/empty", ""));
+
+    /** A file of about 5 KB, in which no two chunks are equal. */
+    private static final Map.Entry<String, String> LARGE_COMPANION =
+            Map.entry("meta/numbers", IntStream.range(0, 1_000).boxed().toList().toString());
 
     private final NodeOptions.SnapshotFiles snapshotFiles;
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
@@ -119,7 +124,11 @@ public class ReplicatedStore extends BaseStateMachine {
     }
 
     private List<Map.Entry<String, String>> companions() {
-        return snapshotFiles == NodeOptions.SnapshotFiles.SEVERAL ? COMPANIONS : List.of();
+        return switch (snapshotFiles) {
+            case SEVERAL -> COMPANIONS;
+            case LARGE -> List.of(LARGE_COMPANION);
+            default -> List.of();
+        };
     }
 
     /** Returns the content of a snapshot's main file. */

@@ -8,12 +8,14 @@ import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -113,6 +115,21 @@ final class SteppedGrpc {
         }
     }
 
+    /** Fails the calls to a peer, and cancels those from it. */
+    void disconnect(String peer) {
+        List<Incoming<?, ?>> served = incoming.values().stream()
+                .filter(call -> call.key.client().equals(peer))
+                .sorted(Comparator.comparingLong(call -> call.key.call()))
+                .toList();
+        served.forEach(call -> incoming.remove(call.key));
+        for (Outgoing<?, ?> call : new TreeMap<>(outgoing).values()) {
+            if (call.to.equals(peer)) {
+                call.close(RESET, new Metadata());
+            }
+        }
+        served.forEach(Incoming::cancel);
+    }
+
     private void serve(CallKey key, CallRequest request) throws IOException {
         Incoming<?, ?> call = incoming.get(key);
         if (!serving || (call == null && request.established())) {
@@ -169,6 +186,7 @@ final class SteppedGrpc {
         private final CallOptions options;
         private final Executor callbacks;
         private ClientCall.Listener<R> listener = new ClientCall.Listener<>() {};
+        private String to = "";
         private boolean established;
         private long requests;
         private long responses;
@@ -202,7 +220,7 @@ final class SteppedGrpc {
             Message body = (Message) request;
             var header = (RaftRpcRequestProto)
                     body.getField(body.getDescriptorForType().findFieldByName("serverRequest"));
-            String to = decoder.receiver(header);
+            to = decoder.receiver(header);
             Optional<RaftMessage> raft = new Meaning(method, context.name(), to, id).of(body, true);
             String kind = kindOf(body, raft);
             context.send(to, kind, new CallRequest(id, method.getFullMethodName(), kind, body, established), raft);
@@ -269,6 +287,8 @@ final class SteppedGrpc {
         private final ServerCall.Listener<Q> listener;
         private String kind = "";
         private boolean last;
+        private boolean closed;
+        private boolean cancelled;
         private long requests;
         private long responses;
 
@@ -282,6 +302,9 @@ final class SteppedGrpc {
         /** Synchronized, because gRPC passes on the messages of a call one after the other. */
         @SuppressWarnings("unchecked") // the peer calls the same method
         synchronized void received(CallRequest request) {
+            if (cancelled) {
+                return;
+            }
             if (request.body() instanceof InstallSnapshotRequestProto snapshot
                     && snapshot.getSnapshotChunk().getRequestIndex() != requests++) {
                 fail(key, RESET, new Metadata());
@@ -296,8 +319,18 @@ final class SteppedGrpc {
             }
         }
 
+        synchronized void cancel() {
+            if (!closed) {
+                cancelled = true;
+                listener.onCancel();
+            }
+        }
+
         @Override
         public void sendMessage(R response) {
+            if (cancelled) {
+                return;
+            }
             Message body = (Message) response;
             context.send(
                     key.client(),
@@ -308,7 +341,8 @@ final class SteppedGrpc {
 
         @Override
         public void close(Status status, Metadata trailers) {
-            if (!status.isOk()) {
+            closed = true;
+            if (!status.isOk() && !cancelled) {
                 fail(key, status.withCause(null), trailers);
             }
         }
@@ -326,7 +360,7 @@ final class SteppedGrpc {
 
         @Override
         public boolean isCancelled() {
-            return false;
+            return cancelled;
         }
     }
 

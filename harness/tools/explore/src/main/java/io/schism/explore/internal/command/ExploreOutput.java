@@ -219,6 +219,10 @@ final class ExploreOutput {
             missed.add(Formats.count(totals.unsettled(), "check")
                     + " of progress or lease expiry, for lack of a stable leader");
         }
+        if (totals.ioErrors() > 0) {
+            missed.add("exits and stalls after " + Formats.count(totals.ioErrors(), "I/O error")
+                    + ", until that node restarted");
+        }
         if (totals.shutdowns() > 0) {
             missed.add(
                     Formats.count(totals.shutdowns(), "shutdown") + " of added nodes, which did not count as crashes");

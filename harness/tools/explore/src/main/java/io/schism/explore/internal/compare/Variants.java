@@ -81,12 +81,15 @@ final class Variants {
         List<List<ScheduleStep>> variants = new ArrayList<>();
         for (int i = 0; i < steps.size(); i++) {
             ScheduleStep step = steps.get(i);
-            if (step.kind() == StepKind.PARK || step.kind() == StepKind.CRASH_AT) {
+            if (step.kind().setsTrap()) {
+                String file = step.textOption("file")
+                        .map(pattern -> " file=" + pattern)
+                        .orElse("");
                 int own = step.option("skip");
                 for (int skip = Math.max(0, own - MAX_SKIP); skip <= own + MAX_SKIP; skip++) {
                     if (skip != own) {
                         List<ScheduleStep> variant = new ArrayList<>(steps);
-                        variant.set(i, step.with(step.subject() + " skip=" + skip));
+                        variant.set(i, step.with(step.subject() + file + " skip=" + skip));
                         variants.add(variant);
                     }
                 }

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.engine;
 
 import io.schism.api.spi.tap.Tappable;
+import io.schism.linux.spi.disk.PowerCut;
 import io.schism.nemesis.control.DiskControl.Loss;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -15,17 +16,14 @@ sealed interface Disks extends AutoCloseable permits FuseDisks, JavaDisks {
     /** Connects the new process of a node, before it runs. */
     void attach(SteppedNode node);
 
-    /** Passes a node's file operations to its crash point for as long as that is armed. */
+    /** Passes a node's file operations to its trigger for the rest of the episode. Idempotent. */
     void watch(SteppedNode node);
 
     /** Passes on the writes and syncs of log files since the last call. */
     void readJournal(Tappable.Journal.Handler handler) throws IOException;
 
-    /** See {@link io.schism.linux.spi.disk.NodeDisks#writeBackPages}. */
-    void writeBackPages(Node node, int count) throws IOException;
-
-    /** See {@link io.schism.nemesis.control.DiskControl#loseUnsynced}. */
-    Loss loseUnsynced(Node node, double undoneShare) throws IOException;
+    /** See {@link io.schism.linux.spi.disk.NodeDisks#losePower}. */
+    Loss losePower(Node node, PowerCut cut) throws IOException;
 
     /** Removes all that the stopped nodes of an episode have left. */
     void clear(List<Node> nodes) throws IOException;

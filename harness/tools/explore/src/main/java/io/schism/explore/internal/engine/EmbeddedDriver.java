@@ -197,6 +197,13 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
     }
 
     @Override
+    public void disconnect(Node end, Message message) {
+        Member member = member(end);
+        Node peer = end.equals(message.to()) ? message.from() : message.to();
+        member.process.spawn("network", () -> member.started().disconnected(peer.name()));
+    }
+
+    @Override
     public boolean supports(Request request) {
         return request instanceof Request.Append || request instanceof Request.Read || servers.supports(request);
     }

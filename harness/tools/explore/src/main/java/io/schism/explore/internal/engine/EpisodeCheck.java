@@ -91,6 +91,13 @@ final class EpisodeCheck {
             excused += "; " + Formats.count(cluster.log.unsettled, "check")
                     + " of progress or lease expiry reached no verdict";
         }
+        long impairments = cluster.nodes().stream()
+                .mapToLong(node -> node.impairedLog.size())
+                .sum();
+        if (impairments > 0) {
+            excused +=
+                    "; " + Formats.count(impairments, "period") + " between an I/O error and a restart did not count";
+        }
         return evidence.isEmpty()
                 ? CheckResult.valid(Episode.SYSTEM_CHECKER, "no crash or stall was observed" + excused)
                 : Episode.invalid(Episode.SYSTEM_CHECKER, evidence);

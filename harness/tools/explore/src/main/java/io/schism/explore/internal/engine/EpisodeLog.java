@@ -10,7 +10,6 @@ import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.explore.internal.process.Preemption;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
 import io.schism.explore.internal.schedule.ScheduleStep;
-import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.DiskControl.Loss;
 import io.schism.nemesis.control.Node;
@@ -97,12 +96,12 @@ final class EpisodeLog {
         }
     }
 
-    /** Returns the step of an event. If its time is that of a {@code park} step, that step was {@linkplain #insert inserted}. */
+    /** Returns the step of an event. If its time is that of a trap, that step was {@linkplain #insert inserted}. */
     static int stepOf(long time, List<Line> lines) {
         int number = Episode.stepAt(time);
         while (number > 0
                 && number <= lines.size()
-                && lines.get(number - 1).step().kind() == StepKind.PARK) {
+                && lines.get(number - 1).step().kind().setsTrap()) {
             number++;
         }
         return number;

@@ -3,6 +3,7 @@ package io.schism.explore.internal.engine;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.explore.internal.process.ControlledProcess;
 import io.schism.linux.spi.disk.NodeDisks;
+import io.schism.linux.spi.disk.PowerCut;
 import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.control.DiskControl.FileListener.Decision;
 import io.schism.nemesis.control.DiskControl.FileOperation;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +38,7 @@ final class FuseDisks implements Disks {
     private final NodeDisks disks;
     private final Tappable.Journal journal;
     private final List<Subscription> subscriptions = new ArrayList<>();
+    private final Set<Node> watched = new HashSet<>();
     private final Map<Node, SteppedProcess> processes = new ConcurrentHashMap<>();
 
     FuseDisks(NodeDisks disks, Pattern logFiles) throws IOException {
@@ -53,7 +56,7 @@ final class FuseDisks implements Disks {
         if (node.process instanceof ControlledProcess.Native program
                 && processes.put(node.name(), program.process()) == null) {
             subscriptions.add(
-                    disks.listen(node.name(), SYNCS, sync -> crashes(node, sync) ? Decision.FAIL : node.gate.on(sync)));
+                    disks.listen(node.name(), SYNCS, sync -> refuses(node, sync) ? Decision.FAIL : node.gate.on(sync)));
             subscriptions.add(disks.listen(node.name(), COMPARED, operation -> {
                 node.files.add(operation);
                 return Decision.PROCEED;
@@ -63,17 +66,19 @@ final class FuseDisks implements Disks {
 
     @Override
     public void watch(SteppedNode node) {
-        node.crashPoint.closeWhenDisarmed(disks.listen(
-                node.name(), OTHERS, operation -> crashes(node, operation) ? Decision.FAIL : Decision.PROCEED));
+        if (watched.add(node.name())) {
+            subscriptions.add(disks.listen(
+                    node.name(), OTHERS, operation -> refuses(node, operation) ? Decision.FAIL : Decision.PROCEED));
+        }
     }
 
-    /** The signal is pending before the system call returns, so the node never sees it fail. */
-    private boolean crashes(SteppedNode node, FileOperation operation) {
-        boolean crashes = node.crashPoint.stops(operation);
-        if (crashes) {
+    /** At a crash, the signal is pending before the system call returns, so the node never sees it fail. */
+    private boolean refuses(SteppedNode node, FileOperation operation) {
+        FileTrigger.Fate fate = node.trigger.decide(operation);
+        if (fate == FileTrigger.Fate.CRASH) {
             Objects.requireNonNull(processes.get(node.name())).signalKill();
         }
-        return crashes;
+        return fate != FileTrigger.Fate.PROCEED;
     }
 
     @Override
@@ -84,13 +89,8 @@ final class FuseDisks implements Disks {
     }
 
     @Override
-    public void writeBackPages(Node node, int count) {
-        disks.writeBackPages(node, count);
-    }
-
-    @Override
-    public Loss loseUnsynced(Node node, double undoneShare) {
-        return disks.loseUnsynced(node, undoneShare);
+    public Loss losePower(Node node, PowerCut cut) {
+        return disks.losePower(node, cut);
     }
 
     @Override
@@ -98,6 +98,7 @@ final class FuseDisks implements Disks {
         subscriptions.forEach(Subscription::close);
         subscriptions.clear();
         processes.clear();
+        watched.clear();
         for (Node node : nodes) {
             for (Path entry : DirectoryTree.entries(data(node))) {
                 DirectoryTree.remove(entry);

@@ -26,20 +26,21 @@ final class GracefulRestart {
         }
         Invocation shutdown = cluster.invoke(node, new Request.ShutDown(), Optional.empty());
         cluster.threads.release(node);
-        for (int i = 0; i < MAX_TICKS && shutdown.response.isEmpty(); i++) {
+        for (int i = 0; i < MAX_TICKS && shutdown.response.isEmpty() && !node.impaired; i++) {
             if (!stepper.perform(ScheduleStep.of(StepKind.TICK, node.name()))) {
                 return true;
             }
         }
-        if (shutdown.response.isEmpty()) {
+        if (shutdown.response.isEmpty() && !node.impaired) {
             cluster.failures.add(cluster.log.failure(
                     SystemFailure.NO_PROGRESS,
                     Incident.StallKind.SHUTDOWN.signature(),
                     node.name(),
                     node.name() + " did not finish its shutdown in " + Formats.count(MAX_TICKS, "heartbeat interval"),
                     List.of()));
-        } else if (node.running() && !shutdown.succeeded()) {
-            String error = CrashReport.printable(shutdown.response.get().error().orElseThrow());
+        } else if (node.running() && !node.impaired && !shutdown.succeeded()) {
+            String error = CrashReport.printable(
+                    shutdown.response.orElseThrow().error().orElseThrow());
             cluster.failures.add(cluster.log.failure(
                     SystemFailure.FAILED_RESTART,
                     "shutdown, " + CrashReport.withoutValues(error),

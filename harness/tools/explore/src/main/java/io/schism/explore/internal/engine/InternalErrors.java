@@ -34,7 +34,7 @@ public final class InternalErrors {
     static void check(SteppedCluster cluster) throws IOException {
         Set<String> seen = new HashSet<>();
         for (SteppedNode node : cluster.nodes()) {
-            in(node.started ? cluster.output(node, 0) : "").forEach((signature, report) -> {
+            in(node.started ? cluster.fileFaults.unimpairedOutput(node) : "").forEach((signature, report) -> {
                 if (seen.add(signature)) {
                     cluster.failures.add(cluster.log.failure(
                             SystemFailure.INTERNAL_ERROR,

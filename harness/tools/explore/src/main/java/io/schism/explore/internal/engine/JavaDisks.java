@@ -3,6 +3,8 @@ package io.schism.explore.internal.engine;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.linux.spi.disk.InProcessDisk;
+import io.schism.linux.spi.disk.PowerCut;
+import io.schism.nemesis.control.DiskControl.FileListener.Decision;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskControl.Loss;
 import io.schism.nemesis.control.Node;
@@ -43,16 +45,19 @@ final class JavaDisks implements Disks {
         }
     }
 
-    private void observe(SteppedNode node, FileOperation operation) {
+    private Decision observe(SteppedNode node, FileOperation operation) {
         if (operation.phase() == FileOperation.Phase.BEFORE) {
             node.files.add(operation);
-            if (node.crashPoint.stops(operation) && node.process instanceof VirtualProcess process) {
+            FileTrigger.Fate fate = node.trigger.decide(operation);
+            if (fate == FileTrigger.Fate.CRASH && node.process instanceof VirtualProcess process) {
                 process.exit(SteppedCluster.KILLED);
             }
+            return fate == FileTrigger.Fate.FAIL ? Decision.FAIL : Decision.PROCEED;
         } else if ((operation.kind() == FileOperation.Kind.WRITE || operation.kind() == FileOperation.Kind.SYNC)
                 && logFiles.matcher(operation.path()).matches()) {
             journal.add(operation);
         }
+        return Decision.PROCEED;
     }
 
     /** Does nothing, because every operation is observed anyway. */
@@ -67,14 +72,9 @@ final class JavaDisks implements Disks {
     }
 
     @Override
-    public void writeBackPages(Node node, int count) throws IOException {
-        Objects.requireNonNull(disks.get(node)).writeBackPages(count);
-    }
-
-    @Override
-    public Loss loseUnsynced(Node node, double undoneShare) throws IOException {
+    public Loss losePower(Node node, PowerCut cut) throws IOException {
         InProcessDisk disk = Objects.requireNonNull(disks.get(node));
-        Loss loss = disk.loseUnsynced(undoneShare);
+        Loss loss = disk.losePower(cut);
         if (bypassedBy.isEmpty()) {
             bypassedBy = disk.bypassedBy();
         }

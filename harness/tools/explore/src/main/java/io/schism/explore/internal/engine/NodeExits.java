@@ -3,7 +3,6 @@ package io.schism.explore.internal.engine;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.process.ControlledProcess;
-import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.results.Incident;
 import java.io.IOException;
 import java.util.List;
@@ -33,7 +32,9 @@ final class NodeExits {
         if (status == SteppedCluster.KILLED || EXHAUSTED.matcher(message).find()) {
             throw machineFailure(message);
         }
-        if (status <= 1 && node.removalRequested && cluster.driver.exitedAfterRemoval(output)) {
+        if (node.impaired) {
+            recordStop(log, node);
+        } else if (status <= 1 && node.removalRequested && cluster.driver.exitedAfterRemoval(output)) {
             log.milestone(node.name() + " left the cluster");
         } else if (status == 0
                 && cluster.startsBeforeAddition()
@@ -79,6 +80,10 @@ final class NodeExits {
         }
         cluster.kill(node);
         cluster.log.reacted("exits");
+        if (node.impaired) {
+            recordStop(cluster.log, node);
+            return;
+        }
         cluster.failures.add(cluster.log.failure(
                 kindOf(node),
                 fatal.get().signature(),
@@ -95,13 +100,9 @@ final class NodeExits {
         return new IOException(message + ", which the machine may have caused; check its memory and /dev/shm");
     }
 
-    /** Records that a node, which is dead by now, was killed at its crash point. */
-    static void recordCrashPoint(EpisodeLog log, SteppedNode node, FileOperation operation) {
-        node.crashPoint.disarm();
+    /** Exiting is a correct reaction to an I/O error. */
+    private static void recordStop(EpisodeLog log, SteppedNode node) {
         node.stopped = true;
-        // A recording has no paths, because those of temporary files are random.
-        log.reacted("stops before " + operation.kind().id());
-        log.milestone(node.name() + " was killed before the " + operation.kind().id() + " of "
-                + CrashReport.printable(operation.path()));
+        log.milestone(node.name() + " exited after its I/O error");
     }
 }

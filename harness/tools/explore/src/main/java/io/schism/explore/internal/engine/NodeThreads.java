@@ -78,6 +78,7 @@ final class NodeThreads {
     void recordStuck(String reason) {
         List<String> states = new ArrayList<>();
         for (SteppedNode node : cluster.nodes()) {
+            cluster.fileFaults.observe(node);
             ControlledProcess process = node.process;
             if (process != null) {
                 states.add("Threads of " + node.name() + " (" + Formats.count(node.gate.blocked(), "held sync") + "):");

@@ -15,14 +15,13 @@ import io.schism.explore.internal.process.ControlledProcess;
 import io.schism.explore.internal.process.RewritingLoader;
 import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.linux.spi.disk.PowerCut;
 import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Incident;
 import io.schism.results.RoleChange;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,6 +58,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     final List<Incident.Failed> failures = new ArrayList<>();
     final List<Invocation> invocations = new ArrayList<>();
     final LineRecorder changedLines;
+    final FileFaults fileFaults;
     final List<Node> voters;
     final Set<LockStep.Guarantee> guarantees;
 
@@ -102,6 +102,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         this.workspace = workspace;
         changedLines = new LineRecorder(workspace.change);
         onDisks = shape.disks();
+        fileFaults = new FileFaults(this, workspace, onDisks);
         if (onDisks) {
             var unused = workspace.disks();
         }
@@ -152,10 +153,10 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                 .filter(SteppedNode::running)
                 .map(SteppedNode::name)
                 .toList();
+        node.restarting = node.started;
         if (!driver.start(node.name(), running)) {
             return false;
         }
-        node.restarting = node.started;
         node.started = true;
         node.rejoins = false;
         node.stopped = false;
@@ -233,23 +234,10 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         store.ifPresent(all -> all.abandon(node.name()));
     }
 
-    /** Arms a node's {@link CrashTrigger}, and returns false if its disk does not support that. */
-    boolean crashAt(SteppedNode node, String operation, int skip) throws IOException {
-        if (!onDisks || workspace.crashPointsUnsupportedReason().isPresent()) {
-            return false;
-        }
-        node.crashPoint.arm(operation, skip);
-        workspace.disks().watch(node);
-        return true;
-    }
-
-    /** Discards what a dead node has not synced, apart from the first pages of each file. */
-    void losePower(SteppedNode node, int keptPages, double undoneShare) throws IOException {
+    /** Discards what a dead node has not synced, or a part of it. */
+    void losePower(SteppedNode node, PowerCut cut) throws IOException {
         readJournal();
-        if (keptPages > 0) {
-            workspace.disks().writeBackPages(node.name(), keptPages);
-        }
-        log.powerLost(node.name(), workspace.disks().loseUnsynced(node.name(), undoneShare));
+        log.powerLost(node.name(), workspace.disks().losePower(node.name(), cut));
     }
 
     void advance(SteppedNode node, Duration time) throws IOException {
@@ -379,6 +367,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             do {
                 awaitIdle(node, process, ++waits);
             } while (driver.poll());
+            fileFaults.observe(node);
             threads.observe(node);
             recordOutput();
             if (store.isPresent()
@@ -394,11 +383,11 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         for (String operation : node.files.take()) {
             log.observed(NodeActivity.Aspect.FILE, node.name() + " " + operation, Map.of());
         }
-        Optional<FileOperation> crashPoint = node.crashPoint.reached();
+        Optional<FileOperation> crashPoint = node.trigger.crashed();
         if (crashPoint.isPresent()) {
             kill(node);
             readJournal();
-            NodeExits.recordCrashPoint(log, node, crashPoint.get());
+            fileFaults.recordCrash(node, crashPoint.get());
         } else if (process.exitStatus().isPresent()) {
             kill(node);
             NodeExits.record(this, node, process.exitStatus().getAsInt());
@@ -464,13 +453,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     /** Returns what a node has logged, from an offset in bytes on. */
     String output(SteppedNode node, long offset) throws IOException {
-        if (outputSize(node) == 0) {
-            return "";
-        }
-        try (InputStream in = Files.newInputStream(workspace.log(node.name()))) {
-            in.skipNBytes(offset);
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
+        return workspace.readLog(node.name(), offset, Long.MAX_VALUE);
     }
 
     @Override
@@ -481,7 +464,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                     node.process.kill();
                 }
                 node.gate.disable();
-                node.crashPoint.disarm();
+                node.trigger.disarm();
             }
         } finally {
             application.ifPresent(ApplicationClients::close);

@@ -7,6 +7,8 @@ import io.schism.nemesis.control.Node;
 import io.schism.results.RoleChange.Role;
 import java.time.Instant;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,7 @@ public final class SteppedNode {
 
     private final Node name;
     final SyncGate gate;
-    final CrashTrigger crashPoint = new CrashTrigger();
+    final FileTrigger trigger = new FileTrigger();
     final FileActivity files = new FileActivity();
 
     @Nullable ControlledProcess process;
@@ -32,10 +34,18 @@ public final class SteppedNode {
     /** The size of its log before its latest start, in bytes. */
     long logOffset;
 
+    /** The size of its log before the current step, in bytes, if its trigger is active. */
+    long stepLogOffset;
+
+    /** The start and end offset of each part of its log in which it was impaired. */
+    final NavigableMap<Long, Long> impairedLog = new TreeMap<>();
+
+    boolean impaired;
+
     boolean started;
 
     /** Whether it is starting, and has run before. */
-    boolean restarting;
+    volatile boolean restarting;
 
     /** Whether it has shut itself down, and a {@code join} step starts it again. */
     boolean rejoins;
@@ -49,7 +59,7 @@ public final class SteppedNode {
     boolean passive;
     int campaigns;
     int restarts;
-    private Role role = Role.FOLLOWER;
+    private volatile Role role = Role.FOLLOWER;
     private long term;
     private long commit;
 
@@ -59,7 +69,7 @@ public final class SteppedNode {
     private long lastIndexTerm;
 
     /** Whether the message that it is handling would truncate or replace its log. */
-    private boolean rewriting;
+    private volatile boolean rewriting;
 
     private int rebuilds;
 
@@ -73,6 +83,26 @@ public final class SteppedNode {
     /** Returns the node's name. */
     public Node name() {
         return name;
+    }
+
+    /** A member that may have been removed need not start again. */
+    boolean restartable() {
+        return !removalRequested && (running() || stopped);
+    }
+
+    /** Returns whether it has had an I/O error since its latest start. */
+    public boolean impaired() {
+        return impaired;
+    }
+
+    /** Thread-safe, because the disk of a native process calls it. */
+    FileSite.Stage stage() {
+        if (restarting) {
+            return FileSite.Stage.RECOVERY;
+        } else if (rewriting) {
+            return FileSite.Stage.REWRITE;
+        }
+        return leads() ? FileSite.Stage.LEADING : FileSite.Stage.FOLLOWING;
     }
 
     boolean mayJoin() {
@@ -138,6 +168,10 @@ public final class SteppedNode {
     public record RaftState(Role role, long term, long commit) {}
 
     void restarted() {
+        if (impaired) {
+            impairedLog.put(impairedLog.lastKey(), logOffset);
+        }
+        impaired = false;
         rebuilds += started ? 1 : 0;
         restarts += started ? 1 : 0;
         role = Role.FOLLOWER;

@@ -272,6 +272,7 @@ public final class Stepper {
         cluster.changedLines.afterStep(cluster.nodes(), length());
         cluster.log.beginStep();
         cluster.threads.beginStep(step);
+        cluster.fileFaults.beginStep();
         boolean applied = attempt(() -> perform(step));
         if (cluster.log.stuck.isPresent()) {
             cluster.log.lines.add(new Line(step, Optional.empty()));
@@ -287,6 +288,14 @@ public final class Stepper {
      */
     public void parkWhere(Function<SteppedNode, Preemption.Chooser> choosers) {
         cluster.threads.choosers = choosers;
+    }
+
+    /**
+     * Like {@link #parkWhere}, for file operations. The chooser returns {@link StepKind#CRASH_AT}, {@link
+     * StepKind#FAIL_AT} or nothing, and must be thread-safe.
+     */
+    public void failWhere(Function<FileSite, Optional<StepKind>> chooser) {
+        cluster.fileFaults.chooser = chooser;
     }
 
     /** Applies a step as a part of the current one, and returns whether it applied. */
@@ -323,9 +332,7 @@ public final class Stepper {
 
     /** Ends the outages and resumes all threads, as a part of the current step. */
     void endFaults() throws IOException {
-        cluster.messages.cutLinks().forEach(link -> unrolled.add(new ScheduleStep(StepKind.HEAL_LINK, link, "", 0)));
-        stopped().forEach(node -> unrolled.add(ScheduleStep.of(StepKind.START, node)));
-        outages.endAll();
+        unrolled.addAll(outages.endAll());
         for (SteppedNode node : running()) {
             unrolled.add(ScheduleStep.of(StepKind.UNPARK, node.name()));
             cluster.threads.release(node);
@@ -449,7 +456,13 @@ public final class Stepper {
         Request request = cluster.clients.request(step);
         Optional<Node> newcomer = step.newcomer();
         List<Node> members = step.nodes().subList(0, step.nodes().size() - (newcomer.isPresent() ? 1 : 0));
+        boolean removes = step.kind() == StepKind.REMOVE || step.kind() == StepKind.REPLACE;
         if (!cluster.supports(request)
+                // An impaired node needs a restart, which a removal would rule out.
+                || (removes
+                        && cluster.find(members.get(1))
+                                .filter(SteppedNode::impaired)
+                                .isPresent())
                 || (application().isPresent() && ApplicationClients.lacksRequest(step))
                 || cluster.clients.openAt(node.name()) >= MAX_OPEN_REQUESTS
                 || newcomer.flatMap(cluster::find).isPresent()
@@ -464,10 +477,10 @@ public final class Stepper {
                 var unused = cluster.start(added);
             }
         }
-        if (step.kind() == StepKind.REMOVE || step.kind() == StepKind.REPLACE) {
+        if (removes) {
             SteppedNode leaving = cluster.find(members.get(1)).orElseThrow();
             leaving.removalRequested = true;
-            leaving.crashPoint.disarm();
+            leaving.trigger.disarm();
         }
         var unused = cluster.invoke(node, request, ApplicationClients.callOf(step));
         return true;

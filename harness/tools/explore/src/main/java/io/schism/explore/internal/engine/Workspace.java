@@ -11,6 +11,9 @@ import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Node;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -108,6 +111,18 @@ public final class Workspace implements AutoCloseable {
 
     Path log(Node node) {
         return directory().resolve(node + ".log");
+    }
+
+    /** Returns what a node has logged between two offsets in bytes, which may lie beyond the end. */
+    String readLog(Node node, long from, long to) throws IOException {
+        long length = Math.min(to, log(node).toFile().length()) - from;
+        if (length <= 0) {
+            return "";
+        }
+        try (InputStream in = Files.newInputStream(log(node))) {
+            in.skipNBytes(from);
+            return new String(in.readNBytes(Math.toIntExact(length)), StandardCharsets.UTF_8);
+        }
     }
 
     /** Returns a node's data directory, which is empty or missing before its first start. */

@@ -25,6 +25,11 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
     /** The highest number in a node's name. */
     public static final int MAX_NODES = 9;
 
+    /** The form of an argument that selects a file operation. */
+    static final String FILE_OPERATION =
+            "(any|create|write|sync|truncate|allocate|rename|link|unlink|mkdir|rmdir|sync-directory)"
+                    + "( file=[\\w./*#-]+)?( skip=\\d{1,4})?";
+
     private static final Pattern NODE = Pattern.compile("n[1-" + MAX_NODES + "]");
     private static final Pattern DELIVERY = Pattern.compile("\\w+ ([a-z-]+) (\\S+)>(\\S+)(?: newer=(\\d{1,6}))?");
 
@@ -92,6 +97,11 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
         return new ScheduleStep(kind, nodes, newArgument, newer);
     }
 
+    /** Returns a step of another kind with the same nodes and argument. */
+    public ScheduleStep as(StepKind newKind) {
+        return new ScheduleStep(newKind, nodes, argument, newer);
+    }
+
     /** Returns this step with other nodes. */
     public ScheduleStep renaming(UnaryOperator<Node> names) {
         return new ScheduleStep(kind, nodes.stream().map(names).toList(), argument, newer);
@@ -129,11 +139,18 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
 
     /** Returns the number after {@code name=} in the argument, or 0. */
     public int option(String name) {
-        return Stream.of(argument.split(" "))
-                .filter(word -> word.matches(name + "=\\d{1,9}"))
-                .mapToInt(word -> Integer.parseInt(word.substring(name.length() + 1)))
-                .findFirst()
+        return textOption(name)
+                .filter(text -> text.matches("\\d{1,9}"))
+                .map(Integer::parseInt)
                 .orElse(0);
+    }
+
+    /** Returns the word after {@code name=} in the argument. */
+    public Optional<String> textOption(String name) {
+        return Stream.of(argument.split(" "))
+                .filter(word -> word.startsWith(name + "="))
+                .map(word -> word.substring(name.length() + 1))
+                .findFirst();
     }
 
     /** Returns the node that this step proposes as a new member, if it does. */

@@ -9,6 +9,8 @@ public enum StepKind {
     DELIVER(2),
     /** Discards a message that A has sent to B. */
     DROP(2),
+    /** Breaks the connection in the middle of a message from A to B. Both nodes notice that. */
+    BREAK(2),
     /** Discards all messages from A to B: those that wait, and later ones. */
     CUT(2),
     /** Ends {@link #CUT}. */
@@ -43,16 +45,15 @@ public enum StepKind {
     /** Kills and restarts A. */
     CRASH(1),
     /** Like {@link #CRASH}, but A's disk also loses what is not synced. A may have been stopped. */
-    POWER(1, "(pages=[1-9]\\d{0,3}|undo=(100|\\d\\d?))?", "pages=1"),
+    POWER(1, "(pages=[1-9]\\d{0,3}|scatter=\\d{1,4}|(undo|rewind|tear|zeros)=(100|\\d\\d?))?", "pages=1"),
     /** Kills A, which stays down. */
     STOP(1),
     /** Starts A after {@link #STOP} or {@link #CRASH_AT}. */
     START(1),
     /** Stops A just before a later file operation, which may be one of its recovery. */
-    CRASH_AT(
-            1,
-            "(any|create|write|sync|truncate|rename|link|unlink|mkdir|rmdir|sync-directory)( skip=\\d{1,4})?",
-            "sync skip=1"),
+    CRASH_AT(1, ScheduleStep.FILE_OPERATION, "sync skip=1"),
+    /** Fails a later file operation of A with an I/O error. */
+    FAIL_AT(1, ScheduleStep.FILE_OPERATION, "sync skip=1"),
     /** Parks the next thread of A that reaches a site. The source line is only shown. */
     PARK(1, "[^\\s:]+:\\S+( skip=\\d{1,4})?( \\(\\S+\\))?", "Server.vote:synchronized#2"),
     /** Resumes the threads of A that are parked at a site, or all of them. */
@@ -127,7 +128,12 @@ public enum StepKind {
 
     /** Returns whether a step of this kind names a waiting message. */
     public boolean namesMessage() {
-        return this == DELIVER || this == DROP;
+        return this == DELIVER || this == DROP || this == BREAK;
+    }
+
+    /** Returns whether a step of this kind takes effect only in a later step, after skipping some arrivals. */
+    public boolean setsTrap() {
+        return this == PARK || this == CRASH_AT || this == FAIL_AT;
     }
 
     /** Returns how many nodes a step of this kind names. */

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 
 /** The groups of steps that a search can take besides deliveries, timeouts, requests and restarts. */
 public enum ExtraSteps {
-    /** Stopped nodes, cut links and dropped messages. */
+    /** Stopped nodes, cut links, broken connections and dropped messages. */
     OUTAGES,
-    /** Crashes at file operations, and power failures that tear writes or undo renames. */
+    /** Crashes and I/O errors at file operations, and power failures that tear writes or undo directory changes. */
     CRASH_POINTS,
     /** Parked Java threads. */
     PREEMPTION;

@@ -270,7 +270,7 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
         Optional<SteppedNode.RaftState> before = receiver.map(SteppedNode::state);
         boolean led = receiver.filter(SteppedNode::leads).isPresent();
         int commands = commandsAt(name);
-        apply(cluster.messages().stepFor(held), name);
+        apply(outages.deliveryOf(held), name);
         if (commandsAt(name) > commands && chance(requestsOnApply)) {
             interruptApplying(name);
         }
@@ -307,7 +307,7 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
     }
 
     final void apply(StepKind kind, Node... nodes) throws IOException {
-        apply(ScheduleStep.of(kind, nodes), nodes[0]);
+        apply(kind == StepKind.POWER ? outages.powerFailure(nodes[0]) : ScheduleStep.of(kind, nodes), nodes[0]);
     }
 
     /** If the step makes a node send a request, it may get late responses to earlier ones before any other. */
@@ -428,7 +428,7 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
             if (next.isEmpty()) {
                 return;
             }
-            cluster.apply(cluster.messages().stepFor(next.get()));
+            cluster.apply(outages.deliveryOf(next.get()));
         }
     }
 

@@ -28,6 +28,7 @@ public final class SearchTotals {
     private long episodes;
     private long elections;
     private long shutdowns;
+    private long ioErrors;
     private long unsettled;
     private long operations;
     private long storeEpisodes;
@@ -49,6 +50,9 @@ public final class SearchTotals {
         }
         elections += episode.elections();
         shutdowns += episode.shutdowns();
+        ioErrors += episode.steps().stream()
+                .filter(step -> step.kind() == StepKind.FAIL_AT)
+                .count();
         unsettled += episode.unsettled();
         served += episode.served();
         episode.firstRequests().forEach((id, count) -> firstRequests.merge(id, count, Long::sum));
@@ -134,6 +138,11 @@ public final class SearchTotals {
     /** Returns the number of {@linkplain Episode#shutdowns shutdowns} that did not count as crashes. */
     public synchronized long shutdowns() {
         return shutdowns;
+    }
+
+    /** Returns the number of {@code fail-at} steps. */
+    public synchronized long ioErrors() {
+        return ioErrors;
     }
 
     /** Returns the number of checks that {@linkplain Episode#unsettled reached no verdict}. */

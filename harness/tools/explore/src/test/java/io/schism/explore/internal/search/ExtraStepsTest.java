@@ -109,7 +109,8 @@ class ExtraStepsTest {
                             () -> true)
                     .orElseThrow();
             if (!episode.failures().isEmpty()
-                    && episode.steps().stream().noneMatch(step -> step.kind() == StepKind.HOLD_SYNC)) {
+                    && episode.steps().stream()
+                            .noneMatch(step -> step.kind() == StepKind.HOLD_SYNC || step.kind() == StepKind.FAIL_AT)) {
                 hit = new Hit(episode, episode.failures().get(0));
             }
         }

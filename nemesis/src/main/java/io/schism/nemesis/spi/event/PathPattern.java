@@ -1,4 +1,4 @@
-package io.schism.nemesis.internal;
+package io.schism.nemesis.spi.event;
 
 import java.util.function.Predicate;
 import java.util.regex.Pattern;

@@ -1,0 +1,44 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.nemesis.control.DiskControl.FileOperation;
+import io.schism.nemesis.spi.event.PathPattern;
+import java.util.List;
+
+/**
+ * A kind of moment at which a node uses its disk. It stands in for the place in the server's code, which cannot be seen
+ * from outside. Immutable.
+ *
+ * @param file the {@link PathPattern} of the file
+ * @param calls the operation, after those that directly preceded it on the same file. They distinguish the first write
+ *     of a new file from an append, for example.
+ */
+public record FileSite(Stage stage, String file, List<String> calls) {
+    private static final int MAX_CALLS = 3;
+    private static final int SECTOR_BYTES = 512;
+
+    /** What the node is doing, as far as its messages show that. */
+    public enum Stage {
+        RECOVERY,
+        /** It truncates its log or installs a snapshot. */
+        REWRITE,
+        LEADING,
+        FOLLOWING
+    }
+
+    /** Returns the site of the last of a step's operations. */
+    static FileSite of(Stage stage, List<FileOperation> operations) {
+        String path = operations.get(operations.size() - 1).path();
+        List<String> calls = operations.subList(Math.max(0, operations.size() - MAX_CALLS), operations.size()).stream()
+                .filter(operation -> operation.path().equals(path))
+                .map(FileSite::call)
+                .toList();
+        return new FileSite(stage, PathPattern.of(path), calls);
+    }
+
+    /** A write that can be torn is a kind of its own. Only the disks of Java nodes report its length. */
+    private static String call(FileOperation operation) {
+        boolean spansSectors =
+                operation.offset() % SECTOR_BYTES + operation.data().remaining() > SECTOR_BYTES;
+        return spansSectors ? "long-write" : operation.kind().id();
+    }
+}
