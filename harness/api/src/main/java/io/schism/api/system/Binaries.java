@@ -1,6 +1,7 @@
 package io.schism.api.system;
 
 import io.schism.api.environment.DoctorCheck;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,19 @@ public interface Binaries {
      */
     default Optional<String> releaseOf(Optional<String> program) {
         return Optional.empty();
+    }
+
+    /**
+     * Returns the files of a build, which {@code nightly --on kubernetes} sends to its pods; empty if they must find it
+     * in their image. By default, this is the directory, jar or program whose path the value is.
+     *
+     * @param program the value of {@code --binary} or {@code --against}
+     */
+    default Optional<BuildFiles> filesOf(String program) {
+        return Optional.of(Path.of(program))
+                .filter(path -> Files.exists(path)
+                        && (program.contains("/") || program.endsWith(".jar") || Files.isDirectory(path)))
+                .map(path -> new BuildFiles(path, List.of(path), Optional.empty()));
     }
 
     /** Returns the commit that a build says it was made from, which campaigns show beside its digest. Empty by default. */

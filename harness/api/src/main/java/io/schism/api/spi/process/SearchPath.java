@@ -64,4 +64,10 @@ public final class SearchPath {
         String home = environment.getOrDefault("HOME", "");
         return Path.of(home.isEmpty() ? System.getProperty("user.home", ".") : home);
     }
+
+    /** Returns Schism's directory in the user's cache, given the environment variables. */
+    public static Path cache(Map<String, String> environment) {
+        String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
+        return (cache.isEmpty() ? home(environment).resolve(".cache") : Path.of(cache)).resolve("schism");
+    }
 }

@@ -46,9 +46,12 @@ public final class Sha256 {
 
     /** Returns the first hexadecimal digits of the digest of a text in UTF-8. */
     public static String ofText(String text, int digits) {
-        return HexFormat.of()
-                .formatHex(newDigest().digest(text.getBytes(StandardCharsets.UTF_8)))
-                .substring(0, digits);
+        return ofBytes(text.getBytes(StandardCharsets.UTF_8)).substring(0, digits);
+    }
+
+    /** Returns the digest of some bytes in hexadecimal. */
+    public static String ofBytes(byte[] content) {
+        return HexFormat.of().formatHex(newDigest().digest(content));
     }
 
     private static MessageDigest newDigest() {

@@ -8,6 +8,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.SearchPath;
 import io.schism.api.system.Attachable;
 import io.schism.api.system.Binaries;
+import io.schism.api.system.BuildFiles;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Documented;
@@ -299,6 +300,11 @@ public final class EtcdProvider
     }
 
     @Override
+    public Optional<BuildFiles> filesOf(String program) {
+        return EtcdReleases.ofThisMachine().filesOf(program);
+    }
+
+    @Override
     public Optional<String> commitOf(Optional<String> program) {
         return EtcdVersion.commitOf(EtcdReleases.ofThisMachine().program(program.orElse(EtcdRelease.PROGRAM)));
     }
@@ -335,7 +341,7 @@ public final class EtcdProvider
 
     @Override
     public Map<String, String> harnessImageVariables() {
-        return Map.of("SCHISM_ETCD_DIR", "/opt/etcd");
+        return Map.of(EtcdReleases.BUNDLED_VARIABLE, "/opt/etcd");
     }
 
     /**

@@ -2,6 +2,7 @@ package io.schism.ratis.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.SearchPath;
+import io.schism.api.system.BuildFiles;
 import io.schism.checkers.UsageException;
 import io.schism.maven.spi.MavenRepositories;
 import java.io.IOException;
@@ -38,6 +39,7 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
     private static final String THIRD_PARTY = "thirdparty-misc";
 
     private static final String GROUP = "org.apache.ratis";
+    private static final String CACHE_PREFIX = "ratis/";
     private static final int MAX_DEPTH = 8;
 
     /** Returns why a value of {@code --binary} names neither a directory nor a release. */
@@ -61,16 +63,31 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
         if (!RELEASE.matcher(program).matches()) {
             return below(Path.of(program).toAbsolutePath().normalize());
         }
-        String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
-        Path directory = (cache.isEmpty() ? SearchPath.home(System.getenv()).resolve(".cache") : Path.of(cache))
-                .resolve("schism/ratis")
-                .resolve(program)
-                .toAbsolutePath();
+        Path directory = cached(program);
         if (!Files.isDirectory(directory)) {
             progress.accept("downloading Ratis " + program);
             download(program, directory);
         }
         return new RatisJars(program, below(directory).files(), true);
+    }
+
+    private static Path cached(String release) {
+        return SearchPath.cache(System.getenv()).resolve(CACHE_PREFIX + release).toAbsolutePath();
+    }
+
+    /** Returns only the jars of a build, since its directory may be a source tree; empty for Schism's own release. */
+    static Optional<BuildFiles> filesOf(String program) {
+        if (unsupportedReason(program).isPresent()) {
+            return Optional.empty();
+        }
+        List<Path> jars = RatisBuild.find(Optional.of(program), line -> {}).jars();
+        if (jars.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                RELEASE.matcher(program).matches()
+                        ? new BuildFiles(cached(program), jars, Optional.of(CACHE_PREFIX + program))
+                        : new BuildFiles(Path.of(program).toAbsolutePath().normalize(), jars, Optional.empty()));
     }
 
     /** Takes the jar of each module that is nearest to the directory, since a source tree has copies further down. */

@@ -1,6 +1,7 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.system.Binaries;
+import io.schism.api.system.BuildFiles;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Documented;
@@ -109,6 +110,11 @@ public final class RatisProvider
         String version = RatisBuild.find(program, line -> {}).version();
         return Optional.of(
                 version.endsWith("-SNAPSHOT") ? RatisBuild.current().version() : version.replaceFirst("-.*", ""));
+    }
+
+    @Override
+    public Optional<BuildFiles> filesOf(String program) {
+        return RatisJars.filesOf(program);
     }
 
     @Override

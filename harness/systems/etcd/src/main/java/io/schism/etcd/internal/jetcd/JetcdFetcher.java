@@ -1,10 +1,10 @@
 package io.schism.etcd.internal.jetcd;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.SearchPath;
 import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.ReleaseFetcher;
 import io.schism.checkers.UsageException;
-import io.schism.etcd.internal.release.EtcdReleases;
 import io.schism.etcd.internal.release.Staging;
 import io.schism.etcd.internal.settings.EtcdSettings;
 import io.schism.maven.spi.MavenRepositories;
@@ -51,7 +51,7 @@ public final class JetcdFetcher implements ReleaseFetcher {
 
     JetcdFetcher(Map<String, String> environment, Path home, List<Jar> jars) {
         this.directory =
-                EtcdReleases.cache(environment).resolve("jetcd/" + VERSION).toAbsolutePath();
+                SearchPath.cache(environment).resolve("jetcd/" + VERSION).toAbsolutePath();
         this.home = home;
         this.environment = Map.copyOf(environment);
         this.jars = jars;

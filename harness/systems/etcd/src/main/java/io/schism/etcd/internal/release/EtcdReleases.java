@@ -2,6 +2,7 @@ package io.schism.etcd.internal.release;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.SearchPath;
+import io.schism.api.system.BuildFiles;
 import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -22,15 +22,26 @@ import java.util.stream.Stream;
 public final class EtcdReleases {
     private static final String DIRECTORY_VARIABLE = "SCHISM_ETCD_DIR";
 
+    /** Names a read-only directory with the releases in Schism's image, which take precedence over cached ones. */
+    public static final String BUNDLED_VARIABLE = "SCHISM_BUNDLED_ETCD_DIR";
+
     private final Path directory;
+    private final List<Path> searched;
 
     EtcdReleases(Path directory) {
+        this(directory, Optional.empty());
+    }
+
+    EtcdReleases(Path directory, Optional<Path> bundled) {
         this.directory = Objects.requireNonNull(directory, "directory");
+        this.searched = Stream.concat(bundled.stream(), Stream.of(directory)).toList();
     }
 
     /** Returns the cache in {@code $SCHISM_ETCD_DIR}, which defaults to {@code ~/.cache/schism/etcd}. */
     public static EtcdReleases ofThisMachine() {
-        return new EtcdReleases(directory(System.getenv()));
+        return new EtcdReleases(
+                directory(System.getenv()),
+                Optional.ofNullable(System.getenv(BUNDLED_VARIABLE)).map(Path::of));
     }
 
     static Path directory(Map<String, String> environment) {
@@ -38,14 +49,7 @@ public final class EtcdReleases {
         if (!override.isEmpty()) {
             return Path.of(override);
         }
-        return cache(environment).resolve("etcd");
-    }
-
-    /** Returns Schism's directory in the user's cache. */
-    public static Path cache(Map<String, String> environment) {
-        String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
-        Path base = cache.isEmpty() ? SearchPath.home(environment).resolve(".cache") : Path.of(cache);
-        return base.resolve("schism");
+        return SearchPath.cache(environment).resolve("etcd");
     }
 
     /** Returns whether a binary exists, given its path or its name on the PATH. */
@@ -60,9 +64,13 @@ public final class EtcdReleases {
     boolean isRelease(String program) {
         try {
             Path binary = SearchPath.resolve(program).orElse(Path.of(program)).toRealPath();
+            for (Path releases : searched) {
+                if (Files.isDirectory(releases) && binary.startsWith(releases.toRealPath())) {
+                    return true;
+                }
+            }
             return binary.startsWith("/usr/bin")
-                    || binary.toString().matches(".*/Cellar/etcd/[\\d._]+/bin/etcd") // Homebrew
-                    || binary.startsWith(directory.toRealPath());
+                    || binary.toString().matches(".*/Cellar/etcd/[\\d._]+/bin/etcd"); // Homebrew
         } catch (IOException missing) {
             return false;
         }
@@ -97,6 +105,29 @@ public final class EtcdReleases {
                         .filter(version -> version.text().equals(versionPrefix)
                                 || version.text().startsWith(versionPrefix + ".")))
                 .orElseThrow(() -> missing(versionPrefix, versionPrefix));
+    }
+
+    /** Returns the binary that a path or a version selects, with its tools; empty if there is none for Linux. */
+    public Optional<BuildFiles> filesOf(String selector) {
+        String program;
+        try {
+            program = program(selector);
+        } catch (EnvironmentException notCached) {
+            return Optional.empty();
+        }
+        Path etcd = Path.of(program);
+        boolean cached = !program.equals(selector);
+        if (etcd.getParent() == null
+                || !Files.isRegularFile(etcd)
+                || (cached && !"Linux".equals(System.getProperty("os.name")))) {
+            return Optional.empty();
+        }
+        return Optional.of(new BuildFiles(
+                etcd,
+                Stream.of(etcd, etcd.resolveSibling("etcdctl"), etcd.resolveSibling("etcdutl"))
+                        .filter(Files::isRegularFile)
+                        .toList(),
+                cached ? Optional.of("etcd/" + etcd.getName(etcd.getNameCount() - 2)) : Optional.empty()));
     }
 
     private String atLeast(String oldest) {
@@ -147,17 +178,27 @@ public final class EtcdReleases {
     private Optional<String> newest(Stream<EtcdVersion> candidates) {
         return candidates
                 .max(Comparator.naturalOrder())
-                .map(version ->
-                        directory.resolve(version.text()).resolve("etcd").toString());
+                .flatMap(version -> searched.stream()
+                        .map(releases -> releases.resolve(version.text()).resolve("etcd"))
+                        .filter(Files::isExecutable)
+                        .findFirst())
+                .map(Path::toString);
     }
 
     private List<EtcdVersion> all() {
+        return searched.stream()
+                .flatMap(releases -> versionsIn(releases).stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static List<EtcdVersion> versionsIn(Path directory) {
         try {
             return DirectoryTree.entries(directory).stream()
                     .filter(entry -> Files.isExecutable(entry.resolve("etcd")))
                     .flatMap(entry -> EtcdVersion.tryParse(String.valueOf(entry.getFileName())).stream())
-                    .sorted()
-                    .collect(Collectors.toList());
+                    .toList();
         } catch (IOException e) {
             throw new EnvironmentException("cannot read " + directory + " (" + e + "); make it readable", e);
         }

@@ -44,7 +44,7 @@ public final class KineReleases implements ReleaseFetcher {
     }
 
     public KineReleases(Map<String, String> environment) {
-        this.directory = EtcdReleases.cache(environment).resolve(PROGRAM).toAbsolutePath();
+        this.directory = SearchPath.cache(environment).resolve(PROGRAM).toAbsolutePath();
         this.go = new GoModules(environment.getOrDefault("PATH", ""));
     }
 

@@ -8,8 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class EtcdReleasesTest {
@@ -106,5 +109,22 @@ class EtcdReleasesTest {
     private String upgradeTarget(String version) {
         return releases.upgradeTarget(EtcdVersion.tryParse(version).orElseThrow())
                 .orElse("");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void sendsAVersionAsAReleaseAndAPathAsABuild() {
+        assertThat(releases.filesOf("3.5").orElseThrow().release()).contains("etcd/3.5.16");
+        assertThat(releases.filesOf(releases.program("3.5")).orElseThrow().release())
+                .isEmpty();
+        assertThat(releases.filesOf("3.9")).isEmpty();
+        assertThat(releases.filesOf("etcd")).isEmpty();
+    }
+
+    @Test
+    void findsBundledReleasesWithoutACache() {
+        EtcdReleases inImage = new EtcdReleases(directory.resolve("nowhere"), Optional.of(directory));
+
+        assertThat(inImage.isRelease(inImage.program("3.5"))).isTrue();
     }
 }
