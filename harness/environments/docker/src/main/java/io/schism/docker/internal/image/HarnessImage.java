@@ -20,8 +20,8 @@ final class HarnessImage {
     private static final List<String> TOOLS =
             List.of("sleep", "cat", "kill", "mkdir", "cp", "rm", "rmdir", "mv", "ls", "env", "setsid", "ps");
 
-    /** The tools that are included if this machine has them: for the CronJob of campaigns, and for disk faults. */
-    private static final List<String> OPTIONAL_TOOLS = List.of("kubectl", "umount");
+    /** The tools that are included if this machine has them: for the CronJob, for kubectl cp, and for disk faults. */
+    private static final List<String> OPTIONAL_TOOLS = List.of("kubectl", "tar", "umount");
 
     /** The users. Pods run as 10001, as does the image of the {@code Dockerfile}. */
     private static final String USERS = """

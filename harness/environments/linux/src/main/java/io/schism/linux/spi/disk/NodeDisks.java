@@ -114,7 +114,8 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         if (!Files.isReadable(DEVICE) || !Files.isWritable(DEVICE)) {
             return Optional.of(
                     "cannot mount a disk (" + DEVICE + " is missing or not accessible); load the fuse kernel module,"
-                            + " or start Schism's container with --device /dev/fuse --cap-add SYS_ADMIN");
+                            + " or start Schism's container with --device /dev/fuse --cap-add SYS_ADMIN"
+                            + " (on Kubernetes: nightly --privileged)");
         }
         return Optional.empty();
     }

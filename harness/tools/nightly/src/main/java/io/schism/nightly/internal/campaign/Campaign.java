@@ -11,6 +11,7 @@ import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.Purpose;
+import io.schism.nightly.internal.report.Scope;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Path;
@@ -136,12 +137,13 @@ public final class Campaign {
             BiFunction<Matrix, Consumer<String>, List<CampaignTarget>> findTargets,
             Function<Path, Runner> runners) {
         long startNanos = clock.getAsLong();
-        this.matrix = matrix.read(plugins);
+        Matrix written = matrix.read(plugins);
+        this.matrix = written.withBuildsAt(matrix.sentBuilds());
         this.planOptions = planOptions;
         this.baseline = baseline;
         this.gate = this.matrix.gate(baseline);
         List<CampaignTarget> found = findTargets.apply(this.matrix, progress);
-        this.campaignDirectory = directoryFor(campaignDirectory, this.matrix, found, progress);
+        this.campaignDirectory = directoryFor(campaignDirectory, written, found, progress);
         this.storedPlan = loadOrMakePlan(found);
         this.targets = storedPlan.targets();
         this.resumed = CampaignShard.read(this.campaignDirectory.path())
@@ -206,6 +208,7 @@ public final class Campaign {
 
     /** Writes the plan to a file, for shards on other machines, and returns its description. */
     public String writePlan(Path file) {
+        matrix.requireFaultsOn(targets);
         AtomicFile.write(file, storedPlan.json());
         return storedPlan.describe();
     }
@@ -213,9 +216,11 @@ public final class Campaign {
     /**
      * Runs until the budget is spent, and updates the report after each run.
      *
+     * @throws UsageException if the matrix lists a fault that no target has
      * @throws RunStoreException if another process is running this campaign
      */
     public CampaignReport run() {
+        matrix.requireFaultsOn(targets);
         try (CampaignDirectory.Lock lock = campaignDirectory.lock()) {
             try {
                 return runLocked();
@@ -275,7 +280,11 @@ public final class Campaign {
             share(inProgressStatus(), true).write(campaignDirectory);
         });
         progress.accept(storedPlan.describe());
-        CampaignTarget.scope(targets, "", List.of()).references().forEach(progress);
+        Scope scope = CampaignTarget.scope(targets, "", List.of());
+        scope.references().forEach(progress);
+        scope.unavailable()
+                .forEach(faults -> progress.accept(
+                        "not available on " + faults.target() + ": " + faults.names() + ": " + faults.reason()));
         EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
         earlier.warnings().forEach(progress);
         triage.beforeComparison(() -> report(earlier, inProgressStatus(), true));

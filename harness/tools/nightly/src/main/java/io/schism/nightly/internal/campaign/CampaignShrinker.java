@@ -85,8 +85,9 @@ final class CampaignShrinker {
     }
 
     private void shrinkWithin(Supplier<Duration> left, CampaignReport report) {
+        SharedFindings shared = new SharedFindings(campaignDirectory, report.gate());
         List<Map.Entry<String, CampaignRun>> kinds = report.toShrink().entrySet().stream()
-                .filter(kind -> !shrunk.contains(kind.getKey()))
+                .filter(kind -> !shrunk.contains(kind.getKey()) && !shared.isShrunkElsewhere(kind.getKey()))
                 .toList();
         for (int i = 0; i < kinds.size() && !time.stopped(); i++) {
             shrunk.add(kinds.get(i).getKey());

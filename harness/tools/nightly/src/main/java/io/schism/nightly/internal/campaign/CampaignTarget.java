@@ -50,6 +50,9 @@ record CampaignTarget(
     /** The reason for leaving out a fault that is available, but that the matrix does not select. */
     static final String NOT_SELECTED = "not selected in nightly.yaml";
 
+    /** Starts the reason for leaving out a fault that no campaign uses. */
+    static final String ONLY_ON_DEMAND = "only schism test injects it";
+
     private static final String FILE = "targets.jsonl";
 
     private static final Scenarios SCENARIOS = Scenarios.forCluster(FaultCatalog.standard());
@@ -119,17 +122,15 @@ record CampaignTarget(
                         .findFirst(),
                 omitted,
                 describeLeftOut(targets),
+                describeLeftOut(usable).stream()
+                        .filter(CampaignTarget::isUnavailable)
+                        .toList(),
                 usable.stream().map(CampaignTarget::describeReference).toList());
     }
 
     /** Returns whether some runs use {@code schism explore}. */
     boolean explores() {
         return !exploredAs.isEmpty();
-    }
-
-    /** Returns the options without {@code --env}. They select the system, its version and its settings. */
-    TestSpec optionsWithoutEnvironment() {
-        return options.without(TestKey.ENV);
     }
 
     /** Returns what a replay takes from this target instead of its recording: the environment, programs, hosts and settings. */
@@ -183,13 +184,11 @@ record CampaignTarget(
                 && unselected(CrashPointSweep.FAULTS).isEmpty();
     }
 
-    /** Returns why the target lacks a family of faults that the matrix selects; empty if it does not select it. */
-    Optional<String> unavailableReason(String family) {
-        return leftOut.entrySet().stream()
-                .filter(fault -> Matrix.selectsAny(family, List.of(fault.getKey())))
-                .map(Map.Entry::getValue)
-                .filter(reason -> !reason.equals(NOT_SELECTED))
-                .findFirst();
+    /** Returns whether faults are left out because they cannot be injected, and not by choice. */
+    private static boolean isUnavailable(Scope.LeftOut row) {
+        return !row.reason().equals(NOT_SELECTED)
+                && !row.reason().startsWith(ONLY_ON_DEMAND)
+                && !row.faults().contains(Scenarios.ID);
     }
 
     /** Returns whether a run can use this value of {@code --faults}. */

@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.nemesis.Coverage;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
@@ -78,6 +78,38 @@ record Matrix(
         }
     }
 
+    /** Returns a copy in which the paths of some builds and references are replaced. */
+    Matrix withBuildsAt(Map<String, String> paths) {
+        List<Entry> moved = new ArrayList<>();
+        for (Entry target : targets) {
+            TestSpec test = target.test();
+            for (TestKey<String> key : List.of(TestKey.BINARY, TestKey.AGAINST)) {
+                test = test.withOptional(key, test.find(key).map(path -> paths.getOrDefault(path, path)));
+            }
+            moved.add(new Entry(test, target.weight()));
+        }
+        return new Matrix(
+                common, List.copyOf(moved), workloads, faults, explore, maxUnknown, requirements, file, plugins);
+    }
+
+    /**
+     * Rejects a campaign that could never pass.
+     *
+     * @throws UsageException if the matrix lists a fault that no target has
+     */
+    void requireFaultsOn(List<CampaignTarget> all) {
+        for (String fault : faults) {
+            if (!isAvailable(fault, all)) {
+                throw new UsageException("the matrix lists " + fault + ", which is not available on any target;"
+                        + " remove it, or see the reason above");
+            }
+        }
+    }
+
+    private static boolean isAvailable(String fault, List<CampaignTarget> all) {
+        return all.stream().filter(CampaignTarget::usable).anyMatch(target -> selectsAny(fault, target.faults()));
+    }
+
     /** Returns the rules by which a campaign with this matrix and baseline passes today. */
     Gate gate(Baseline baseline) {
 
@@ -107,7 +139,7 @@ record Matrix(
             (all.stream().anyMatch(CampaignTarget::explores) ? missing : unavailable).add(CampaignRun.EXPLORE);
         }
         for (String fault : faults) {
-            if (all.stream().filter(CampaignTarget::usable).noneMatch(target -> selectsAny(fault, target.faults()))) {
+            if (!isAvailable(fault, all)) {
                 unavailable.add(fault);
             } else if (runs.stream().noneMatch(run -> !run.canary() && selectsAny(fault, run.verifiedFaults()))) {
                 missing.add(fault);
@@ -129,7 +161,7 @@ record Matrix(
                     ? ""
                     : "nothing was tested in real time; increase --budget";
         }
-        List<String> unmet = unmetRequirements(all, runs);
+        List<String> unmet = requirements.unmet(plugins, all, runs);
         return unmet.isEmpty()
                 ? ""
                 : "required but not exercised: " + String.join("; ", unmet)
@@ -140,7 +172,7 @@ record Matrix(
      * Describes what a short campaign has left out: its unmet {@link Requirements}, and the searches that did not fit.
      */
     List<String> omitted(List<CampaignTarget> all, List<CampaignRun> runs) {
-        List<String> omitted = new ArrayList<>(unmetRequirements(all, runs));
+        List<String> omitted = new ArrayList<>(requirements.unmet(plugins, all, runs));
         all.stream()
                 .filter(target -> target.usable() && target.explores())
                 .map(CampaignTarget::exploredAs)
@@ -148,13 +180,6 @@ record Matrix(
                         .noneMatch(run -> run.exploration() && run.target().equals(name)))
                 .forEach(name -> omitted.add(CampaignRun.EXPLORE + " on " + name));
         return omitted;
-    }
-
-    private List<String> unmetRequirements(List<CampaignTarget> all, List<CampaignRun> runs) {
-        Requirements selected = faults.isEmpty() || selectsAny("disk", faults)
-                ? requirements
-                : requirements.waiving(Coverage.DISK_FAULT);
-        return selected.unmet(plugins, all, runs);
     }
 
     /** Returns whether {@code name}, a fault family or variant, selects one of the {@code family:variant} names. */

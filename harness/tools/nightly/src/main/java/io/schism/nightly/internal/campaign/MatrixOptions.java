@@ -6,6 +6,7 @@ import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -13,13 +14,15 @@ import java.util.Optional;
  * add one. Immutable.
  *
  * @param file the {@code nightly.yaml}
+ * @param sentBuilds where a shard has received the builds, by their paths in the matrix and the options
  */
 public record MatrixOptions(
         Optional<Path> file,
         Optional<String> system,
         Optional<String> binary,
         Optional<String> targetName,
-        Optional<String> against) {
+        Optional<String> against,
+        Map<String, String> sentBuilds) {
     /** The keys of a test that a matrix can set. A campaign chooses the workload, the faults, the seed and the files of each run. */
     public static final List<TestKey<?>> TEST_KEYS = TestKey.all().stream()
             .filter(key -> key.isOption() && key.section() != TestKey.Section.FAULTS)
@@ -34,6 +37,16 @@ public record MatrixOptions(
                             TestKey.KEEP_DATA)
                     .contains(key))
             .toList();
+
+    /** Creates the options of a campaign whose builds are where the user has named them. */
+    public MatrixOptions(
+            Optional<Path> file,
+            Optional<String> system,
+            Optional<String> binary,
+            Optional<String> targetName,
+            Optional<String> against) {
+        this(file, system, binary, targetName, against, Map.of());
+    }
 
     /** Returns the options that select a file as it is, or else everything. */
     public static MatrixOptions of(Optional<Path> file) {

@@ -69,9 +69,7 @@ public final class MergedCampaign {
         Optional<String> missing = missing(shardDirectories);
         clear(campaign, shardDirectories, seen);
         for (int i = 0; i < shardDirectories.size(); i++) {
-            copy(
-                    shardDirectories.get(i).resolve(RUNS),
-                    campaign.path().resolve(name(i)).resolve(RUNS));
+            copy(shardDirectories.get(i).resolve(RUNS), runsOf(campaign, i));
         }
         runs.forEach(campaign::add);
         List<CampaignTarget> all = List.copyOf(targets.values());
@@ -165,6 +163,11 @@ public final class MergedCampaign {
         return Stream.of(absent, unfinished, empty)
                 .flatMap(clauses -> clauses)
                 .reduce((some, next) -> some + ", " + next);
+    }
+
+    /** Returns the directory of the runs of a shard, which is counted from 0. */
+    static Path runsOf(CampaignDirectory campaign, int part) {
+        return campaign.path().resolve(name(part)).resolve(RUNS);
     }
 
     private static String name(int part) {

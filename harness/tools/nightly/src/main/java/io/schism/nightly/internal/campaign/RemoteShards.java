@@ -15,8 +15,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -31,6 +33,9 @@ public final class RemoteShards implements AutoCloseable {
     /** The file in a shard's directory that holds the plan. */
     public static final String PLAN_FILE = StoredPlan.FILE;
 
+    /** The file in a shard's directory from which it reads {@link #findingsFor}. */
+    public static final String FINDINGS_FILE = SharedFindings.FILE;
+
     private static final String DIRECTORY = "shards";
     private static final String SETTINGS_FILE = "settings.json";
 
@@ -40,6 +45,9 @@ public final class RemoteShards implements AutoCloseable {
     private final CampaignDirectory campaign;
     private final CampaignDirectory state;
     private final CampaignDirectory.Lock lock;
+
+    /** The new failures of each shard as JSON lines, cached until its runs change. */
+    private final Map<Integer, String> findings = new ConcurrentHashMap<>();
 
     /** The options that must not change when the campaign is resumed. */
     private record Settings(String options) {}
@@ -94,15 +102,6 @@ public final class RemoteShards implements AutoCloseable {
             shards.close();
             throw e;
         }
-    }
-
-    /**
-     * Checks a matrix file without running any program that it names.
-     *
-     * @throws UsageException if it is invalid; the message names the line
-     */
-    public static void validate(Plugins plugins, MatrixOptions matrixOptions) {
-        var unused = matrixOptions.read(plugins);
     }
 
     private static CampaignDirectory stateOf(CampaignDirectory campaign) {
@@ -194,8 +193,30 @@ public final class RemoteShards implements AutoCloseable {
         return numbers().anyMatch(number -> !shard(number).runs().isEmpty());
     }
 
-    /** Reduces a shard's oldest valid runs to their summaries, until it takes at most {@code keep} bytes. */
-    public void prune(int number, long keep, Consumer<String> progress) {
+    /** Returns the new failures of all other shards, which a shard need not compare or shrink again. */
+    public String findingsFor(int number) {
+        return numbers()
+                .filter(other -> other != number)
+                .mapToObj(other -> findings.computeIfAbsent(other, this::findingsOf))
+                .collect(Collectors.joining());
+    }
+
+    private String findingsOf(int number) {
+        SharedFindings shared = new SharedFindings(shard(number), matrix.gate(baseline));
+        return shared.own().stream().map(run -> Json.line(run) + "\n").collect(Collectors.joining());
+    }
+
+    /** Returns the directory that holds the runs of a shard after the merge. */
+    public Path mergedRuns(int number) {
+        return MergedCampaign.runsOf(campaign, number - 1);
+    }
+
+    /**
+     * Takes note that the runs of a shard have changed, and reduces its oldest valid ones to their summaries, until it
+     * takes at most {@code keep} bytes.
+     */
+    public void runsChanged(int number, long keep, Consumer<String> progress) {
+        findings.remove(number);
         new DiskBudget(shard(number), keep, progress).enforce();
     }
 

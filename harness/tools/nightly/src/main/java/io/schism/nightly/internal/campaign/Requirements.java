@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * What a long campaign must exercise on each target to be valid: the failure conditions that the target's faults
- * provoke, disk faults even if the machine cannot inject them, and a minimum of work. Immutable.
+ * provoke, and a minimum of work. Immutable.
  *
  * @param waived the requirements that {@code nightly.yaml} waives
  */
@@ -54,7 +54,7 @@ record Requirements(List<String> waived) {
                 : condition.provokedBy();
     }
 
-    Requirements waiving(Coverage condition) {
+    private Requirements waiving(Coverage condition) {
         return new Requirements(
                 Stream.concat(waived.stream(), Stream.of(condition.id())).toList());
     }
@@ -64,7 +64,7 @@ record Requirements(List<String> waived) {
         return targets.stream()
                 .filter(CampaignTarget::usable)
                 .flatMap(target -> (target.provokesSnapshots(plugins) ? this : waiving(Coverage.SNAPSHOT_INSTALLED))
-                        .unmetOn(target, targets, runs).stream())
+                        .unmetOn(target, runs).stream())
                 .toList();
     }
 
@@ -75,7 +75,7 @@ record Requirements(List<String> waived) {
                 .toList();
     }
 
-    private Optional<String> unmetOn(CampaignTarget target, List<CampaignTarget> targets, List<CampaignRun> all) {
+    private Optional<String> unmetOn(CampaignTarget target, List<CampaignRun> all) {
         List<CampaignRun> runs = all.stream()
                 .filter(run -> !run.canary() && run.target().equals(target.name()))
                 .toList();
@@ -85,8 +85,6 @@ record Requirements(List<String> waived) {
             String fault = provokingFault(condition).orElseThrow();
             if (Matrix.selectsAny(fault, target.faults())) {
                 unmet.add(condition.id());
-            } else if (condition == Coverage.DISK_FAULT && !requiredElsewhere(fault, target, targets)) {
-                target.unavailableReason(fault).ifPresent(reason -> unmet.add(condition.id() + " (" + reason + ")"));
             }
         }
         DoubleSummaryStatistics work = runs.stream()
@@ -97,15 +95,5 @@ record Requirements(List<String> waived) {
                     + Formats.count(MIN_OPERATIONS, "successful operation") + ")");
         }
         return unmet.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", unmet) + " on " + target.name());
-    }
-
-    /**
-     * Returns whether the target's system gets a fault in another environment. A container engine may lack
-     * disk faults although local nodes have them.
-     */
-    private static boolean requiredElsewhere(String fault, CampaignTarget target, List<CampaignTarget> targets) {
-        return targets.stream()
-                .filter(other -> other.usable() && Matrix.selectsAny(fault, other.faults()))
-                .anyMatch(other -> other.optionsWithoutEnvironment().equals(target.optionsWithoutEnvironment()));
     }
 }

@@ -325,6 +325,6 @@ final class TargetResolver {
         Optional<String> excluded = fault.name().startsWith(CORRUPT_FILE_PREFIX)
                 ? Optional.of("systems are not expected to survive it")
                 : catalog.variant(label.fault(), label.variant()).onlyOnDemand();
-        return excluded.map(reason -> "only schism test injects it (" + reason + ")");
+        return excluded.map(reason -> CampaignTarget.ONLY_ON_DEMAND + " (" + reason + ")");
     }
 }

@@ -154,7 +154,7 @@ final class Triage {
                         earlierComparison(run, decision.id(), gate).orElse(ReferenceEvidence.Sampled.PENDING));
             }
         }
-        return presumed;
+        return new SharedFindings(campaignDirectory, gate).appliedTo(presumed);
     }
 
     /**
@@ -384,13 +384,20 @@ final class Triage {
                 .filter(series::areOf)
                 .findFirst()
                 .orElseThrow();
-        CampaignRun run = series.applyTo(before);
+        SharedFindings shared = new SharedFindings(campaignDirectory, gate);
+        CampaignRun run = shared.appliedTo(series.applyTo(before));
         try {
             campaignDirectory.update(run);
             while (condition.getAsBoolean()) {
                 series.playNext();
-                run = series.applyTo(run);
+                CampaignRun own = series.applyTo(run);
+                run = shared.appliedTo(own);
                 campaignDirectory.update(run);
+                if (!run.equals(own)
+                        && gate.decide(run).stream().noneMatch(decision -> decision.status() == Status.UNDECIDED)) {
+                    trials.remove(series); // another shard has decided the rest
+                    break;
+                }
             }
         } catch (EnvironmentException | RunStoreException | UsageException e) {
             trials.remove(series);

@@ -46,7 +46,7 @@ final class KubernetesOptions {
     @Option(
             names = "--image",
             paramLabel = "NAME",
-            description = "Image with Schism and the systems, as schism doctor --images harness builds it.")
+            description = "Image with Schism, as schism doctor --images harness builds it.")
     private String image = "";
 
     @Option(names = "--shards", paramLabel = "N", description = "Number of pods (default: 1).")
@@ -61,7 +61,10 @@ final class KubernetesOptions {
     @Option(names = "--privileged", description = "Use privileged pods, which add disk and power faults.")
     private boolean privileged;
 
-    @Option(names = "--pod-cpu", paramLabel = "CPUS", description = "CPU request of a pod (default: 2).")
+    @Option(
+            names = "--pod-cpu",
+            paramLabel = "CPUS",
+            description = "CPU request of a pod, and the number of cores that it uses (default: 2).")
     private String cpu = "2";
 
     @Option(

@@ -9,6 +9,7 @@ import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.input.Sizes;
 import io.schism.nightly.internal.campaign.Campaign;
+import io.schism.nightly.internal.campaign.LocalBuilds;
 import io.schism.nightly.internal.campaign.MatrixOptions;
 import io.schism.nightly.internal.campaign.PlanOptions;
 import io.schism.nightly.internal.campaign.Regressions;
@@ -25,6 +26,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -152,6 +157,10 @@ public final class NightlyCommand extends Subcommand {
     @Option(names = "--no-summary", hidden = true)
     private boolean noSummary;
 
+    /** Pairs of paths, which may contain any separator. */
+    @Option(names = PortableCommand.SENT_BUILD, arity = "2", hidden = true)
+    private List<String> sentBuilds = new ArrayList<>();
+
     @ArgGroup(validate = false, heading = "%nOn Kubernetes:%n")
     private KubernetesOptions kubernetes = new KubernetesOptions();
 
@@ -171,7 +180,7 @@ public final class NightlyCommand extends Subcommand {
         long limit = Sizes.parse("--keep", keep);
         Baseline accepted = baseline.load(plugins(), noSummary || kubernetes.dryRun() ? line -> {} : out::println)
                 .orElse(Baseline.EMPTY);
-        MatrixOptions matrix = new MatrixOptions(matrixFile, system, binary, targetName, against);
+        MatrixOptions matrix = new MatrixOptions(matrixFile, system, binary, targetName, against, sentBuilds());
         Optional<Path> reproducers = regressions.or(
                 () -> Optional.of(Path.of(Regressions.DEFAULT_DIRECTORY)).filter(Files::isDirectory));
         if (onKubernetes) {
@@ -212,19 +221,36 @@ public final class NightlyCommand extends Subcommand {
         }
     }
 
+    private Map<String, String> sentBuilds() {
+        Map<String, String> paths = new HashMap<>();
+        for (int i = 0; i < sentBuilds.size(); i += 2) {
+            paths.put(sentBuilds.get(i), sentBuilds.get(i + 1));
+        }
+        return paths;
+    }
+
     private int runOnKubernetes(
             CampaignDirectory directory, MatrixOptions matrix, PlanOptions planOptions, Baseline accepted, long limit) {
         PrintWriter out = out();
         Manifests manifests = new Manifests(kubernetes.job(budget));
         if (kubernetes.dryRun()) {
-            RemoteShards.validate(plugins(), matrix);
+            LocalBuilds.namedBy(plugins(), matrix).stream()
+                    .filter(program -> Files.exists(Path.of(program)))
+                    .forEach(program -> err().println("schism: the CronJob looks for " + program
+                            + " in its own pod; copy the build to its volume, and name its path below /runs"));
             out.print(manifests.dryRun(kubernetes.scheduledCommand(baseline.sources()), kubernetes.schedule()));
             out.flush();
             return ExitCode.VALID.number();
         }
         PortableCommand command = kubernetes.shardCommand(baseline.sources());
+        StringBuilder settings = new StringBuilder(kubernetes.settings());
+        LocalBuilds.of(plugins(), matrix, out::println).forEach((program, files) -> {
+            String build = command.addBuild(program, files);
+            out.println("sending " + build);
+            settings.append(" and the build ").append(build);
+        });
         try (RemoteShards shards =
-                RemoteShards.open(plugins(), directory, matrix, planOptions, accepted, kubernetes.settings())) {
+                RemoteShards.open(plugins(), directory, matrix, planOptions, accepted, settings.toString())) {
             KubernetesCampaign campaign = new KubernetesCampaign(manifests, shards, command, limit, out::println);
             try (Interrupts interrupts = Interrupts.handledBy(campaign::stop)) {
                 Optional<CampaignReport> report = campaign.run();

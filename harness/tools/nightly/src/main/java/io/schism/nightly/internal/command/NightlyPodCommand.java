@@ -9,7 +9,9 @@ import io.schism.nightly.internal.kubernetes.PodSession;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -19,10 +21,15 @@ final class NightlyPodCommand extends Subcommand {
     @Option(names = "--connect", description = "Serve the caller on standard input and output.")
     private boolean connect;
 
+    @Option(names = "--processors", paramLabel = "N", description = "Number of processors that the shard uses.")
+    private Optional<Integer> processors = Optional.empty();
+
     @Override
     public Integer call() {
         Path directory = Path.of("").toAbsolutePath();
-        List<String> schism = ((Main) spec.root().userObject()).relaunchCommand();
+        List<String> schism = new ArrayList<>(((Main) spec.root().userObject()).relaunchCommand());
+        // A pod has no CPU limit, so a JVM would count the processors of the node. The runs inherit this option.
+        processors.ifPresent(count -> schism.add(1, "-XX:ActiveProcessorCount=" + count));
         if (connect) {
             // Unlike System.out, this stream reports write errors.
             new PodSession(directory, schism, System.in, new FileOutputStream(FileDescriptor.out)).serve();

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * Specifies where and how the pods of a campaign run. Immutable.
  *
- * @param image the image, which must have the same version of Schism as the caller, and the systems under test
+ * @param image the image, which must have the same version of Schism as the caller
  * @param shards the number of pods
  * @param context the kubeconfig context; empty for the current one
  * @param namespace the namespace; empty for that of the context
@@ -28,4 +28,10 @@ public record JobOptions(
         String memory,
         Optional<Path> podSpec,
         Duration startTimeout,
-        Duration budget) {}
+        Duration budget) {
+    /** Returns the CPU request in whole processors, rounded up. */
+    int processors() {
+        double request = cpu.endsWith("m") ? Double.parseDouble(cpu.replace("m", "")) / 1000 : Double.parseDouble(cpu);
+        return Math.max(1, (int) Math.ceil(request));
+    }
+}

@@ -16,10 +16,13 @@ final class JobStatus {
     private static final Set<String> IMAGE_ERRORS =
             Set.of("ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName");
 
+    /** The exit codes of a usage error and of a missing {@code schism} command, which every pod would repeat. */
+    private static final Set<Integer> PERMANENT_ERRORS = Set.of(64, 127, 128);
+
     /** The state of one shard. */
     sealed interface State {}
 
-    /** A pod of the shard is running, although it may be terminating. */
+    /** A pod of the shard is running on a node that responds, and is not terminating. */
     record Running(String pod) implements State {}
 
     /** The shard has no running pod, but may get one. */
@@ -34,6 +37,8 @@ final class JobStatus {
         NONE,
         /** The previous pod has ended, and the Job controller delays its replacement by up to ten minutes. */
         BACKOFF,
+        /** The node of the pod does not respond, and Kubernetes has not replaced the pod yet. */
+        SILENT_NODE,
         /** The cluster has no room at the moment. */
         CAPACITY,
         /** An error that is unlikely to go away, such as a misspelled image name. */
@@ -57,14 +62,49 @@ final class JobStatus {
         return new JobStatus(kubectl, name, stream(items).toList());
     }
 
-    /** Returns whether the Job or any of its pods still exists. */
+    /** Returns whether the Job or any of its pods still exists. Pods on a silent node stay until it returns. */
     boolean anythingLeft() {
-        return !objects.isEmpty();
+        return !objects.stream().allMatch(JobStatus::isOnSilentNode);
     }
 
     /** Returns whether the Job exists and can still start pods. */
     boolean active() {
         return job().isPresent() && jobFailure().isEmpty();
+    }
+
+    /** Returns whether a pod exists, and Kubernetes neither replaces it nor has lost contact with its node. */
+    boolean isHealthy(String pod) {
+        return named(pod)
+                .filter(found -> !isTerminating(found) && !isOnSilentNode(found))
+                .isPresent();
+    }
+
+    /** Returns the name of a pod's node if Kubernetes has lost contact with it. */
+    Optional<String> silentNodeOf(String pod) {
+        return named(pod)
+                .filter(JobStatus::isOnSilentNode)
+                .map(found -> found.at("/spec/nodeName").asText());
+    }
+
+    private Optional<JsonNode> named(String pod) {
+        return objects.stream()
+                .filter(object -> object.at("/metadata/name").asText().equals(pod))
+                .findFirst();
+    }
+
+    private static boolean isTerminating(JsonNode object) {
+        return !object.at("/metadata/deletionTimestamp").isMissingNode();
+    }
+
+    /**
+     * The node controller marks the pods of such a node as not ready, while the kubelet's last report on their containers
+     * remains. Reading the node itself would need a ClusterRole.
+     */
+    private static boolean isOnSilentNode(JsonNode pod) {
+        return condition(pod, "Ready", "False")
+                        .filter(ready -> !ready.path("reason").asText().equals("ReadinessGatesNotReady"))
+                        .isPresent()
+                && condition(pod, "ContainersReady", "True").isPresent();
     }
 
     State of(int shard) {
@@ -75,20 +115,29 @@ final class JobStatus {
                         .path(INDEX_ANNOTATION)
                         .asText()
                         .equals(index))
+                // A replaced pod that returns must not overwrite the runs of its successor.
+                .filter(pod -> !isTerminating(pod))
                 .sorted(Comparator.comparing((JsonNode pod) ->
                                 pod.at("/metadata/creationTimestamp").asText())
                         .reversed())
                 .toList();
         Optional<JsonNode> running = inPhase(pods, "Running");
         if (running.isPresent()) {
-            return new Running(running.get().at("/metadata/name").asText());
+            String pod = running.get().at("/metadata/name").asText();
+            return silentNodeOf(pod)
+                    .<State>map(node -> new Waiting(
+                            Obstacle.SILENT_NODE,
+                            "node " + node + " does not respond, and pod " + pod
+                                    + " was not replaced; check the node, and the tolerations in --pod-spec"))
+                    .orElseGet(() -> new Running(pod));
         }
         if (job().isEmpty()) {
             return new Ended("job " + name + " was deleted");
         }
         Optional<String> lastExit = inPhase(pods, "Failed").map(JobStatus::describeExit);
         JsonNode status = job().get().path("status");
-        if (contains(status.path("failedIndexes").asText(), shard - 1)) {
+        if (contains(status.path("failedIndexes").asText(), shard - 1)
+                || pods.stream().anyMatch(JobStatus::hasPermanentError)) {
             return new Ended(lastExit.orElse("its pods failed too often"));
         }
         if (contains(status.path("completedIndexes").asText(), shard - 1)) {
@@ -104,7 +153,7 @@ final class JobStatus {
     private Optional<JsonNode> job() {
         return objects.stream()
                 .filter(object -> object.path("kind").asText().equals("Job"))
-                .filter(job -> job.at("/metadata/deletionTimestamp").isMissingNode())
+                .filter(job -> !isTerminating(job))
                 .findFirst();
     }
 
@@ -172,12 +221,15 @@ final class JobStatus {
         JsonNode exit = pod.at("/status/containerStatuses/0/state/terminated");
         String reason = pod.at("/status/reason").asText(exit.path("reason").asText("Error"));
         String message = pod.at("/status/message").asText(exit.path("message").asText());
+        String hint = reason.equals("OOMKilled") ? "; raise --pod-memory" : "";
         return "pod " + pod.at("/metadata/name").asText() + " failed with " + reason
                 + Kubectl.lastLine(message).map(line -> " (" + line + ")").orElse("")
-                + switch (exit.path("exitCode").asInt()) {
-                    case 64, 127, 128 -> "; --image must have the schism command of this version";
-                    default -> reason.equals("OOMKilled") ? "; raise --pod-memory" : "";
-                };
+                + (hasPermanentError(pod) ? "; --image must have the schism command of this version" : hint);
+    }
+
+    private static boolean hasPermanentError(JsonNode pod) {
+        return PERMANENT_ERRORS.contains(
+                pod.at("/status/containerStatuses/0/state/terminated/exitCode").asInt());
     }
 
     private static Optional<JsonNode> inPhase(List<JsonNode> pods, String phase) {

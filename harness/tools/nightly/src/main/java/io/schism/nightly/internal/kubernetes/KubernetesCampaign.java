@@ -29,7 +29,7 @@ public final class KubernetesCampaign {
     private static final Duration POLL_PERIOD = Duration.ofSeconds(2);
 
     /** The interval at which the Job is polled while all shards are connected. A lost connection triggers a poll. */
-    private static final Duration IDLE_POLL_PERIOD = Duration.ofSeconds(30);
+    private static final Duration IDLE_POLL_PERIOD = Duration.ofSeconds(15);
 
     /** How long the API server may be unreachable before the caller leaves the Job to a later caller. */
     private static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(30);

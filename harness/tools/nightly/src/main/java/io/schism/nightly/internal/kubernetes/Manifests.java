@@ -27,6 +27,10 @@ public final class Manifests {
     static final String JOB_LABEL = "schism.io/job";
 
     static final String CONTAINER = "schism";
+    static final String WORKING_DIRECTORY = "/work";
+
+    /** How long a shard stays on a node that Kubernetes has marked as lost. Its default is five minutes. */
+    private static final Duration LOST_NODE_TOLERATION = Duration.ofSeconds(30);
 
     /** The time between SIGTERM and SIGKILL, in which a shard ends its run and the caller fetches it. */
     static final Duration GRACE_PERIOD = Duration.ofMinutes(2);
@@ -40,7 +44,8 @@ public final class Manifests {
     private static final String FILES_TOO_LARGE =
             " The files exceed a ConfigMap's 1 MiB: add them to the image, at the paths below.";
 
-    private static final Pattern QUANTITY = Pattern.compile("\\d+(\\.\\d+)?(m|k|[MGT]|[KMGT]i)?");
+    private static final Pattern CPUS = Pattern.compile("\\d+(\\.\\d+)?m?");
+    private static final Pattern BYTES = Pattern.compile("\\d+(\\.\\d+)?(k|[MGT]|[KMGT]i)?");
     private static final Set<String> OWN_FIELDS = Set.of("containers", "volumes", "restartPolicy");
     private static final String NAME = "schism-nightly";
 
@@ -72,19 +77,18 @@ public final class Manifests {
             volumes: [{name: work, emptyDir: {}}, {name: tmp, emptyDir: {}}]
             """;
 
-    /** Evictions do not count as failures. A usage error or a missing {@code schism} command is not retried. */
+    /**
+     * A pod is replaced as soon as it is terminating, because a lost node never reports that its pods have ended. That
+     * rules out a {@code podFailurePolicy}, so evictions count as failures.
+     */
     private static final String JOB = """
             apiVersion: batch/v1
             kind: Job
             metadata: {}
             spec:
               completionMode: Indexed
-              backoffLimitPerIndex: 3
-              podReplacementPolicy: Failed
-              podFailurePolicy:
-                rules:
-                  - {action: Ignore, onPodConditions: [{type: DisruptionTarget}]}
-                  - {action: FailIndex, onExitCodes: {operator: In, values: [64, 127, 128]}}
+              backoffLimitPerIndex: 9
+              podReplacementPolicy: TerminatingOrFailed
               ttlSecondsAfterFinished: 3600
             """;
 
@@ -156,8 +160,8 @@ public final class Manifests {
      * @throws UsageException if an option is invalid
      */
     public Manifests(JobOptions options) {
-        requireQuantity("--pod-cpu", options.cpu(), "2 or 500m");
-        requireQuantity("--pod-memory", options.memory(), "4Gi");
+        requireQuantity("--pod-cpu", options.cpu(), CPUS, "2 or 500m");
+        requireQuantity("--pod-memory", options.memory(), BYTES, "4Gi");
         this.options = options;
         this.podSpec = options.podSpec().map(Manifests::readPodSpec).orElseGet(YAML::createObjectNode);
     }
@@ -199,7 +203,11 @@ public final class Manifests {
     }
 
     private ObjectNode jobObject(String name) {
-        ObjectNode pod = pod(List.of("nightly", "pod"), options.cpu(), options.memory());
+        ObjectNode pod =
+                pod(List.of("nightly", "pod", "--processors=" + options.processors()), options.cpu(), options.memory());
+        // Lock-step keeps its episodes there, and the default of 64 MB does not hold one of etcd.
+        mount(pod, "memory", "/dev/shm").putObject("emptyDir").put("medium", "Memory");
+        leaveLostNodes(pod.withArray("/tolerations"));
         if (options.privileged()) {
             pod.set("securityContext", parse("{runAsUser: 0}"));
             container(pod).set("securityContext", parse("{privileged: true}"));
@@ -215,6 +223,20 @@ public final class Manifests {
         job.withObject("/spec/template/metadata/labels").put(JOB_LABEL, name);
         job.withObject("/spec/template").set("spec", pod);
         return job;
+    }
+
+    /** Adds the tolerations that {@code --pod-spec} has not set. */
+    private static void leaveLostNodes(ArrayNode tolerations) {
+        for (String taint : List.of("node.kubernetes.io/unreachable", "node.kubernetes.io/not-ready")) {
+            if (!tolerations.findValuesAsText("key").contains(taint)) {
+                tolerations
+                        .addObject()
+                        .put("key", taint)
+                        .put("operator", "Exists")
+                        .put("effect", "NoExecute")
+                        .put("tolerationSeconds", LOST_NODE_TOLERATION.toSeconds());
+            }
+        }
     }
 
     private ObjectNode configMap(PortableCommand caller) {
@@ -245,7 +267,7 @@ public final class Manifests {
         pod.put("serviceAccountName", NAME).put("automountServiceAccountToken", true);
         container(pod).set("env", parse(JOB_NAME_VARIABLE));
         if (withFiles && !caller.files().isEmpty()) {
-            ArrayNode items = mount(pod, "input", "/work/" + PortableCommand.DIRECTORY)
+            ArrayNode items = mount(pod, "input", WORKING_DIRECTORY + "/" + PortableCommand.DIRECTORY)
                     .putObject("configMap")
                     .put("name", NAME)
                     .putArray("items");
@@ -304,8 +326,8 @@ public final class Manifests {
         return object;
     }
 
-    private static void requireQuantity(String option, String value, String example) {
-        if (!QUANTITY.matcher(value).matches()) {
+    private static void requireQuantity(String option, String value, Pattern format, String example) {
+        if (!format.matcher(value).matches()) {
             throw new UsageException(option + " (" + value + ") is not a quantity; write it as " + example);
         }
     }

@@ -76,10 +76,15 @@ final class PodConnection {
 
     /** Returns whether the connection is still in use. Breaks it if it has been silent for too long. */
     boolean isOpen() {
-        if (System.nanoTime() - lastActivityNanos > SILENCE_TIMEOUT.toNanos()) {
+        breakIfSilentFor(SILENCE_TIMEOUT);
+        return !ended.isDone();
+    }
+
+    /** Breaks the connection if it has carried nothing for some time. Does not wait for its end. */
+    void breakIfSilentFor(Duration time) {
+        if (System.nanoTime() - lastActivityNanos > time.toNanos()) {
             kill();
         }
-        return !ended.isDone();
     }
 
     /**

@@ -41,6 +41,8 @@ final class PodProtocol {
         HELLO,
         /** Both: a relative path, a size and a modification time. The content follows the message. */
         FILE,
+        /** Caller: the digest of a build whose files it has sent and, for a release, its directory in the cache. */
+        INSTALL,
         /** Caller: the arguments of a command that writes a plan. The pod responds with {@link #PROBED}. */
         PROBE,
         /** Pod: the command's exit code, its output, and the plan. */

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.JvmOptions;
+import io.schism.api.spi.process.SearchPath;
 import io.schism.api.spi.process.Subprocess;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.nightly.internal.campaign.RemoteShards;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The pod's end of a connection from the caller; see {@link PodProtocol} for the messages. Not thread-safe. */
 public final class PodSession {
@@ -68,6 +70,7 @@ public final class PodSession {
     private void handle(Message request) throws IOException {
         switch (request.kind()) {
             case FILE -> wire.receiveFile(request, directory.root());
+            case INSTALL -> install(request.text(0), request.text(1));
             case PROBE -> probe(request.values());
             case START -> AtomicFile.write(directory.start(), Json.line(new PodAgent.Start(request.values())));
             case HAVE -> delivered.put(request.text(0), new Stamp(request.number(1), request.number(2)));
@@ -75,6 +78,12 @@ public final class PodSession {
             case RELEASE -> AtomicFile.write(directory.released(), Long.toString(request.number(0)));
             default -> throw new IOException("unexpected request " + request.kind());
         }
+    }
+
+    private void install(String digest, String release) throws IOException {
+        Path cache = SearchPath.cache(System.getenv());
+        PortableBuild.install(
+                directory.root(), digest, release.isEmpty() ? Optional.empty() : Optional.of(cache.resolve(release)));
     }
 
     private void probe(List<String> arguments) throws IOException {

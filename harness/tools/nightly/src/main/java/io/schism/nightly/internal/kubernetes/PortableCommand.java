@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.system.BuildFiles;
 import io.schism.core.spi.plugin.Plugins;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,6 +23,9 @@ import java.util.zip.ZipOutputStream;
  * added.
  */
 public final class PortableCommand {
+    /** The option with the user's path of a build, followed by its path in the pod. */
+    public static final String SENT_BUILD = "--sent-build";
+
     /** The directory that holds the files. */
     static final String DIRECTORY = "input";
 
@@ -31,6 +35,8 @@ public final class PortableCommand {
     private final Map<String, byte[]> files = new LinkedHashMap<>();
     /** The user's value of each option that names files, by its value in the pod. */
     private final Map<String, String> originals = new LinkedHashMap<>();
+
+    private final List<PortableBuild> builds = new ArrayList<>();
 
     private Optional<String> plugin = Optional.empty();
 
@@ -82,6 +88,21 @@ public final class PortableCommand {
         }
         plugin = Optional.of(String.join(":", jars));
         originals.put(plugin.get(), path);
+    }
+
+    /** Adds the build that a value of {@code --binary} or {@code --against} selects, and returns its description. */
+    public String addBuild(String program, BuildFiles content) {
+        PortableBuild build = new PortableBuild(program, content);
+        builds.add(build);
+        build.programInPod().ifPresent(path -> {
+            originals.putIfAbsent(path, program);
+            options.addAll(List.of(SENT_BUILD, program, path));
+        });
+        return build.describe();
+    }
+
+    List<PortableBuild> builds() {
+        return List.copyOf(builds);
     }
 
     /** Returns the arguments of {@code schism}, followed by further options. */

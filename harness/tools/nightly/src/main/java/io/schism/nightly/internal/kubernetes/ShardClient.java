@@ -11,12 +11,10 @@ import io.schism.nightly.internal.kubernetes.PodProtocol.Stamp;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
-import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +43,8 @@ final class ShardClient {
     private final long keep;
     private final TransferQuota quota;
     private final Consumer<String> progress;
+    private final CallerPaths paths;
+    private String sentFindings = "";
     private long outputLines;
     private volatile boolean polled;
 
@@ -62,6 +62,8 @@ final class ShardClient {
                 shards.shard(number).path(),
                 Math.min(this.keep, Long.MAX_VALUE - QUOTA_MARGIN_BYTES) + QUOTA_MARGIN_BYTES);
         this.progress = progress;
+        this.paths = new CallerPaths(
+                command.originals(), PodDirectory.campaign(name()) + "/runs", shards.mergedRuns(number));
     }
 
     /** Returns whether the pod has reported on the shard since the last call. Thread-safe. */
@@ -79,6 +81,7 @@ final class ShardClient {
      * @throws EnvironmentException if the image cannot run the campaign
      */
     void follow(PodProtocol wire) throws IOException {
+        sentFindings = ""; // a broken connection may have lost them
         wire.awaitMarker();
         Message hello = wire.receive();
         if (!hello.text(0).equals(Doctor.version())) {
@@ -104,13 +107,16 @@ final class ShardClient {
             }
             state = poll(wire);
         }
-        // Kubernetes replaces a pod that exits with an error, unless it is a usage error.
+        // Kubernetes replaces a pod that exits with an error. After a usage error, the shard is given up.
         release(wire, shards.finished(number) ? 0 : state.number(0) == USAGE_ERROR ? USAGE_ERROR : HARNESS_ERROR);
     }
 
     private void start(PodProtocol wire) throws IOException {
         for (Map.Entry<String, byte[]> file : command.files().entrySet()) {
             wire.sendFile(file.getKey(), file.getValue());
+        }
+        for (PortableBuild build : command.builds()) {
+            build.send(wire);
         }
         try {
             shards.plan(() -> probe(wire), progress);
@@ -182,6 +188,7 @@ final class ShardClient {
 
     /** Stores what is new, and returns the message that ends the pod's response. */
     private Message poll(PodProtocol wire) throws IOException {
+        sendFindings(wire);
         wire.send(Kind.POLL, name(), outputLines);
         Path copy = shards.shard(number).path();
         while (true) {
@@ -194,9 +201,9 @@ final class ShardClient {
                 case FILE -> {
                     quota.reserve(message.text(0), message.number(1));
                     wire.receiveFile(message, copy);
+                    paths.restoreIn(copy.resolve(message.text(0)).normalize());
                     if (message.text(0).equals(RUNS_FILE)) {
-                        restoreOriginalPaths(copy.resolve(RUNS_FILE));
-                        shards.prune(number, keep, progress);
+                        shards.runsChanged(number, keep, progress);
                     }
                 }
                 case RUNNING, EXITED -> {
@@ -208,15 +215,13 @@ final class ShardClient {
         }
     }
 
-    /** Makes the commands that repeat the runs work on this machine. */
-    private void restoreOriginalPaths(Path runs) throws IOException {
-        String received = new String(Files.readAllBytes(runs), StandardCharsets.UTF_8);
-        String restored = received;
-        for (Map.Entry<String, String> path : command.originals().entrySet()) {
-            restored = restored.replace(Json.line(path.getKey()), Json.line(path.getValue()));
-        }
-        if (!restored.equals(received)) {
-            AtomicFile.write(runs, restored);
+    private void sendFindings(PodProtocol wire) throws IOException {
+        String findings = shards.findingsFor(number);
+        if (!findings.equals(sentFindings)) {
+            wire.sendFile(
+                    PodDirectory.campaign(name()) + "/" + RemoteShards.FINDINGS_FILE,
+                    findings.getBytes(StandardCharsets.UTF_8));
+            sentFindings = findings;
         }
     }
 

@@ -20,6 +20,9 @@ final class ShardSupervisor {
     /** The longest time by which the Job controller delays the replacement of a pod. */
     private static final Duration MAX_JOB_BACKOFF = Duration.ofMinutes(10);
 
+    /** How long a pod that is terminating or on a silent node may send nothing. One that still works is polled often. */
+    private static final Duration LOST_POD_TIMEOUT = Duration.ofSeconds(30);
+
     private final RemoteShards shards;
     private final int number;
     private final Duration startTimeout;
@@ -30,6 +33,7 @@ final class ShardSupervisor {
     private @Nullable ShardClient client;
     private String pod = "";
     private String connectionError = "";
+    private Optional<String> silentNode = Optional.empty();
     private Optional<String> problem = Optional.empty();
 
     /** What keeps the shard from running, and since when. */
@@ -84,6 +88,7 @@ final class ShardSupervisor {
 
     /** Connects to the shard's running pod, if it has one. Calls {@code onDisconnect} when that connection ends. */
     void update(Kubectl kubectl, JobStatus status, Runnable onDisconnect) {
+        watchPod(status);
         if (connected() || problem.isPresent()) {
             return;
         }
@@ -98,6 +103,19 @@ final class ShardSupervisor {
         }
     }
 
+    /** Reports a silent node, and ends a connection to it, which would otherwise stay open for many minutes. */
+    private void watchPod(JobStatus status) {
+        Optional<String> node = status.silentNodeOf(pod);
+        if (node.isPresent() && !node.equals(silentNode)) {
+            progress.accept("[" + number + "] node " + node.get()
+                    + " does not respond; unless it returns, the shard moves to a new pod");
+        }
+        silentNode = node;
+        if (connection != null && !status.isHealthy(pod)) {
+            connection.breakIfSilentFor(LOST_POD_TIMEOUT);
+        }
+    }
+
     private void connect(Kubectl kubectl, String runningPod, Runnable onDisconnect) {
         if (client == null || !runningPod.equals(pod)) {
             progress.accept("[" + number + "] pod " + runningPod + (pod.isEmpty() ? "" : " replaces " + pod));
@@ -106,6 +124,9 @@ final class ShardSupervisor {
             sinceNanos = System.nanoTime();
         } else if (shards.finished(number)) {
             return;
+        } else if (obstacle == Obstacle.SILENT_NODE) {
+            obstacle = Obstacle.NONE;
+            sinceNanos = System.nanoTime();
         } else if (hasWaited(startTimeout)) {
             problem = Optional.of("cannot connect to pod " + pod + " with kubectl exec: " + connectionError);
             return;
@@ -127,7 +148,7 @@ final class ShardSupervisor {
                 switch (waiting.obstacle()) {
                     case CONFIGURATION ->
                         CONFIGURATION_TIMEOUT.compareTo(startTimeout) < 0 ? CONFIGURATION_TIMEOUT : startTimeout;
-                    case BACKOFF -> startTimeout.plus(MAX_JOB_BACKOFF);
+                    case BACKOFF, SILENT_NODE -> startTimeout.plus(MAX_JOB_BACKOFF);
                     case NONE, CAPACITY -> startTimeout;
                 };
         if (hasWaited(timeout)) {

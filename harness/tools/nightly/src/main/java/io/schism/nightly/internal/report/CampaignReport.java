@@ -284,7 +284,8 @@ public final class CampaignReport {
         return changes;
     }
 
-    Gate gate() {
+    /** Returns the rules by which the campaign passes or fails. */
+    public Gate gate() {
         return gate;
     }
 
@@ -378,7 +379,7 @@ public final class CampaignReport {
         }
     }
 
-    /** Names what no run of a target exercised, and what a short campaign has left out. */
+    /** Names what no run of a target exercised or could exercise, and what a short campaign has left out. */
     List<String> missed() {
         Map<String, List<CampaignRun>> byTarget =
                 runs.stream().collect(Collectors.groupingBy(CampaignRun::target, TreeMap::new, Collectors.toList()));
@@ -386,6 +387,12 @@ public final class CampaignReport {
         byTarget.forEach((target, own) -> CampaignMetrics.thoroughness(own)
                 .missed()
                 .ifPresent(missed -> lines.add("Missed on " + target + ": " + missed)));
+        scope.unavailable().stream()
+                .collect(Collectors.groupingBy(
+                        Scope.LeftOut::target,
+                        TreeMap::new,
+                        Collectors.mapping(Scope.LeftOut::names, Collectors.joining(", "))))
+                .forEach((target, faults) -> lines.add("Not available on " + target + ": " + faults));
         scope.omitted().forEach(omitted -> lines.add("Left out of this short campaign: " + omitted));
         return lines;
     }

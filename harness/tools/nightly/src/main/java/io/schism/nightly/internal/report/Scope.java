@@ -9,12 +9,19 @@ import java.util.Optional;
  * @param missing a description of the requested work that was not done, which prevents a valid verdict
  * @param omitted what a long campaign would have exercised, but this short one has not
  * @param leftOut the faults that no run could use
+ * @param unavailable those of them that the environment or the system lacks
  * @param references a line per target that says what it is compared with
  */
-public record Scope(Optional<String> missing, List<String> omitted, List<LeftOut> leftOut, List<String> references) {
+public record Scope(
+        Optional<String> missing,
+        List<String> omitted,
+        List<LeftOut> leftOut,
+        List<LeftOut> unavailable,
+        List<String> references) {
     public Scope {
         omitted = List.copyOf(omitted);
         leftOut = List.copyOf(leftOut);
+        unavailable = List.copyOf(unavailable);
         references = List.copyOf(references);
     }
 
@@ -24,7 +31,8 @@ public record Scope(Optional<String> missing, List<String> omitted, List<LeftOut
             faults = List.copyOf(faults);
         }
 
-        String names() {
+        /** Returns the faults, separated by commas. */
+        public String names() {
             return String.join(", ", faults);
         }
     }

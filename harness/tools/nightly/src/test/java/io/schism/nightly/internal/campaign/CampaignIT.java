@@ -462,13 +462,11 @@ class CampaignIT {
     }
 
     @Test
-    void isUnknownWhenNamedFaultIsUnavailable() throws IOException {
+    void rejectsNamedFaultThatIsUnavailable() throws IOException {
         Files.writeString(matrix, "targets: [{system: ratis}]\nfaults: [kill, \"packet:reorder\"]\n");
 
-        CampaignReport report = fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
-
-        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.reason()).contains("but not tested: packet:reorder (not available on any target");
+        assertThatThrownBy(() -> fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET))
+                .hasMessageContaining("lists packet:reorder, which is not available on any target");
         assertThat(lines).anyMatch(line -> line.startsWith("skipped packet:reorder on ratis 3.3.0, local: "));
     }
 

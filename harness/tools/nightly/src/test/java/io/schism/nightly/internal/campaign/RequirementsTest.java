@@ -43,46 +43,14 @@ class RequirementsTest {
     }
 
     @Test
-    void requiresDiskFaultsThatTheMachineLacksUnlessTheMatrixLeavesThemOut() throws IOException {
+    void requiresDiskFaultsOnlyWhereTheyAreAvailable() throws IOException {
         CampaignRun run = run(Map.of("ok", 2e4, "coverage.disk-fault", 0.0));
-        Map<String, String> noFuse = Map.of("disk:full", "no FUSE");
+        CampaignTarget withDisks =
+                new CampaignTarget(TARGET, TestSpec.EMPTY, List.of("store"), List.of("disk:full"), 1, Map.of(), "");
 
-        assertThat(unmet("", noFuse, run)).contains("disk-fault (no FUSE)");
-        assertThat(unmet("waive: [disk-fault]", noFuse, run)).isEmpty();
-        assertThat(unmet("faults: [pause]", noFuse, run(List.of("pause@leader"), run.metrics())))
-                .isEmpty();
-        assertThat(unmet("", Map.of("disk:full", CampaignTarget.NOT_SELECTED), run))
-                .isEmpty();
-    }
-
-    @Test
-    void requiresNoDiskFaultsInContainersIfTheSameSystemGetsThemLocally() {
-        Requirements requirements = new Requirements(List.of("work"));
-        List<CampaignRun> runs = List.of(run(Map.of("coverage.disk-fault", 0.0)));
-        CampaignTarget docker = new CampaignTarget(
-                TARGET,
-                TestSpec.parse("--system ratis --env docker"),
-                List.of("store"),
-                List.of("kill@one"),
-                1,
-                Map.of("disk:full", "not root"),
-                "");
-
-        assertThat(requirements.unmet(Plugins.installed(), List.of(docker, localWithDisks("ratis")), runs))
-                .isEmpty();
-        assertThat(requirements.unmet(Plugins.installed(), List.of(docker, localWithDisks("etcd")), runs))
-                .anySatisfy(unmet -> assertThat(unmet).contains("disk-fault (not root)"));
-    }
-
-    private static CampaignTarget localWithDisks(String system) {
-        return new CampaignTarget(
-                "other",
-                TestSpec.parse("--system " + system + " --env local"),
-                List.of("store"),
-                List.of("disk:full"),
-                1,
-                Map.of(),
-                "");
+        assertThat(unmet("", Map.of("disk:full", "no FUSE"), run)).isEmpty();
+        assertThat(Matrix.all(Plugins.installed()).untested(List.of(withDisks), List.of(run), false))
+                .contains("not exercised: disk-fault");
     }
 
     @Test

@@ -83,6 +83,7 @@ final class SimulatedCampaign {
     Optional<String> nodeLog = Optional.empty();
 
     Optional<Path> matrix = Optional.empty();
+    Map<String, String> leftOut = Map.of();
     boolean explores;
     int missedCanaries;
     Function<TestSpec, Duration> duration = test -> Duration.ofMinutes(1);
@@ -106,7 +107,7 @@ final class SimulatedCampaign {
                 List.of("register"),
                 List.of("kill@one"),
                 1,
-                Map.of(),
+                leftOut,
                 explores ? "etcd 3.7.5 custom, lock-step" : "",
                 new PinnedBuilds(
                         new PinnedBuilds.Build("new", version, ""),

@@ -103,6 +103,25 @@ class SimulatedCampaignTest {
     }
 
     @Test
+    void namesUnavailableFaultsAtTheStartAndInTheResult() {
+        campaign.leftOut = Map.of("disk:full", "no FUSE", "pause@one", CampaignTarget.NOT_SELECTED);
+
+        CampaignReport report = campaign.run(call -> List.of());
+
+        assertStatus("valid", report);
+        assertThat(campaign.lines).contains("not available on " + SimulatedCampaign.TARGET + ": disk: no FUSE");
+        assertThat(report.consoleLines()).contains("Not available on " + SimulatedCampaign.TARGET + ": disk");
+    }
+
+    @Test
+    void rejectsAnUnavailableFaultThatTheMatrixListsBeforeAnyRun() throws IOException {
+        campaign.matrix = Optional.of(Files.writeString(directory.resolve("nightly.yaml"), "faults: [kill, disk]"));
+
+        assertThatThrownBy(() -> campaign.run(call -> List.of())).hasMessageStartingWith("the matrix lists disk,");
+        assertThat(campaign.directory().runs()).isEmpty();
+    }
+
+    @Test
     void healthyBuildNeedsNoTrials() {
         assertStatus("valid", campaign.run(call -> List.of()));
         assertThat(campaign.calls).hasSize(1);

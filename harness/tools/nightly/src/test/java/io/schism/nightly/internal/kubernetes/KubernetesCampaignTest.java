@@ -101,7 +101,7 @@ class KubernetesCampaignTest {
 
     @Test
     void reportsImageWithoutSchism() throws IOException {
-        failure("", "{\"failedIndexes\": \"0-2\"}", """
+        failure("", "{}", """
                 {"phase": "Failed", "containerStatuses": [{"state":
                   {"terminated": {"reason": "StartError", "exitCode": 128, "message": "not found in $PATH"}}}]}""")
                 .hasMessageStartingWith("pod p0 failed with StartError (not found in $PATH); --image must have");

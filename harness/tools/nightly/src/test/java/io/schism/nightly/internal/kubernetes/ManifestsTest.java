@@ -67,6 +67,25 @@ class ManifestsTest {
     }
 
     @Test
+    void shardsFollowTheirCpuRequestAndHaveMemoryForLockStep() throws IOException {
+        JsonNode pod = dryRun("--pod-cpu=2500m").get("Job").at(JOB_POD);
+
+        assertThat(pod.at("/containers/0/args")).extracting(JsonNode::asText).contains("--processors=3");
+        assertThat(pod.findValuesAsText("mountPath")).contains("/dev/shm");
+        assertThat(pod.findValuesAsText("medium")).containsExactly("Memory");
+    }
+
+    @Test
+    void shardsLeaveALostNodeUnlessThePodSpecSaysOtherwise() throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("pod.yaml"),
+                "tolerations: [{key: node.kubernetes.io/not-ready, tolerationSeconds: 600}]");
+
+        assertThat(dryRun("--pod-spec=" + file).get("Job").findValuesAsText("tolerationSeconds"))
+                .containsExactly("600", "30");
+    }
+
+    @Test
     void onlyShardsArePrivileged() throws IOException {
         Map<String, JsonNode> objects = dryRun("--privileged");
 

@@ -415,7 +415,7 @@ class GateTest {
         return new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                new Scope(Optional.empty(), List.of(), leftOut, List.of()),
+                new Scope(Optional.empty(), List.of(), leftOut, List.of(), List.of()),
                 new Gate(new Baseline(entries), TODAY, 5));
     }
 
