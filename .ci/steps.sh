@@ -94,7 +94,7 @@ step_fetch() {
     .ci/fetch-etcd trixie || .ci/fetch-etcd sid || status=1
   fi
   ./schism fetch jetcd 0.8.2 || status=1
-  # The one-node cluster of the tests is made for Kubernetes 1.34.
+  # The cluster of the tests is made for Kubernetes 1.34.
   has kube-apiserver || install_from_conda kubernetes kubernetes-server=1.34 kubernetes-client=1.34 || status=1
   # PostgreSQL and Redis go into the images of examples.
   install_from_conda compose docker-compose=5 postgresql=18 redis-server=8 || status=1

@@ -16,11 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A real Kubernetes cluster of one node that has the image of this build; see {@code one-node.sh}. */
-final class OneNodeCluster implements AutoCloseable {
+/** A real Kubernetes cluster that has the image of this build; see {@code cluster.sh}. */
+final class KubernetesCluster implements AutoCloseable {
     static final String IMAGE = "localhost/schism:test";
 
-    private static final Path SCRIPT = Path.of("src/test/resources/campaign/kubernetes/one-node.sh");
+    private static final Path SCRIPT = Path.of("src/test/resources/campaign/kubernetes/cluster.sh");
     private static final List<String> PROGRAMS = List.of(
             "kubelet",
             "kubectl",
@@ -39,28 +39,29 @@ final class OneNodeCluster implements AutoCloseable {
     private final Path directory;
     private final Process script;
 
-    private OneNodeCluster(Path directory, Process script) {
+    private KubernetesCluster(Path directory, Process script) {
         this.directory = directory;
         this.script = script;
     }
 
     /**
-     * Starts the cluster in an empty directory. Skips the test if this machine cannot run a pod, which is decided
+     * Starts one or two nodes in an empty directory. Skips the test if this machine cannot run a pod, which is decided
      * before any code of Schism runs in the cluster.
      */
-    static OneNodeCluster start(Path directory) throws IOException {
+    static KubernetesCluster start(Path directory, int nodes) throws IOException {
         for (String program : PROGRAMS) {
             assumeTrue(SearchPath.findAnywhere(program).isPresent(), "needs a " + program + " on the PATH");
         }
         Path context = directory.resolve("context.tar");
-        OneNodeCluster cluster = new OneNodeCluster(
+        KubernetesCluster cluster = new KubernetesCluster(
                 directory,
                 new ProcessBuilder(
                                 "bash",
                                 SCRIPT.toAbsolutePath().toString(),
                                 directory.toString(),
                                 IMAGE,
-                                context.toString())
+                                context.toString(),
+                                Integer.toString(nodes))
                         .redirectErrorStream(true)
                         .start());
         boolean ready = false;
@@ -92,9 +93,18 @@ final class OneNodeCluster implements AutoCloseable {
 
     /** Runs kubectl and returns its standard output. */
     String kubectl(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(bin().resolve("kubectl").toString()));
+        return run("kubectl", arguments);
+    }
+
+    /** Connects node2 to the rest of the cluster, or cuts it off. Its pods keep running. */
+    void connectSecondNode(boolean connected) throws IOException {
+        run("ip", "link", "set", "node2", connected ? "up" : "down");
+    }
+
+    private String run(String program, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(bin().resolve(program).toString()));
         command.addAll(List.of(arguments));
-        Path errors = directory.resolve("kubectl.log");
+        Path errors = directory.resolve(program + ".log");
         Subprocess.Result result =
                 Subprocess.run(Duration.ofMinutes(10), new ProcessBuilder(command).redirectError(errors.toFile()));
         assertThat(result.exitCode())

@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
-# Runs a Kubernetes cluster of one node, with a real kubelet, until its standard input closes.
+# Runs a Kubernetes cluster of one or two nodes, with real kubelets, until its standard input closes.
 #
-#   one-node.sh DIRECTORY IMAGE CONTEXT.tar
+#   cluster.sh DIRECTORY IMAGE CONTEXT.tar NODES
 #
 # The cluster has one image, named IMAGE, made of the directory rootfs/ in the tar file, which may appear later. The
-# script prints "ready" once a pod has run. From then on, DIRECTORY/bin has a kubectl and a ctr that reach the cluster.
+# script prints "ready" once a pod has run. From then on, DIRECTORY/bin has a kubectl, a ctr and an ip that reach the
+# cluster. The control plane runs on node1, and "ip link set node2 down" cuts off node2.
 #
 # Everything runs in its own namespaces and below its own cgroups, so the machine's network, kernel settings and
 # container engine are not touched. Needs root, cgroup v1, Kubernetes 1.34, containerd, runc and etcd.
 set -euo pipefail
 export PATH=$PATH:/usr/sbin:/sbin
-directory=$1 image=$2 context=$3
-node_address=10.77.0.1
+directory=$1 image=$2 context=$3 nodes=$4
+export NODE=${NODE:-1}
+node_address=10.7$NODE.0.1
 
 fail() {
   echo "$*"
@@ -46,7 +48,7 @@ run_isolated() {
   groups=()
   trap remove_cgroups EXIT
   while read -r controllers parent; do
-    group=${parent%/}/one-node-$$
+    group=${parent%/}/kubernetes-$$
     mkdir "$group"
     groups+=("$group")
     case ,$controllers, in
@@ -68,6 +70,7 @@ write_clients() {
     "$1" "$(command -v kubectl)" "$directory/kubeconfig" "$directory/cache" >"$directory/bin/kubectl"
   printf '#!/bin/sh\nexec nsenter --target %s --mount %q --namespace=k8s.io "$@"\n' \
     "$1" "$(command -v ctr)" >"$directory/bin/ctr"
+  printf '#!/bin/sh\nexec nsenter --target %s --net %q "$@"\n' "$1" "$(command -v ip)" >"$directory/bin/ip"
   chmod +x "$directory"/bin/*
 }
 
@@ -98,13 +101,11 @@ isolate_file_systems() {
   mount --make-rshared /
 }
 
-# There is no kube-proxy, so the node itself owns the address of the service "kubernetes". A CNI plug-in gives each pod
-# a link to the node, and nothing else.
+# A CNI plug-in gives each pod a link to its node.
 configure_network() {
-  hostname node
+  hostname "node$NODE"
   ip link set lo up
-  ip address add $node_address/32 dev lo
-  ip address add 10.96.0.1/32 dev lo
+  ip address add "$node_address/32" dev lo
   mkdir -p cni/links
   cat >cni/loopback <<'EOF'
 #!/usr/bin/env bash
@@ -117,11 +118,11 @@ if [ "$CNI_IFNAME" = lo ]; then
 fi
 for n in {1..250}; do mkdir "${0%/*}/links/$n" 2>/dev/null && break; done
 ip link add "pod$n" type veth peer name eth0 netns "${CNI_NETNS##*/}"
-ip address add "10.77.$n.1/24" dev "pod$n"
+ip address add "10.7$NODE.$n.1/24" dev "pod$n"
 ip link set "pod$n" up
-nsenter --net="$CNI_NETNS" sh -ec "ip address add 10.77.$n.2/24 dev eth0; ip link set eth0 up; ip route add default via 10.77.$n.1"
+nsenter --net="$CNI_NETNS" sh -ec "ip address add 10.7$NODE.$n.2/24 dev eth0; ip link set eth0 up; ip route add default via 10.7$NODE.$n.1"
 echo '{"cniVersion": "0.3.1", "interfaces": [{"name": "eth0", "sandbox": "'"$CNI_NETNS"'"}],
-  "ips": [{"version": "4", "address": "10.77.'"$n"'.2/24", "interface": 0}]}'
+  "ips": [{"version": "4", "address": "'"10.7$NODE.$n"'.2/24", "interface": 0}]}'
 EOF
   chmod +x cni/loopback
   echo '{"cniVersion": "0.3.1", "name": "pods", "plugins": [{"type": "loopback"}]}' >cni/pods.conflist
@@ -142,28 +143,31 @@ await() {
 }
 
 start_control_plane() {
-  local token
+  local token grace=50s
+  # There is no kube-proxy, so the node itself owns the address of the service "kubernetes".
+  ip address add 10.96.0.1/32 dev lo
   token=$(</proc/sys/kernel/random/uuid)
   echo "$token,admin,1,system:masters" >tokens.csv
   openssl genrsa -out accounts.pem 2048 2>/dev/null
   cat >kubeconfig <<EOF
 apiVersion: v1
 kind: Config
-current-context: one-node
-contexts: [{name: one-node, context: {cluster: one-node, user: admin}}]
-clusters: [{name: one-node, cluster: {server: "https://$node_address", insecure-skip-tls-verify: true}}]
+current-context: test
+contexts: [{name: test, context: {cluster: test, user: admin}}]
+clusters: [{name: test, cluster: {server: "https://$node_address", insecure-skip-tls-verify: true}}]
 users: [{name: admin, user: {token: $token}}]
 EOF
   start etcd --data-dir=/run/etcd
-  start kube-apiserver --etcd-servers=http://127.0.0.1:2379 --advertise-address=$node_address --secure-port=443 \
+  start kube-apiserver --etcd-servers=http://127.0.0.1:2379 --advertise-address="$node_address" --secure-port=443 \
     --cert-dir=tls --token-auth-file=tokens.csv --authorization-mode=RBAC --allow-privileged \
     --service-cluster-ip-range=10.96.0.0/24 --kubelet-preferred-address-types=InternalIP \
-    --service-account-issuer=one-node --service-account-key-file=accounts.pem \
+    --service-account-issuer=test --service-account-key-file=accounts.pem \
     --service-account-signing-key-file=accounts.pem
   await kube-apiserver kubectl get --raw=/readyz
-  # A starved kubelet must not make its node look lost.
+  # A starved kubelet must not make the only node look lost.
+  [ "$nodes" != 1 ] || grace=1h
   start kube-controller-manager --kubeconfig=kubeconfig --leader-elect=false --secure-port=0 \
-    --root-ca-file=tls/apiserver.crt --flex-volume-plugin-dir=/var/lib/flex --node-monitor-grace-period=1h
+    --root-ca-file=tls/apiserver.crt --flex-volume-plugin-dir=/var/lib/flex --node-monitor-grace-period=$grace
   start kube-scheduler --kubeconfig=kubeconfig --leader-elect=false --secure-port=0
 }
 
@@ -195,7 +199,7 @@ volumePluginDir: /var/lib/flex
 EOF
   start containerd --config=containerd.toml
   await containerd ctr version
-  start kubelet --kubeconfig=kubeconfig --config=kubelet.yaml --node-ip=$node_address
+  start kubelet --kubeconfig=kubeconfig --config=kubelet.yaml --node-ip="$node_address"
 }
 
 # Imports two images with the same layer: the given one, and one whose shell holds a pod's namespaces and reaps orphans.
@@ -217,6 +221,20 @@ EOF
   rm -r image
 }
 
+# Runs this script again, inside the namespaces and cgroups of node1, and links the two nodes.
+add_second_node() {
+  mkdir node2
+  cp kubeconfig node2
+  sleep infinity | NODE=2 bash "$0" "$directory/node2" "$image" "$context" "$nodes" >log/node2.log 2>&1 &
+  await node2 test -d node2/cni
+  node2/bin/ip link add eth0 type veth peer name node2 netns 1
+  # Unlike a route, the network of an address returns when its link does.
+  ip address add 10.72.0.2/16 dev node2
+  ip link set node2 up
+  node2/bin/ip link set eth0 up
+  node2/bin/ip route add default via 10.72.0.2 dev eth0 onlink src 10.72.0.1
+}
+
 if [ $$ != 1 ]; then
   run_isolated "$@"
   exit
@@ -231,11 +249,18 @@ exec 3<&0
 
 isolate_file_systems
 configure_network
-start_control_plane
+if [ "$NODE" = 2 ]; then
+  echo 1 | tee /proc/sys/net/ipv4/{ip_forward,conf/all/proxy_arp} >/dev/null
+else
+  start_control_plane
+  [ "$nodes" = 1 ] || add_second_node
+fi
 start_node
 import_images
-await kube-controller-manager kubectl run first --image="$image" --restart=Never -- sleep 0
-await kubelet kubectl wait pod/first --for=jsonpath='{.status.phase}'=Succeeded --timeout=10s
-kubectl delete pod first --wait=false >/dev/null
+await kube-controller-manager kubectl run "first$NODE" --image="$image" --restart=Never \
+  --overrides='{"spec": {"nodeSelector": {"kubernetes.io/hostname": "node'"$NODE"'"}}}' -- sleep 0
+await kubelet kubectl wait "pod/first$NODE" --for=jsonpath='{.status.phase}'=Succeeded --timeout=10s
+kubectl delete pod "first$NODE" --wait=false >/dev/null
+[ "$NODE" = "$nodes" ] || await node2 grep -x ready log/node2.log
 echo ready
 wait

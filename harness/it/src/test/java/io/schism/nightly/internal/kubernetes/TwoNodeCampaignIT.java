@@ -1,0 +1,161 @@
+package io.schism.nightly.internal.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.schism.etcd.internal.release.EtcdReleases;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands of {@code run-campaigns-on-kubernetes.md} on two kubelets, whose image has none of the builds. */
+@Tag("soak")
+@Timeout(1800)
+class TwoNodeCampaignIT {
+    /** Run 1 is a search in lock-step, and run 2 is in real time. */
+    private static final String NIGHTLY = "nightly --on kubernetes --image " + KubernetesCluster.IMAGE
+            + " --pod-cpu 1 --system etcd --seed 1 --max-runs 2";
+
+    private static final String SPREAD = """
+            topologySpreadConstraints:
+              - maxSkew: 1
+                topologyKey: kubernetes.io/hostname
+                whenUnsatisfiable: DoNotSchedule
+                nodeTaintsPolicy: Honor
+                labelSelector: {matchExpressions: [{key: schism.io/job, operator: Exists}]}
+            """;
+
+    private static final String VOLUME = """
+            apiVersion: v1
+            kind: PersistentVolume
+            metadata: {name: reports}
+            spec: {accessModes: [ReadWriteOnce], capacity: {storage: 100Gi}, hostPath: {path: %s}}
+            """;
+
+    @TempDir
+    static Path clusterDirectory;
+
+    @AutoClose
+    private static KubernetesCluster cluster;
+
+    @TempDir
+    Path directory;
+
+    @AutoClose
+    private CampaignCallers callers;
+
+    private Path build;
+
+    @BeforeAll
+    static void startCluster() throws IOException {
+        assumeTrue(EtcdReleases.ofThisMachine().filesOf("3.7").isPresent(), "needs etcd 3.7");
+        cluster = KubernetesCluster.start(clusterDirectory, 2);
+        cluster.kubectl("label", "namespace", "default", "pod-security.kubernetes.io/enforce=restricted");
+    }
+
+    /** Makes a build that behaves like its release, but has another digest. */
+    @BeforeEach
+    void createHealthyBuild() throws IOException {
+        callers = new CampaignCallers(directory);
+        build = Files.createDirectory(directory.resolve("bin")).resolve("etcd");
+        Files.copy(Path.of(EtcdReleases.ofThisMachine().program("3.7")), build);
+        Files.writeString(build, "tonight", StandardOpenOption.APPEND);
+    }
+
+    @Test
+    void healthyBuildPassesWhileANodeIsCutOff() throws Exception {
+        Files.writeString(directory.resolve("pod.yaml"), SPREAD);
+        Process caller = callers.start(
+                cluster, NIGHTLY + " --binary bin/etcd --shards 2 --budget 150s --name cut --pod-spec pod.yaml");
+        callers.awaitOutput("] pod (\\S+)", 1);
+        String pod = cluster.kubectl(
+                        "get",
+                        "pods",
+                        "--field-selector=spec.nodeName=node2",
+                        "--output=jsonpath={.items[0].metadata.name}")
+                .strip();
+        String shard = callers.awaitOutput("\\[(\\d)] pod " + pod, 0);
+        callers.awaitOutput("\\[" + shard + "] (found) ", 0);
+
+        cluster.connectSecondNode(false);
+        try {
+            assertThat(caller.waitFor()).as(callers::output).isZero();
+        } finally {
+            cluster.connectSecondNode(true);
+        }
+
+        assertThat(callers.output())
+                .contains("node node2 does not respond", "replaces " + pod, "the release that it derives from")
+                .containsPattern("Not available on .*disk");
+        assertThat(runsOf("cut"))
+                .filteredOn(run -> !run.canary() && !run.inconclusive())
+                .extracting(CampaignRun::exploration)
+                .containsExactly(true, false);
+        cluster.kubectl("wait", "pod/" + pod, "--for=delete", "--timeout=5m");
+    }
+
+    @Test
+    void seededBugFailsAndItsCardReplaysOnThisMachine() throws Exception {
+        Files.writeString(build, "#!/bin/sh\nexec etcd \"$@\" --unsafe-no-fsync\n");
+
+        Process caller = callers.start(
+                cluster, NIGHTLY + " --binary bin/etcd --against etcd --shards 2 --budget 150s --name seeded");
+
+        assertThat(caller.waitFor()).as(callers::output).isEqualTo(1);
+        assertThat(runsOf("seeded")).anyMatch(run -> run.exploration() && run.hasFailure());
+        String replay = callers.awaitOutput("(?m)^replay +\\S+ (replay .*\\.schedule --binary bin/etcd.*)", 0);
+        assertThat(callers.start(cluster, replay).waitFor()).as(callers::output).isEqualTo(1);
+    }
+
+    @Test
+    void cronJobTestsTheBuildOnItsVolume() throws Exception {
+        Path runs = Files.createDirectory(directory.resolve("runs"));
+        assertThat(runs.toFile().setWritable(true, false)).isTrue();
+        Process dryRun =
+                callers.start(cluster, NIGHTLY + " --binary /runs/bin/etcd --against none --budget 2m --dry-run");
+        assertThat(dryRun.waitFor()).as(callers::output).isZero();
+        Path manifests =
+                Files.writeString(directory.resolve("cronjob.yaml"), VOLUME.formatted(runs) + callers.output());
+        cluster.kubectl("apply", "--server-side", "--filename=" + manifests);
+        try {
+            copyBuildToVolume();
+
+            cluster.kubectl("create", "job", "first-night", "--from=cronjob/schism-nightly");
+            cluster.kubectl("wait", "job/first-night", "--for=jsonpath={.status.conditions[1].type}", "--timeout=9m");
+
+            assertThat(cluster.kubectl("get", "job/first-night", "--output=jsonpath={.status.conditions[*].type}"))
+                    .as(cluster.kubectl("logs", "job/first-night"))
+                    .contains("Complete");
+            assertThat(runsOf("first-night")).isNotEmpty();
+        } finally {
+            cluster.kubectl("delete", "--filename=" + manifests);
+        }
+    }
+
+    private void copyBuildToVolume() throws IOException {
+        cluster.kubectl("scale", "deployment", "schism-reports", "--replicas=1");
+        cluster.kubectl("rollout", "status", "deployment/schism-reports");
+        String pod = cluster.kubectl(
+                "get",
+                "pods",
+                "--selector=app.kubernetes.io/name=schism-reports",
+                "--output=jsonpath={.items[0].metadata.name}");
+        cluster.kubectl("cp", directory.resolve("bin").toString(), pod.strip() + ":/runs/");
+        cluster.kubectl("scale", "deployment", "schism-reports", "--replicas=0");
+    }
+
+    private List<CampaignRun> runsOf(String campaign) {
+        return CampaignDirectory.named(directory.resolve("runs"), campaign).runs();
+    }
+}
