@@ -6,6 +6,7 @@ import io.schism.api.system.LockStep;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
+import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.PassedTest;
 import io.schism.core.spi.verdict.RunOutcome;
@@ -59,6 +60,7 @@ public final class Explorer {
     private Duration timeLimit = Duration.ofSeconds(60);
     private Duration shrinkLimit = Duration.ofSeconds(60);
     private long seed = new SecureRandom().nextInt(SEED_BOUND);
+    private Jobs jobs = Jobs.of(Optional.empty());
     private Path runs = Path.of("target", "schism");
 
     private Explorer(DatabaseProvider system) {
@@ -144,6 +146,17 @@ public final class Explorer {
         return this;
     }
 
+    /**
+     * Sets how many episodes run at once, as {@code --jobs} does. The default is one per core, if the heap allows. The
+     * episodes of a {@linkplain #seed seed} do not depend on it.
+     *
+     * @throws UsageException unless it is from 1 to 256
+     */
+    public Explorer jobs(int count) {
+        jobs = Jobs.of(Optional.of(count));
+        return this;
+    }
+
     /** Sets the directory for runs. */
     public Explorer runs(Path directory) {
         runs = directory;
@@ -159,18 +172,19 @@ public final class Explorer {
      */
     public Path explore() {
         try {
-            Exploration.Result result = new Exploration(
-                            target(),
-                            new Exploration.Options(
-                                    nodes,
-                                    timeLimit,
-                                    shrinkLimit,
-                                    seed,
-                                    focus,
-                                    ReferenceOptions.of(against, against.isPresent()),
-                                    Optional.empty()),
-                            line -> {})
-                    .execute();
+            Exploration exploration = new Exploration(
+                    target(),
+                    new Exploration.Options(
+                            nodes,
+                            timeLimit,
+                            shrinkLimit,
+                            seed,
+                            focus,
+                            ReferenceOptions.of(against, against.isPresent()),
+                            Optional.empty()),
+                    line -> {});
+            exploration.useJobs(jobs);
+            Exploration.Result result = exploration.execute();
             Optional<SavedSchedule> saved = result.found().map(Investigation::reproducer);
             return requireValid(
                     result.outcome(),

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 public final class MachineLoad {
     /** The mean pressure above which the nodes may have been starved. */
-    private static final double MAX_PRESSURE = 0.6;
+    public static final double MAX_PRESSURE = 0.6;
 
     /** The gap between samples that shows that the harness, and so its proxy, was not running. */
     private static final Duration MAX_GAP = Duration.ofSeconds(5);

@@ -3,6 +3,7 @@ package io.schism.core.spi.run;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.FaultPeriod;
+import io.schism.core.spi.options.Jobs;
 import io.schism.results.RunInfo;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,6 +52,7 @@ public interface ScheduleSearch {
      * @return empty if no episode violated the same guarantee
      * @throws UsageException if the system or its settings rule out lock-step; the message is one line
      */
-    Optional<Found> search(DatabaseProvider system, Clues clues, Path runs, Duration limit, Consumer<Runnable> started)
+    Optional<Found> search(
+            DatabaseProvider system, Clues clues, Path runs, Duration limit, Jobs jobs, Consumer<Runnable> started)
             throws IOException;
 }

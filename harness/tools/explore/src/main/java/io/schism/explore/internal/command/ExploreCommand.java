@@ -8,6 +8,7 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.ProgressLine;
 import io.schism.cli.spi.console.TestOptions;
+import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.change.UnifiedDiff;
 import io.schism.explore.internal.run.Exploration;
@@ -77,6 +78,12 @@ public final class ExploreCommand extends LockStepCommand {
             description =
                     "Further steps to take: outages, crash-points, preemption, or none (default: all that the system supports).")
     private Optional<String> extraSteps = Optional.empty();
+
+    @Option(
+            names = "--jobs",
+            paramLabel = "N",
+            description = "Episodes to run at once, on both builds together (default: one per core, if memory allows).")
+    private Optional<Integer> jobs = Optional.empty();
 
     @Spec
     void addTestOptions(CommandSpec command) {
@@ -150,6 +157,7 @@ public final class ExploreCommand extends LockStepCommand {
         Exploration.Result result;
         try (ProgressLine line = ProgressLine.onErr(json ? new PrintWriter(Writer.nullWriter()) : err())) {
             Exploration exploration = new Exploration(target, options, line::println);
+            exploration.useJobs(Jobs.of(jobs));
             try (Interrupts interrupts = Interrupts.handledBy(exploration::stop)) {
                 line.follow(exploration::status);
                 result = exploration.execute();
@@ -187,7 +195,9 @@ public final class ExploreCommand extends LockStepCommand {
             long episodes,
             long steps,
             long elections,
+            int jobs,
             long searchMillis,
+            long serialMillis,
             long storeEpisodes,
             long sharedClockEpisodes,
             long unsettled,
@@ -221,7 +231,9 @@ public final class ExploreCommand extends LockStepCommand {
                     result.totals().episodes(),
                     result.totals().steps(),
                     result.totals().elections(),
+                    result.jobs(),
                     result.searchTime().toMillis(),
+                    result.serialTime().toMillis(),
                     result.totals().storeEpisodes(),
                     result.totals().sharedClockEpisodes(),
                     result.totals().unsettled(),

@@ -6,6 +6,7 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
+import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.options.TestNames;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -52,9 +53,9 @@ import java.util.stream.Stream;
 public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, ScheduleSearch {
     @Override
     public Optional<Found> search(
-            DatabaseProvider system, Clues clues, Path runs, Duration limit, Consumer<Runnable> started)
+            DatabaseProvider system, Clues clues, Path runs, Duration limit, Jobs jobs, Consumer<Runnable> started)
             throws IOException {
-        return GuidedSearch.search(system, clues, runs, limit, started);
+        return GuidedSearch.search(system, clues, runs, limit, jobs, started);
     }
 
     @Override

@@ -262,6 +262,9 @@ public final class BuildComparison {
 
     /** Lets the reference play an episode with the same random choices, which is a trial for every suspect. */
     private void compareEpisode(int index, Episode episode, Deadline deadline) throws IOException {
+        if (any(Suspect::needsEpisodes)) {
+            reference.playAhead(source, index, deadline);
+        }
         Optional<Episode> control = reference.run(source, index, deadline).filter(Episode::conclusive);
         if (control.isEmpty() || !episode.conclusive()) {
             return;

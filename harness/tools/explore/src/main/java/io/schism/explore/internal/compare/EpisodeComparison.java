@@ -57,7 +57,7 @@ public final class EpisodeComparison {
 
     /** Replays an episode on an open reference. */
     public static EpisodeComparison of(Episode episode, Reference reference) throws IOException {
-        return new EpisodeComparison(episode, reference.replay(episode));
+        return reference.compare(episode);
     }
 
     private static Map<Variable, String> select(Map<Variable, String> state, Set<Variable> variables) {

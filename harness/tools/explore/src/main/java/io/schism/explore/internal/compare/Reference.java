@@ -26,11 +26,14 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The build that the tested one is compared with. Only {@link #prefetch} is thread-safe. */
 public final class Reference implements AutoCloseable {
@@ -45,9 +48,18 @@ public final class Reference implements AutoCloseable {
     private Consumer<Episode> observer = episode -> {};
     private Optional<EpisodePool> tested = Optional.empty();
     private Optional<SiteAlignment> alignment = Optional.empty();
-    private final Map<Episode, Prefetch> prefetched = Collections.synchronizedMap(new IdentityHashMap<>());
+    private final NavigableMap<Long, Future<Optional<Episode>>> playedAhead = new TreeMap<>();
+    private final Map<Episode, Future<Optional<Replay>>> prefetched =
+            Collections.synchronizedMap(new IdentityHashMap<>());
 
-    private record Prefetch(ReplayScript script, Future<Optional<Episode>> episode) {}
+    /**
+     * The replay of an episode, which the observers have not yet received.
+     *
+     * @param played the episodes that it took, of which the last is that of the outcome
+     * @param comparison null unless it was prepared in advance
+     */
+    private record Replay(
+            Outcome outcome, List<Episode> played, @Nullable EpisodeComparison comparison) {}
 
     /**
      * What the reference did with the steps of an episode.
@@ -239,12 +251,19 @@ public final class Reference implements AutoCloseable {
     }
 
     /**
-     * Starts the replay of an episode in the background, so that a later call of {@link #replay} need not wait for it.
+     * Replays an episode and compares both builds, so that the thread that examines all episodes need not. Call this on
+     * the thread that has played it. An error is thrown when the result is needed.
      */
     public void prefetch(Episode episode, BooleanSupplier proceed) {
-        ReplayScript script = ReplayScript.exact(episode.steps(), 0);
         prefetched.put(
-                episode, new Prefetch(script, pool.submit(episode.shape(), translate(episode, script), proceed)));
+                episode,
+                pool.submitNext(() -> playExactly(episode, proceed)
+                        .map(replay -> isControl()
+                                ? replay
+                                : new Replay(
+                                        replay.outcome(),
+                                        replay.played(),
+                                        new EpisodeComparison(episode, replay.outcome())))));
     }
 
     /** Frees the replay of an episode that was {@linkplain #prefetch prefetched}. */
@@ -252,20 +271,33 @@ public final class Reference implements AutoCloseable {
         prefetched.remove(episode);
     }
 
-    private Outcome playExactly(Episode episode) throws IOException {
-        Prefetch started = prefetched.get(episode);
-        if (started != null) {
-            Optional<Episode> played = observed(() -> EpisodePool.await(started.episode()));
-            if (played.isPresent()) {
-                return new Outcome(
-                        played.get(), started.script(), started.script().violationsOf(played.get()));
-            }
-        }
-        return play(episode, ReplayScript.exact(episode.steps(), 0));
+    Outcome replay(Episode episode) throws IOException {
+        return observedReplay(episode).outcome();
     }
 
-    Outcome replay(Episode episode) throws IOException {
-        Outcome outcome = playExactly(episode);
+    /** Returns an episode beside its replay. */
+    EpisodeComparison compare(Episode episode) throws IOException {
+        Replay replay = observedReplay(episode);
+        EpisodeComparison prepared = replay.comparison();
+        return prepared != null ? prepared : new EpisodeComparison(episode, replay.outcome());
+    }
+
+    private Replay observedReplay(Episode episode) throws IOException {
+        Future<Optional<Replay>> started = prefetched.get(episode);
+        Optional<Replay> ready = started == null ? Optional.empty() : EpisodePool.await(started);
+        Replay replay = ready.isPresent()
+                ? ready.get()
+                : playExactly(episode, () -> true).orElseThrow();
+        replay.played().forEach(observer);
+        return replay;
+    }
+
+    private Optional<Replay> playExactly(Episode episode, BooleanSupplier proceed) throws IOException {
+        Optional<Outcome> first = playUnobserved(episode, episode.steps(), proceed);
+        if (first.isEmpty()) {
+            return Optional.empty();
+        }
+        Outcome outcome = first.get();
         boolean agrees = episode.conclusive() && outcome.violations().containsAll(episode.violations());
         boolean skipsUnseen = episode.parks().stream()
                 .anyMatch(park -> park.stop().skipped().size() < park.stop().skip());
@@ -273,13 +305,21 @@ public final class Reference implements AutoCloseable {
                 || !skipsUnseen
                 || outcome.episode().parkedLike(episode, episode.lines().size())
                 || agrees) {
-            return outcome;
+            return Optional.of(new Replay(outcome, List.of(outcome.episode()), null));
         }
         // The skipped arrivals may include some that the reference lacks. Only a replay records their stacks.
-        Episode traced = tested.get()
-                .run(episode.shape(), Stepper.Script.of(episode.steps()), () -> true)
-                .orElseThrow();
-        return play(traced, ReplayScript.exact(episode.steps(), 0));
+        Optional<Episode> traced = tested.get().run(episode.shape(), Stepper.Script.of(episode.steps()), proceed);
+        return traced.isEmpty()
+                ? Optional.empty()
+                : playUnobserved(traced.get(), episode.steps(), proceed)
+                        .map(second -> new Replay(second, List.of(outcome.episode(), second.episode()), null));
+    }
+
+    private Optional<Outcome> playUnobserved(Episode original, List<ScheduleStep> steps, BooleanSupplier proceed)
+            throws IOException {
+        ReplayScript script = ReplayScript.exact(steps, 0);
+        return unobserved(() -> pool.run(original.shape(), translate(original, script), proceed))
+                .map(played -> new Outcome(played, script, script.violationsOf(played)));
     }
 
     /** Plays steps that derive from an episode of the tested build, on the same cluster. */
@@ -318,7 +358,21 @@ public final class Reference implements AutoCloseable {
     }
 
     Optional<Episode> run(EpisodeSource source, long index, BooleanSupplier proceed) throws IOException {
-        return observed(() -> source.play(pool, index, proceed));
+        playedAhead.headMap(index).clear();
+        Future<Optional<Episode>> started = playedAhead.remove(index);
+        Optional<Episode> ready = started == null ? Optional.empty() : observed(() -> EpisodePool.await(started));
+        return ready.isPresent() ? ready : observed(() -> source.play(pool, index, proceed));
+    }
+
+    /**
+     * Starts the episodes that follow an index, on up to half of the jobs. Only those that are asked for later count, so
+     * the evidence does not depend on the number of jobs.
+     */
+    void playAhead(EpisodeSource source, long index, BooleanSupplier proceed) {
+        for (long next = index + (pool.size() - 1) / 2; next > index; next--) {
+            var unused = playedAhead.computeIfAbsent(
+                    next, ahead -> pool.submitNext(() -> source.play(pool, ahead, proceed)));
+        }
     }
 
     private interface Playback {
@@ -326,10 +380,14 @@ public final class Reference implements AutoCloseable {
     }
 
     private Optional<Episode> observed(Playback playback) throws IOException {
+        Optional<Episode> episode = unobserved(playback);
+        episode.ifPresent(observer);
+        return episode;
+    }
+
+    private static Optional<Episode> unobserved(Playback playback) throws IOException {
         try {
-            Optional<Episode> episode = playback.run();
-            episode.ifPresent(observer);
-            return episode;
+            return playback.run();
         } catch (IOException | UsageException e) {
             throw new IOException("the reference cannot be used: " + e.getMessage(), e);
         }

@@ -55,6 +55,7 @@ import java.util.stream.LongStream;
  * @param checker has checked the history
  * @param output what each node logged
  * @param protocol the check of the rules of Raft, which is also a part of the result
+ * @param brokenRules every violation of those rules, in the order of the steps
  * @param stuck why its last step could not be completed, if so. The result is then unknown, unless it has a violation.
  * @param reached the changed lines that ran; none unless its workspace measures a change
  */
@@ -78,6 +79,7 @@ public record Episode(
         List<RoleChange> roles,
         Map<Node, String> output,
         ProtocolReport protocol,
+        List<Occurrence> brokenRules,
         CheckResult result,
         Optional<Stuck> stuck,
         ReachedLines reached) {
@@ -230,7 +232,7 @@ public record Episode(
 
     /** Returns the violations in the order of their steps. Within a step, broken rules come first. */
     public List<Occurrence> violations() {
-        Set<Occurrence> all = new LinkedHashSet<>(protocol.findings().isEmpty() ? List.of() : brokenRules());
+        Set<Occurrence> all = new LinkedHashSet<>(brokenRules);
         Set<Anomaly> rules = all.stream().map(Occurrence::anomaly).collect(Collectors.toSet());
         for (Failure failure : failures()) {
             if (!rules.contains(failure.anomaly())) {
@@ -245,14 +247,14 @@ public record Episode(
     }
 
     /** A report dates only the first violation of each rule, so the trace is checked again step by step. */
-    private List<Occurrence> brokenRules() {
+    static List<Occurrence> brokenRulesIn(List<RaftEvent> trace, List<Line> lines) {
         List<Occurrence> broken = new ArrayList<>();
         Map<String, Long> totals = new HashMap<>();
         RaftChecker checker = new RaftChecker();
         for (int i = 0; i < trace.size(); i++) {
             checker.accept(trace.get(i));
-            int step = stepOfEvent(trace.get(i).time());
-            if (i + 1 == trace.size() || stepOfEvent(trace.get(i + 1).time()) != step) {
+            int step = EpisodeLog.stepOf(trace.get(i).time(), lines);
+            if (i + 1 == trace.size() || EpisodeLog.stepOf(trace.get(i + 1).time(), lines) != step) {
                 checker.report().findings().stream()
                         .collect(Collectors.groupingBy(
                                 ProtocolReport.Finding::rule,

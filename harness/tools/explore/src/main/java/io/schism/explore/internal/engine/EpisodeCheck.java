@@ -76,6 +76,7 @@ final class EpisodeCheck {
                 log.roles,
                 output,
                 protocol,
+                protocol.findings().isEmpty() ? List.of() : Episode.brokenRulesIn(log.trace, log.lines),
                 result,
                 log.stuck,
                 cluster.changedLines.result(cluster.nodes(), log.lines.size()));

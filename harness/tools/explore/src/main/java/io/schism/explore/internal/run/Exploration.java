@@ -9,6 +9,7 @@ import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.jvm.Heap;
+import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.engine.StoreLimits;
@@ -50,6 +51,7 @@ public final class Exploration {
 
     private Optional<String> sought = Optional.empty();
     private boolean seeksOld;
+    private Jobs jobs = Jobs.of(Optional.empty());
 
     /**
      * The limits of a search.
@@ -75,6 +77,7 @@ public final class Exploration {
     /**
      * The result of a search.
      *
+     * @param serialTime the work within {@code searchTime} that more jobs do not speed up
      * @param difference the difference in behavior that fails the run, if any
      * @param comparison the old and the undecided failures; empty without a reference
      * @param change empty unless there is a reference that differs from the tested build
@@ -87,7 +90,9 @@ public final class Exploration {
     public record Result(
             RunOutcome outcome,
             SearchTotals totals,
+            int jobs,
             Duration searchTime,
+            Duration serialTime,
             Optional<Investigation> found,
             Optional<RejectedDifference> difference,
             Optional<ReferenceComparison> comparison,
@@ -117,6 +122,11 @@ public final class Exploration {
         seeksOld = old;
     }
 
+    /** Sets how many episodes run at once, which does not change them. Call this before {@link #execute}. */
+    public void useJobs(Jobs newJobs) {
+        jobs = newJobs;
+    }
+
     /** Ends the current phase soon, and skips the remaining ones. */
     public void stop() {
         progress.stop();
@@ -134,11 +144,7 @@ public final class Exploration {
      *     application throws.
      */
     public Result execute() throws IOException {
-        EpisodePool pool = new EpisodePool(
-                target.lockStep(),
-                target.program(),
-                target.settings(),
-                Runtime.getRuntime().availableProcessors());
+        EpisodePool pool = new EpisodePool(target.lockStep(), target.program(), target.settings(), jobs.lockStep());
 
         SettingSpace variants = pool.settingSpace();
         options.focus().requireSupport(pool.servers(variants.usual()));
@@ -184,7 +190,9 @@ public final class Exploration {
         return new Result(
                 conclude(run, failures, problem),
                 progress.totals(),
+                pool.size(),
                 failures.searchTime(),
+                failures.serialTime(),
                 failures.found(),
                 failures.change().flatMap(ChangeAnalysis::rejectedDifference),
                 failures.listing().map(FailureListing::comparison),
@@ -234,8 +242,7 @@ public final class Exploration {
         }
         Map<String, String> tested = pool.describe(settings);
         Function<Optional<String>, Reference> select = program -> new Reference(
-                new EpisodePool(
-                        target.lockStep(), program, options.reference().sharedSettings(), (pool.size() + 1) / 2),
+                pool.sibling(target.lockStep(), program, options.reference().sharedSettings()),
                 program,
                 settings,
                 options.reference().unshared(target.settings()).isEmpty() ? tested : Map.of());

@@ -57,6 +57,7 @@ final class FailureSearch {
     private Optional<FailureListing> listing = Optional.empty();
     private Optional<ChangeAnalysis> change = Optional.empty();
     private Duration searchTime = Duration.ZERO;
+    private Duration serialTime = Duration.ZERO;
 
     /**
      * Creates a search.
@@ -131,6 +132,12 @@ final class FailureSearch {
                     progress,
                     options.reference()));
             change.get().attachTo(search);
+        } else if (reference.isControl()) {
+            search.onCompletion((episode, origin, searching) -> {
+                if (episode.result().verdict() == Verdict.INVALID) {
+                    reference.prefetch(episode, searching);
+                }
+            });
         }
         SearchTimer timer = startTimer();
         try {
@@ -187,6 +194,7 @@ final class FailureSearch {
             throws IOException {
         progress.enter("searching");
         long start = System.nanoTime();
+        Duration serialBefore = SerialTime.of(pool);
         Deadline extended = running.within(options.timeLimit().plus(shrinkShare(3)));
         BooleanSupplier needsEpisodes = () -> progress.totals().episodes() == 0
                 || (change.filter(ChangeAnalysis::needsEpisodes).isPresent() && extended.getAsBoolean());
@@ -198,6 +206,7 @@ final class FailureSearch {
                     () -> !progress.stopped() && (timer.hasTime() || needsEpisodes.getAsBoolean()));
         } finally {
             searchTime = Duration.ofNanos(System.nanoTime() - start);
+            serialTime = SerialTime.of(pool).minus(serialBefore);
         }
     }
 
@@ -395,5 +404,10 @@ final class FailureSearch {
 
     Duration searchTime() {
         return searchTime;
+    }
+
+    /** Returns the {@link SerialTime} within the {@link #searchTime}. */
+    Duration serialTime() {
+        return serialTime;
     }
 }

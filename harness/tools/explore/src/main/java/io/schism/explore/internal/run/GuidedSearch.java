@@ -5,6 +5,7 @@ import io.schism.api.system.SettingSpace;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.system.VariedSettings;
 import io.schism.checkers.history.FaultPeriod;
+import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.run.ScheduleSearch;
 import io.schism.core.spi.run.ScheduleSearch.Clues;
 import io.schism.core.spi.verdict.Baseline;
@@ -53,7 +54,7 @@ public final class GuidedSearch {
 
     /** Implements {@link ScheduleSearch#search}. */
     public static Optional<ScheduleSearch.Found> search(
-            DatabaseProvider system, Clues clues, Path runs, Duration limit, Consumer<Runnable> started)
+            DatabaseProvider system, Clues clues, Path runs, Duration limit, Jobs jobs, Consumer<Runnable> started)
             throws IOException {
         RunInfo run = clues.run();
         LockStepTarget target = new LockStepTarget(
@@ -75,6 +76,7 @@ public final class GuidedSearch {
                         ReferenceOptions.of(Optional.empty(), true),
                         Optional.empty()),
                 line -> {});
+        exploration.useJobs(jobs);
         exploration.seek(clues.guarantee(), clues.known());
         started.accept(exploration::stop);
         return exploration

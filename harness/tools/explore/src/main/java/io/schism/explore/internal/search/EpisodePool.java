@@ -19,29 +19,24 @@ import io.schism.explore.internal.engine.Workspace;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.linux.spi.step.SteppedProcess;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.LinkedBlockingDeque;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -52,11 +47,15 @@ public final class EpisodePool implements AutoCloseable {
     private final LockStep system;
     private final Map<String, String> overrides;
     private final Optional<String> program;
-    private final int size;
+
     private final Map<Map<String, String>, LockStep.Servers> servers = new ConcurrentHashMap<>();
     private final Map<Thread, Workspace> workspaces = new ConcurrentHashMap<>();
-    private final BlockingDeque<Runnable> queue = new LinkedBlockingDeque<>();
-    private final ExecutorService threads;
+    private final EpisodeThreads threads;
+    private final boolean ownsThreads;
+
+    /** Held for reading while a workspace is in use, so that {@link #close} can wait for that. */
+    private final ReadWriteLock inUse = new ReentrantReadWriteLock();
+
     private Optional<String> disksUnsupportedReason = Optional.empty();
     private volatile ClassLoading loading = ClassLoading.WARM;
     private volatile boolean closed;
@@ -73,11 +72,20 @@ public final class EpisodePool implements AutoCloseable {
      * @param size how many episodes run at once
      */
     public EpisodePool(LockStep system, Optional<String> program, Map<String, String> overrides, int size) {
+        this(system, program, overrides, new EpisodeThreads(size), true);
+    }
+
+    private EpisodePool(
+            LockStep system,
+            Optional<String> program,
+            Map<String, String> overrides,
+            EpisodeThreads threads,
+            boolean ownsThreads) {
         this.overrides = Map.copyOf(overrides);
         this.system = SteppedApplication.wrap(system);
         this.program = program;
-        this.size = size;
-        threads = new ThreadPoolExecutor(size, size, 0, TimeUnit.SECONDS, queue, DaemonThread.named("schism-episode"));
+        this.threads = threads;
+        this.ownsThreads = ownsThreads;
     }
 
     /** Creates a pool without overrides. */
@@ -90,9 +98,15 @@ public final class EpisodePool implements AutoCloseable {
         return system instanceof SteppedApplication stepped ? Optional.of(stepped.application()) : Optional.empty();
     }
 
-    /** Returns a new pool of one thread for the control of the {@link #application}, with the same library and settings. */
+    /** Returns a new pool for another build, which shares the threads of this one and must be closed first. */
+    public EpisodePool sibling(
+            LockStep otherSystem, Optional<String> otherProgram, Map<String, String> otherOverrides) {
+        return new EpisodePool(otherSystem, otherProgram, otherOverrides, threads, false);
+    }
+
+    /** Returns a {@link #sibling} for the control of the {@link #application}, with the same library and settings. */
     public EpisodePool control() {
-        return new EpisodePool(((SteppedApplication) system).control(), program, overrides, 1);
+        return sibling(((SteppedApplication) system).control(), program, overrides);
     }
 
     /** Returns the settings that episodes draw from. */
@@ -137,19 +151,22 @@ public final class EpisodePool implements AutoCloseable {
         if (!workspaces.isEmpty()) {
             return;
         }
-        // A fixed thread pool starts a new thread for each of its first tasks.
-        List<Future<Workspace>> opening = new ArrayList<>();
-        for (int i = 0; i < size; i++) {
-            int index = i;
-            opening.add(threads.submit(() -> {
-                SteppedProcess.pinThread(index, size);
-                Workspace workspace = new Workspace(onDisks);
-                workspaces.put(Thread.currentThread(), workspace);
-                return workspace;
-            }));
+        for (Workspace workspace : threads.runOnEach(() -> createWorkspace(onDisks))) {
+            disksUnsupportedReason = disksUnsupportedReason.or(workspace::disksUnsupportedReason);
         }
-        for (Future<Workspace> workspace : opening) {
-            disksUnsupportedReason = disksUnsupportedReason.or(await(workspace)::disksUnsupportedReason);
+    }
+
+    private Workspace createWorkspace(Optional<LockStep.Servers> onDisks) throws IOException {
+        inUse.readLock().lock();
+        try {
+            if (closed) {
+                throw new IOException("the pool was closed while it was opening");
+            }
+            Workspace workspace = new Workspace(onDisks);
+            workspaces.put(Thread.currentThread(), workspace);
+            return workspace;
+        } finally {
+            inUse.readLock().unlock();
         }
     }
 
@@ -204,9 +221,14 @@ public final class EpisodePool implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Returns how many episodes run at once. */
+    /** Returns how many episodes run at once, including those of its siblings. */
     public int size() {
-        return size;
+        return threads.size();
+    }
+
+    /** Returns the total duration of the episodes that callers have {@linkplain #run run} one at a time on its threads. */
+    public Duration awaitedTime() {
+        return Duration.ofNanos(threads.awaitedNanos());
     }
 
     /** Returns whether the nodes of such a cluster can share static fields with those of other episodes. */
@@ -252,23 +274,18 @@ public final class EpisodePool implements AutoCloseable {
     /** Runs an episode, and returns empty if {@code proceed} abandons it. See {@link Stepper#run}. */
     public Optional<Episode> run(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed)
             throws IOException {
-        return runNext(() -> play(shape, script, loading, proceed));
+        return threads.runNext(() -> play(shape, script, loading, proceed));
     }
 
     /** Like {@link #run}, but no static field of an earlier episode can affect the result. */
     public Optional<Episode> runFresh(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed)
             throws IOException {
-        return runNext(() -> play(shape, script, ClassLoading.FRESH, proceed));
+        return threads.runNext(() -> play(shape, script, ClassLoading.FRESH, proceed));
     }
 
-    /** Runs a task ahead of the queued episodes, which its result may make unnecessary. */
-    private <T> T runNext(Callable<T> task) throws IOException {
-        FutureTask<T> result = new FutureTask<>(task);
-        threads.execute(result);
-        if (queue.removeLastOccurrence(result)) {
-            queue.addFirst(result);
-        }
-        return await(result);
+    /** Starts a task that may {@link #run} episodes, ahead of the queued ones. A thread of the pool runs it at once. */
+    public <T> Future<T> submitNext(Callable<T> task) {
+        return threads.submitNext(task);
     }
 
     /** Runs an episode with fresh classes to its end. */
@@ -280,12 +297,13 @@ public final class EpisodePool implements AutoCloseable {
             ClusterShape shape, Stepper.Script script, ClassLoading classes, BooleanSupplier proceed)
             throws IOException {
         BooleanSupplier wanted = () -> !closed && proceed.getAsBoolean();
-        if (!wanted.getAsBoolean()) {
-            return Optional.empty();
-        }
-        checkHeap();
-        Workspace workspace = Objects.requireNonNull(workspaces.get(Thread.currentThread()));
+        inUse.readLock().lock();
         try {
+            if (!wanted.getAsBoolean()) {
+                return Optional.empty();
+            }
+            checkHeap();
+            Workspace workspace = Objects.requireNonNull(workspaces.get(Thread.currentThread()));
             Episode episode = Stepper.run(servers(shape.settings()), shape, workspace, script, classes, wanted);
             if (episode.stuck().isPresent()) {
                 stuckListener.accept(episode);
@@ -293,6 +311,8 @@ public final class EpisodePool implements AutoCloseable {
             return Optional.of(episode);
         } catch (CancellationException abandoned) {
             return Optional.empty();
+        } finally {
+            inUse.readLock().unlock();
         }
     }
 
@@ -300,7 +320,7 @@ public final class EpisodePool implements AutoCloseable {
     private void checkHeap() throws IOException {
         if (!Heap.nearlyFull()) {
             episodesUnderPressure.set(0);
-        } else if (episodesUnderPressure.incrementAndGet() <= 2 * size) {
+        } else if (episodesUnderPressure.incrementAndGet() <= 2 * size()) {
             renewClasses();
         } else {
             throw new IOException(Heap.describe("is nearly full"));
@@ -330,9 +350,13 @@ public final class EpisodePool implements AutoCloseable {
     @Override
     public void close() throws IOException {
         closed = true;
-        threads.shutdown();
+        if (ownsThreads) {
+            threads.shutdown();
+        }
         try {
-            var unused = threads.awaitTermination(2, TimeUnit.MINUTES);
+            if (inUse.writeLock().tryLock(2, TimeUnit.MINUTES)) {
+                inUse.writeLock().unlock();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

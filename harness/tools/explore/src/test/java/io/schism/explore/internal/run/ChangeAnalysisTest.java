@@ -3,6 +3,7 @@ package io.schism.explore.internal.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.explore.ToyStore;
 import io.schism.explore.internal.engine.Episode;
@@ -99,6 +100,38 @@ class ChangeAnalysisTest {
         assertThat(result.outcome().verdict().reason()).contains("Behavior differs");
         assertThat(result.totals().episodes()).isOne();
         assertThat(result.difference().orElseThrow().file()).exists().hasFileName("reproducer.schedule");
+    }
+
+    @Test
+    void aSeedGivesTheSameGuidedEpisodesAndDifferencesForAnyNumberOfJobs() throws IOException {
+        Exploration.Result alone = compareWithJobs(1);
+        Exploration.Result together = compareWithJobs(3);
+
+        assertThat(together.jobs()).isEqualTo(3);
+        assertThat(together.outcome().verdict().reason())
+                .isEqualTo(alone.outcome().verdict().reason())
+                .contains("10 episodes");
+        assertThat(together.totals().cases()).isEqualTo(alone.totals().cases());
+        assertThat(together.change().orElseThrow().differences())
+                .isNotEmpty()
+                .isEqualTo(alone.change().orElseThrow().differences());
+        assertThat(together.outcome().directory().resolve("history.jsonl"))
+                .hasSameTextualContentAs(alone.outcome().directory().resolve("history.jsonl"));
+    }
+
+    private Exploration.Result compareWithJobs(int jobs) throws IOException {
+        ReferenceOptions reference = ReferenceOptions.of(Optional.of("target/test-classes"), true);
+        Exploration.Options shortest = new Exploration.Options(
+                OptionalInt.of(1),
+                Duration.ZERO,
+                Duration.ofMinutes(5),
+                1,
+                SearchFocus.NONE,
+                reference,
+                Optional.empty());
+        Exploration exploration = new Exploration(target("miscount"), shortest, line -> {});
+        exploration.useJobs(Jobs.of(Optional.of(jobs)));
+        return exploration.execute();
     }
 
     @Test

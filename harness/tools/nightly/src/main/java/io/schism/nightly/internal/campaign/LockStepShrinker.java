@@ -6,6 +6,7 @@ import io.schism.api.system.LockStep;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
+import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.ScheduleSearch;
 import io.schism.results.RunInfo;
@@ -43,7 +44,7 @@ public final class LockStepShrinker {
     }
 
     /** Takes at most about half of a budget. Returns empty if it has found no schedule that replays exactly. */
-    public Optional<RunShrinker.Result> run(Duration budget) throws IOException {
+    public Optional<RunShrinker.Result> run(Duration budget, Jobs jobs) throws IOException {
         RecordedIncident incident = new RecordedIncident(plugins, run, Optional.empty());
         RunInfo info = incident.info();
         DatabaseProvider system = plugins.system(incident.system());
@@ -74,7 +75,7 @@ public final class LockStepShrinker {
                 + "), for up to " + Formats.duration(limit.toNanos()));
         Optional<ScheduleSearch.Found> found;
         try {
-            found = search.get().search(system, clues, RunShrinker.trialsIn(run.path()), limit, this::started);
+            found = search.get().search(system, clues, RunShrinker.trialsIn(run.path()), limit, jobs, this::started);
         } catch (UsageException e) {
             progress.accept("  skipped: " + e.getMessage());
             return Optional.empty();

@@ -6,6 +6,7 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
+import io.schism.core.spi.options.Jobs;
 import io.schism.nightly.internal.campaign.LockStepShrinker;
 import io.schism.nightly.internal.campaign.RunShrinker;
 import io.schism.results.spi.store.RunStore;
@@ -42,12 +43,20 @@ public final class ShrinkCommand extends Subcommand {
     @Option(names = "--real-time", description = "Do not try lock-step first.")
     private boolean realTime;
 
+    @Option(
+            names = "--jobs",
+            paramLabel = "N",
+            description =
+                    "Episodes or trials to run at once; trials only while the machine keeps up (default: by cores and memory).")
+    private Optional<Integer> jobs = Optional.empty();
+
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Main main;
 
     @Override
     public Integer call() throws IOException {
+        Jobs allowed = Jobs.of(jobs);
         // Resolves a link such as latest, which the next run would move.
         Path directory = Files.exists(run) ? run.toRealPath() : run;
         RunShrinker shrink = shrink(directory, budget);
@@ -55,7 +64,7 @@ public final class ShrinkCommand extends Subcommand {
             long start = System.nanoTime();
             LockStepShrinker lockStep = new LockStepShrinker(plugins(), RunStore.open(directory), out()::println);
             try (Interrupts interrupts = Interrupts.handledBy(lockStep::stop)) {
-                Optional<RunShrinker.Result> found = lockStep.run(budget);
+                Optional<RunShrinker.Result> found = lockStep.run(budget, allowed);
                 if (found.isPresent() || lockStep.stopped()) {
                     return print(
                             found.orElse(new RunShrinker.Result(Optional.empty(), List.of("The search was stopped."))),
