@@ -1,6 +1,9 @@
 package io.schism.nemesis.spi.thread;
 
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 
 /** Creates daemon threads, which do not keep the JVM alive. */
 public final class DaemonThread {
@@ -23,5 +26,14 @@ public final class DaemonThread {
     /** Returns a factory for daemon threads that all have the given name. */
     public static ThreadFactory named(String name) {
         return work -> of(name, work);
+    }
+
+    /** Applies an action to all elements at once, each on a daemon thread, and waits for all of them. */
+    public static <T> void forEach(String name, Collection<T> elements, Consumer<T> action) {
+        CompletableFuture.allOf(elements.stream()
+                        .map(element ->
+                                CompletableFuture.runAsync(() -> action.accept(element), work -> start(name, work)))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
     }
 }

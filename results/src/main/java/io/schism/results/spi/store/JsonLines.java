@@ -114,14 +114,16 @@ public final class JsonLines implements Closeable {
 
     private static void finishLastLine(Path file) throws IOException {
         try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw")) {
-            long start = content.length();
+            // Read once, because another process may append a line meanwhile.
+            long length = content.length();
+            long start = length;
             for (; start > 0; start--) {
                 content.seek(start - 1);
                 if (content.read() == '\n') {
                     break;
                 }
             }
-            byte[] last = new byte[Math.toIntExact(content.length() - start)];
+            byte[] last = new byte[Math.toIntExact(length - start)];
             content.seek(start);
             content.readFully(last);
             if (isTorn(new String(last, StandardCharsets.UTF_8))) {

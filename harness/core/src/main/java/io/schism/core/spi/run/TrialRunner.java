@@ -5,6 +5,7 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Recording;
 import io.schism.core.spi.run.Replayer.Trial;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.spi.store.JsonLines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,19 +16,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
  * Plays the recordings of one command, such as {@code replay}, {@code shrink} or {@code bisect}. Its {@linkplain TrialSeries series} share
- * a time budget, the progress output, and a log from which a later command resumes. Only {@link #stop} is thread-safe.
+ * a time budget, the progress output, and a log from which a later command resumes. Thread-safe.
  */
 public final class TrialRunner {
     private final Consumer<String> progress;
     private final Optional<Duration> budget;
     private final Optional<Path> log;
     private final long startNanos = System.nanoTime();
-    private volatile Optional<Recording> playing = Optional.empty();
+    private final List<Recording> playing = new CopyOnWriteArrayList<>();
     private volatile boolean stopped;
 
     /** A line of the log. */
@@ -87,7 +89,8 @@ public final class TrialRunner {
      * @param key identifies the recording and the build in the log
      * @param label starts each line of progress
      */
-    public TrialSeries<Trial> series(String key, String label, Recording recording, Optional<String> binary) {
+    public synchronized TrialSeries<Trial> series(
+            String key, String label, Recording recording, Optional<String> binary) {
         TrialSeries<Trial> series = new TrialSeries<>(
                 number -> play(key, "%s %2d".formatted(label, number), recording, binary),
                 Trial::finding,
@@ -100,7 +103,15 @@ public final class TrialRunner {
     }
 
     private Optional<Trial> play(String key, String label, Recording recording, Optional<String> binary) {
-        playing = Optional.of(recording);
+        playing.add(recording);
+        try {
+            return playWithinBudget(key, label, recording, binary);
+        } finally {
+            playing.remove(recording);
+        }
+    }
+
+    private Optional<Trial> playWithinBudget(String key, String label, Recording recording, Optional<String> binary) {
         long start = System.nanoTime();
         Duration end = recording.duration().plusNanos(start - startNanos);
         if (stopped || budget.filter(limit -> end.compareTo(limit) > 0).isPresent()) {
@@ -108,17 +119,21 @@ public final class TrialRunner {
         }
         Trial trial = recording.play(binary);
         if (!stopped || trial.finding() == Finding.FAILED) { // a trial that was cut short proves nothing else
-            log.ifPresent(file -> JsonLines.add(file, Logged.of(key, trial)));
+            append(Logged.of(key, trial));
         }
         progress.accept("%s %4d s  %s"
                 .formatted(label, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start), trial.describe()));
         return Optional.of(trial);
     }
 
-    /** Ends the current trial, and starts no other. */
+    private synchronized void append(Logged trial) {
+        log.ifPresent(file -> JsonLines.add(file, trial));
+    }
+
+    /** Ends the current trials, and starts no other. */
     public void stop() {
         stopped = true;
-        playing.ifPresent(Recording::stop);
+        DaemonThread.forEach("schism-stop", playing, Recording::stop);
     }
 
     public boolean stopped() {

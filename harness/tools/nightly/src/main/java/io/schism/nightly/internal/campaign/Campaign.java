@@ -55,6 +55,7 @@ public final class Campaign {
     private final Consumer<String> progress;
     private final Runner process;
     private final RunExecutor executor;
+    private final JobScheduler scheduler;
     private final Triage triage;
     private final CampaignShrinker shrinker;
 
@@ -162,7 +163,20 @@ public final class Campaign {
         this.triage = new Triage(plugins, schism, runners, targets, this.campaignDirectory, time, disk, progress);
         this.shrinker = new CampaignShrinker(plugins, schism, targets, this.campaignDirectory, time, progress);
         this.executor = new RunExecutor(
-                this.matrix, targets, triage, this.campaignDirectory, process, time, sizer, disk, progress);
+                this.matrix,
+                targets,
+                triage,
+                this.campaignDirectory,
+                process,
+                planOptions.capacity().jobs(),
+                time,
+                sizer,
+                disk,
+                progress);
+        this.scheduler =
+                new JobScheduler(plugins, this.campaignDirectory, executor, time, gate, planOptions.capacity());
+        triage.beforeTrial(scheduler::vacate);
+        shrinker.useMachine(planOptions.capacity(), scheduler::vacate);
     }
 
     /** Returns the first of a directory and its numbered siblings that has no runs of another matrix or build. */
@@ -225,8 +239,10 @@ public final class Campaign {
             try {
                 return runLocked();
             } catch (PinnedBuilds.ReplacedException e) {
-                process.recorded();
+                scheduler.finishAfterReplacement(progress);
                 return report(EarlierCampaigns.before(campaignDirectory), String.valueOf(e.getMessage()), true);
+            } finally {
+                scheduler.stop(); // after an error, runs may still be in progress
             }
         }
     }
@@ -288,6 +304,7 @@ public final class Campaign {
         EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
         earlier.warnings().forEach(progress);
         triage.beforeComparison(() -> report(earlier, inProgressStatus(), true));
+        scheduler.adoptOrphans(progress);
         triage.comparePending(gate);
 
         CampaignPlan plan = new CampaignPlan(matrix.plugins(), storedPlan);
@@ -316,6 +333,7 @@ public final class Campaign {
             if (!plan.isRerun() || planned.exploration()) {
                 planned = steering.adjust(planned, campaignDirectory.runs());
             }
+            boolean shares = scheduler.awaitTurn(purpose, planned);
             Optional<PlannedRun> sized = nextAttempt(purpose, planned);
             if (sized.isEmpty()) {
                 oversizedRuns++;
@@ -327,7 +345,11 @@ public final class Campaign {
                 skippedRuns++;
                 TimeBudget.pause(SECOND);
             } else {
-                completedRuns += execute(purpose, planned, steering) ? 1 : 0;
+                if (shares) {
+                    scheduler.start(purpose, planned);
+                } else if (execute(purpose, planned, steering)) {
+                    completedRuns++;
+                }
                 report = report(earlier, inProgressStatus(), true);
                 disk.enforce();
             }
@@ -336,10 +358,10 @@ public final class Campaign {
             }
             shrinker.shrinkNewFailures(report);
         }
-        if (triage.continueUndecided(gate)) {
-            report = report(earlier, inProgressStatus(), true);
-        }
-        shrinker.shrinkRemainingFailures(report);
+        scheduler.finish();
+        completedRuns += scheduler.completedRuns();
+        var unused = triage.continueUndecided(gate);
+        shrinker.shrinkRemainingFailures(report(earlier, inProgressStatus(), true));
         if (campaignDirectory.runs().stream().anyMatch(CampaignRun::canary)) {
             executor.canary(gate, () -> time.fitsBeforeDeadline(time.neededForCanary()));
         }
@@ -442,12 +464,12 @@ public final class Campaign {
         }
     }
 
-    /** Stops the current run early and starts no further runs. */
+    /** Stops the current runs early and starts no further runs. */
     public void stop() {
         time.stop();
         triage.stop();
         shrinker.stop();
-        process.stop();
+        scheduler.stop();
     }
 
     /** Sets whether runs stop at their first violation that the baseline does not accept, which is the default. Call this before {@link #run}. */

@@ -37,6 +37,8 @@ final class CampaignShrinker {
     /** The fingerprints of the failures that this process has tried to shrink. */
     private final Set<String> shrunk = new HashSet<>();
 
+    private MachineCapacity capacity = MachineCapacity.SINGLE;
+    private Runnable vacate = () -> {};
     private volatile Runnable stopTrials = () -> {};
 
     CampaignShrinker(
@@ -52,6 +54,12 @@ final class CampaignShrinker {
         this.campaignDirectory = campaignDirectory;
         this.time = time;
         this.progress = progress;
+    }
+
+    /** Sets how many trials may run at once, and how to wait for the other runs of the campaign. */
+    void useMachine(MachineCapacity allowed, Runnable awaitOthers) {
+        capacity = allowed;
+        vacate = awaitOthers;
     }
 
     /** Stops the current search, if there is one. */
@@ -90,6 +98,7 @@ final class CampaignShrinker {
                 .filter(kind -> !shrunk.contains(kind.getKey()) && !shared.isShrunkElsewhere(kind.getKey()))
                 .toList();
         for (int i = 0; i < kinds.size() && !time.stopped(); i++) {
+            vacate.run();
             shrunk.add(kinds.get(i).getKey());
             // A search finishes the trial in which its time ends.
             shrink(
@@ -116,6 +125,7 @@ final class CampaignShrinker {
                     subject.target().options().find(TestKey.BINARY),
                     share,
                     line -> progress.accept("        " + line));
+            shrink.useMachine(capacity);
             stopTrials = shrink::stop;
             if (!time.stopped()) {
                 shrink.run().lines().forEach(line -> progress.accept("        " + line));

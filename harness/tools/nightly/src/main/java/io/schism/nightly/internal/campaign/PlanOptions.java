@@ -12,8 +12,15 @@ import java.util.Optional;
  * @param maxRuns the number of planned runs, over all shards, after which the campaign ends
  * @param shard the shard to run, starting at 1
  * @param shards the number of shards
+ * @param capacity how many of its runs may share this machine
  */
-public record PlanOptions(Optional<Long> seed, Optional<Path> file, int maxRuns, int shard, int shards) {
+public record PlanOptions(
+        Optional<Long> seed, Optional<Path> file, int maxRuns, int shard, int shards, MachineCapacity capacity) {
+    /** Creates the options for one cluster at a time. */
+    public PlanOptions(Optional<Long> seed, Optional<Path> file, int maxRuns, int shard, int shards) {
+        this(seed, file, maxRuns, shard, shards, MachineCapacity.SINGLE);
+    }
+
     /** Returns the options for one shard of a plan that only the budget limits. */
     public static PlanOptions shard(int shard, int shards) {
         return new PlanOptions(Optional.empty(), Optional.empty(), Integer.MAX_VALUE, shard, shards);

@@ -194,6 +194,12 @@ final class RecordedIncident {
         return info;
     }
 
+    /** Returns whether a starved machine could cause the failure. */
+    boolean missedDeadline() {
+        return evidence.filter(found -> SharingRules.isMissedDeadline(found.anomaly()))
+                .isPresent();
+    }
+
     /** Returns the id of the failure; empty if the run has none. */
     String id() {
         return id;

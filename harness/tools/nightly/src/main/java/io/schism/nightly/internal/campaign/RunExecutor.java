@@ -5,7 +5,10 @@ import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.environment.provider.Placement;
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.campaign.CampaignJob.Assignment;
+import io.schism.nightly.internal.campaign.CampaignJob.Attempt;
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
@@ -30,9 +33,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Executes the runs of a campaign one at a time, and records them in its directory. Not thread-safe. */
+/** Prepares the runs of a campaign, executes those that run alone, and records all of them. Not thread-safe. */
 final class RunExecutor {
     private static final int MAX_CANARY_ATTEMPTS = 4;
     private static final int MAX_ATTEMPTS = 2;
@@ -51,7 +55,8 @@ final class RunExecutor {
     private final List<CampaignTarget> targets;
     private final Triage triage;
     private final CampaignDirectory campaignDirectory;
-    private final Runner process;
+    private final CampaignJob firstJob;
+    private final Jobs jobs;
     private final TimeBudget time;
     private final RunSizer sizer;
     private final DiskBudget disk;
@@ -66,6 +71,7 @@ final class RunExecutor {
             Triage triage,
             CampaignDirectory campaignDirectory,
             Runner process,
+            Jobs jobs,
             TimeBudget time,
             RunSizer sizer,
             DiskBudget disk,
@@ -74,11 +80,17 @@ final class RunExecutor {
         this.targets = targets;
         this.triage = triage;
         this.campaignDirectory = campaignDirectory;
-        this.process = process;
+        this.firstJob = new CampaignJob(process, campaignDirectory);
+        this.jobs = jobs;
         this.time = time;
         this.sizer = sizer;
         this.disk = disk;
         this.progress = progress;
+    }
+
+    /** Returns the job of the runs that have the machine to themselves. */
+    CampaignJob firstJob() {
+        return firstJob;
     }
 
     /**
@@ -117,13 +129,26 @@ final class RunExecutor {
         if (executeAndRecord(purpose, planned, gate).isEmpty()) {
             return false;
         }
-        while (prepareRetry(purpose, gate) && sizer.allowsRetry(planned, campaignDirectory.runs())) {
+        retryIfNeeded(purpose, planned, gate, () -> {});
+        return true;
+    }
+
+    /**
+     * Compares a recorded attempt with the reference, and repeats it as {@link #executeWithRetry} does.
+     *
+     * @param vacate returns once no other run is in progress
+     */
+    void retryIfNeeded(Purpose purpose, PlannedRun planned, Gate gate, Runnable vacate) {
+        while (prepareRetry(purpose, gate)) {
+            vacate.run();
+            if (!sizer.allowsRetry(planned, campaignDirectory.runs())) {
+                return;
+            }
             progress.accept("        retrying");
             if (executeAndRecord(purpose, planned, gate).isEmpty()) {
-                break;
+                return;
             }
         }
-        return true;
     }
 
     /** Compares the last attempt with the reference, and returns whether another one is needed. */
@@ -168,12 +193,34 @@ final class RunExecutor {
     }
 
     private Optional<CampaignRun> executeAndRecord(Purpose purpose, PlannedRun planned, Gate gate) {
-        process.stopAfter(time.untilDeadline());
-        Instant started = Instant.now();
-        CampaignRun run =
-                execute(purpose, planned.withAdaptedRate(matrix.plugins(), campaignDirectory.runs()), started, gate);
-        if (planned.exploration() && process.rejectedArguments() && !rejectsOnlyReference(planned)) {
-            process.recorded();
+        Supplier<Attempt> execution = prepare(firstJob, assignment(purpose, planned, false), jobs.lockStep(), gate);
+        return record(execution.get(), false, gate);
+    }
+
+    /** Returns an attempt that starts now. */
+    Assignment assignment(Purpose purpose, PlannedRun planned, boolean shared) {
+        return new Assignment(
+                purpose, planned.withAdaptedRate(matrix.plugins(), campaignDirectory.runs()), Instant.now(), shared);
+    }
+
+    /**
+     * Records an attempt, and releases its job. Returns empty if it does not count.
+     *
+     * @param disturbed whether its neighbors may have starved it
+     */
+    Optional<CampaignRun> record(Attempt attempt, boolean disturbed, Gate gate) {
+        CampaignJob job = attempt.job();
+        Runner process = job.runner();
+        PlannedRun planned = attempt.assignment().planned();
+        CampaignRun run;
+        try {
+            run = recordOf(attempt, gate);
+        } catch (PinnedBuilds.ReplacedException e) {
+            job.release();
+            throw e;
+        }
+        if (planned.exploration() && process.rejectedArguments() && !rejectsOnlyReference(job, planned)) {
+            job.release();
             // The rest of a usage error is advice for those who typed the command.
             String reason = run.reason().replaceFirst("; .*", "");
             unexplorable.put(planned.target(), reason);
@@ -182,7 +229,7 @@ final class RunExecutor {
         }
         if (time.stopped() && run.inconclusive() && run.failures().isEmpty()) {
             // The interruption must not leave an inconclusive run in a campaign that is resumed later.
-            discard(run);
+            discard(job, run);
             progress.accept("the interrupted run was inconclusive, and is repeated when the campaign resumes");
             return Optional.empty();
         }
@@ -194,13 +241,17 @@ final class RunExecutor {
                         .map(campaignDirectory.path()::resolve)
                         .filter(RunExecutor::hasUndecidedIncident)
                         .isEmpty()) {
-            discard(run);
+            discard(job, run);
             progress.accept("the budget ended during " + run.workload() + " on " + run.target()
                     + ", which had found nothing new and does not count");
             return Optional.empty();
         }
+        return Optional.of(store(job, disturbed ? SharingRules.afterDisturbance(run) : run, gate));
+    }
+
+    private CampaignRun store(CampaignJob job, CampaignRun run, Gate gate) {
         disk.retryIfFull(time, () -> campaignDirectory.add(run));
-        process.recorded();
+        job.release();
         triage.reviseReport(run, gate);
         disk.releaseData(gate);
         long left = time.left().toMinutes();
@@ -214,7 +265,7 @@ final class RunExecutor {
                 "  (" + (left >= 60 ? left / 60 + " h " : "") + left % 60 + " min left)"));
         if (run.canary() && !run.hasFailure()) {
             progress.accept("        " + run.outcome());
-            return Optional.of(run);
+            return run;
         }
         for (Decision decision : gate.decide(run)) {
             progress.accept("        " + decision.status().id() + " " + decision.id() + ": "
@@ -223,24 +274,25 @@ final class RunExecutor {
         if (run.inconclusive()) {
             progress.accept("        " + (run.hasFailure() ? "also inconclusive: " : "") + run.incomplete());
         }
-        return Optional.of(run);
+        return run;
     }
 
-    private void discard(CampaignRun run) {
-        process.recorded();
+    private void discard(CampaignJob job, CampaignRun run) {
+        job.release();
         run.trustedDirectory()
                 .ifPresent(path ->
                         disk.remove(campaignDirectory.path().resolve(path).resolve(CampaignRun.DATA)));
     }
 
     /** Returns whether a rejected search works without its reference, which must then keep the campaign from passing. */
-    private boolean rejectsOnlyReference(PlannedRun planned) {
+    private boolean rejectsOnlyReference(CampaignJob job, PlannedRun planned) {
         if (CampaignTarget.named(planned.target(), targets)
                 .filter(target -> target.builds().hasReference() && !target.unchanged())
                 .isEmpty()) {
             return false;
         }
-        process.recorded();
+        job.release();
+        Runner process = job.runner();
         var unused = process.run(
                 planned.command(),
                 planned.test().without(TestKey.AGAINST).with(TestKey.TIME_LIMIT, Duration.ofSeconds(1)));
@@ -253,14 +305,27 @@ final class RunExecutor {
                 .anyMatch(Incident.Inconclusive.class::isInstance);
     }
 
-    private CampaignRun execute(Purpose purpose, PlannedRun planned, Instant started, Gate gate) {
+    /**
+     * Returns the execution of an attempt, which may happen on another thread.
+     *
+     * @param episodes how many episodes it runs at once, if it is a search
+     */
+    Supplier<Attempt> prepare(CampaignJob job, Assignment assignment, int episodes, Gate gate) {
+        Purpose purpose = assignment.purpose();
+        PlannedRun planned = assignment.planned();
+        job.runner().stopAfter(time.untilDeadline());
 
         Optional<CampaignTarget> target = CampaignTarget.named(planned.target(), targets);
         Optional<CampaignTarget> inRealTime =
                 target.filter(found -> found.name().equals(planned.target()));
-        Outcome outcome;
         try {
+            if (purpose instanceof Purpose.Planned) {
+                job.assign(assignment);
+            }
             List<String> command = new ArrayList<>(planned.command());
+            if (planned.exploration()) {
+                command.add("--jobs=" + episodes);
+            }
             TestSpec inCampaign = planned.test()
                     .withOptional(TestKey.CRASH_POINTS, planned.crashPointsFile(campaignDirectory.path()));
             if (!(purpose instanceof Purpose.Canary)) {
@@ -269,17 +334,16 @@ final class RunExecutor {
                 Baseline tolerated = inRealTime
                         .map(found -> triage.tolerated(found, gate.baseline()))
                         .orElse(gate.baseline());
-                command.addAll(BaselineFile.export(tolerated, campaignDirectory));
+                command.addAll(BaselineFile.export(tolerated, job.directory()));
             }
             if (purpose instanceof Purpose.Planned && inRealTime.isPresent()) {
                 inCampaign = withFailureHandling(inCampaign, inRealTime.get());
             }
-            outcome = process.run(command, inCampaign);
+            TestSpec test = inCampaign;
+            return () -> job.execute(assignment, command, test);
         } catch (EnvironmentException | RunStoreException e) {
-            // A full disk or a lack of memory ends this run, but not the campaign.
-            outcome = new Outcome(null, String.valueOf(e.getMessage()), null, Duration.between(started, Instant.now()));
+            return () -> job.failed(assignment, e);
         }
-        return recordOf(purpose, planned, started, outcome, gate);
     }
 
     /** A survey continues past every failure. Other local runs keep their data, in case their failure is new. */
@@ -294,7 +358,11 @@ final class RunExecutor {
     }
 
     /** Returns the record of a run, with what is known about its failures without trials. */
-    private CampaignRun recordOf(Purpose purpose, PlannedRun planned, Instant started, Outcome outcome, Gate gate) {
+    private CampaignRun recordOf(Attempt attempt, Gate gate) {
+        Purpose purpose = attempt.assignment().purpose();
+        PlannedRun planned = attempt.assignment().planned();
+        Outcome outcome = attempt.outcome();
+        Runner process = attempt.job().runner();
         Optional<CampaignTarget> target = CampaignTarget.named(planned.target(), targets);
         Optional<FinishedRun.ReplayCounts> replay = purpose instanceof Purpose.Regression && outcome.directory() != null
                 ? process.printed(FinishedRun.ReplayCounts.class)
@@ -302,7 +370,8 @@ final class RunExecutor {
         Optional<FinishedRun.SearchCounts> searched = planned.exploration() && outcome.directory() != null
                 ? process.printed(FinishedRun.SearchCounts.class)
                 : Optional.empty();
-        FinishedRun finished = new FinishedRun(purpose, planned, started, outcome, replay, searched);
+        FinishedRun finished =
+                new FinishedRun(purpose, planned, attempt.assignment().started(), outcome, replay, searched);
         CampaignRun run = finished.read(
                 campaignDirectory,
                 matrix.plugins(),

@@ -30,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Runs Schism in a child process, which isolates the caller from crashes and hangs. Runs one process at a time. */
@@ -188,6 +189,22 @@ public final class RunProcess implements Runner {
         }
     }
 
+    @Override
+    public Optional<Outcome> adopt(Instant notBefore) {
+        try {
+            return adoptOrphan(orphan -> !orphan.at().isBefore(notBefore));
+        } finally {
+            running = null;
+        }
+    }
+
+    @Override
+    public RunProcess sibling(Path directory) {
+        RunProcess sibling = new RunProcess(schism, directory, runs);
+        sibling.failFast(failFast);
+        return sibling;
+    }
+
     private StartedRun start(List<String> command, TestSpec test) {
         try {
             Files.createDirectories(baseDirectory);
@@ -218,6 +235,12 @@ public final class RunProcess implements Runner {
      * or left no verdict.
      */
     private Optional<Outcome> adoptOrphan(List<String> command, TestSpec test) {
+        // A time limit depends on the budget that was left when the run started.
+        return adoptOrphan(orphan -> orphan.command().equals(command)
+                && orphan.test().without(TestKey.TIME_LIMIT).equals(test.without(TestKey.TIME_LIMIT)));
+    }
+
+    private Optional<Outcome> adoptOrphan(Predicate<StartedRun> wanted) {
         Optional<StartedRun> startedRun =
                 JsonLines.read(markerFile(), StartedRun.class).stream().findFirst();
         // The marker may have come from another machine, and must not make this one end an unrelated process.
@@ -230,12 +253,7 @@ public final class RunProcess implements Runner {
             return Optional.empty();
         }
         Outcome ended = ended(startedRun.get());
-        return startedRun.get().command().equals(command)
-                        // A time limit depends on the budget that was left when the run started.
-                        && startedRun.get().test().without(TestKey.TIME_LIMIT).equals(test.without(TestKey.TIME_LIMIT))
-                        && ended.verdict() != null
-                ? Optional.of(ended)
-                : Optional.empty();
+        return wanted.test(startedRun.get()) && ended.verdict() != null ? Optional.of(ended) : Optional.empty();
     }
 
     private Outcome ended(StartedRun startedRun) {
@@ -259,7 +277,7 @@ public final class RunProcess implements Runner {
     private Optional<Outcome> storedViolation(StartedRun startedRun, Duration took) {
 
         try {
-            Optional<RunDirectory> latest = RunStore.at(runs).latest();
+            Optional<RunDirectory> latest = directoryOf(startedRun);
             if (latest.isEmpty()) {
                 return Optional.empty();
             }
@@ -273,8 +291,8 @@ public final class RunProcess implements Runner {
                 return Optional.empty();
             }
             // The store resolves links, but callers need a path below the directory as they named it.
-            Path directory =
-                    runs.resolve(runs.toRealPath().relativize(latest.get().path()));
+            Path directory = runs.resolve(
+                    runs.toRealPath().relativize(latest.get().path().toRealPath()));
             boolean failsFast = startedRun.test().find(TestKey.FAIL_FAST).orElse(false);
             Optional<String> violation = concluded
                     ? latest.get()
@@ -288,6 +306,21 @@ public final class RunProcess implements Runner {
         } catch (IOException | RunStoreException e) {
             return Optional.empty(); // the run did not get that far
         }
+    }
+
+    /** Returns the latest directory that may be that of a run. The runs of other jobs differ in seed or kind. */
+    private Optional<RunDirectory> directoryOf(StartedRun startedRun) {
+        RunStore store = RunStore.at(runs);
+        Optional<Long> seed = startedRun.test().find(TestKey.SEED);
+        if (seed.isEmpty()) {
+            return store.latest();
+        }
+        boolean searches = startedRun.command().contains(CampaignRun.EXPLORE);
+        return store.runs().stream()
+                .filter(run -> run.readInfo()
+                        .filter(info -> info.seed() == seed.get() && info.inLockStep() == searches)
+                        .isPresent())
+                .findFirst();
     }
 
     /** Returns the time after which a run counts as hung. */

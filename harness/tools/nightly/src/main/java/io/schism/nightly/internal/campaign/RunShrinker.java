@@ -26,13 +26,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -79,12 +80,13 @@ public final class RunShrinker {
     private final Path file;
     private final Consumer<String> progress;
     private final TrialRunner trials;
-    private final Map<RunReproducer, TrialSeries<Trial>> series = new HashMap<>();
+    private final Map<RunReproducer, TrialSeries<Trial>> series = new ConcurrentHashMap<>();
     private final List<Selection> tooSmall = new ArrayList<>();
 
     /** The selections that have failed, smallest first. */
     private final Deque<Selection> failing = new ArrayDeque<>();
 
+    private ConcurrentTrials concurrent = new ConcurrentTrials(MachineCapacity.SINGLE);
     private Optional<RunReproducer> announced = Optional.empty();
 
     /**
@@ -104,7 +106,7 @@ public final class RunShrinker {
      * Prepares to shrink a run whose directory the user trusts.
      *
      * @param schism the command that starts Schism, without a subcommand
-     * @param progress receives a line for each trial
+     * @param progress receives a line for each trial; must be thread-safe
      * @throws UsageException if the run is not an invalid real-time run
      */
     public static RunShrinker of(
@@ -143,6 +145,14 @@ public final class RunShrinker {
     /** Returns the directory for the trials of a run. */
     static Path trialsIn(Path run) {
         return run.resolve("shrunk/runs");
+    }
+
+    /** Lets trials share the machine, unless they could cause each other's failure. Call this before {@link #run}. */
+    public void useMachine(MachineCapacity capacity) {
+        TestSpec test = incident.whole().test().overriddenBy(options.overrides());
+        if (SharingRules.allowsNeighbors(options.plugins(), test) && !incident.missedDeadline()) {
+            concurrent = new ConcurrentTrials(capacity);
+        }
     }
 
     /** Shrinks until nothing more can be removed or the budget is spent, and writes the best reproducer so far. */
@@ -224,11 +234,20 @@ public final class RunShrinker {
                         .toList())));
         // The damage of a crash shows only after the restart, when other faults may have followed it.
         incident.recentCrash().ifPresent(crash -> guesses.add(1, narrow.withFaults(List.of(crash))));
-        for (Selection guess : Stream.concat(guesses.stream(), guesses.stream().map(this::repeated))
-                .toList()) {
+        List<Selection> ordered = Stream.concat(
+                        guesses.stream(), guesses.stream().map(this::repeated))
+                .distinct()
+                .toList();
+        for (Selection guess : ordered) {
+            if (isUntried(guess)) {
+                playAhead(ordered.stream().filter(this::isUntried).toList());
+            }
             if (!diverged(guess.withRounds(1)) && adoptIfFailing(guess)) {
                 return;
             }
+        }
+        if (isUntried(whole)) {
+            playAhead(Collections.nCopies(WHOLE_RUN_TRIALS, whole));
         }
         if (playUntil(whole, tally -> tally.failed() > 0 || tally.conclusive() >= WHOLE_RUN_TRIALS)
                         .failed()
@@ -280,6 +299,10 @@ public final class RunShrinker {
         double highest = 0;
         for (Selection selection : List.copyOf(failing)) {
             Selection repeated = repeated(selection);
+            Tally before = seriesOf(incident.part(repeated)).tally();
+            if (before.passed() == 0) {
+                playAhead(Collections.nCopies(Math.max(0, MEASUREMENTS - before.conclusive()), repeated));
+            }
             double rate = playUntil(repeated, measured.or(tally -> tally.failed() < tally.conclusive()))
                     .failureRate();
             if (rate > highest) {
@@ -403,12 +426,38 @@ public final class RunShrinker {
         return played.tally();
     }
 
+    private boolean isUntried(Selection selection) {
+        return seriesOf(incident.part(selection)).trials().isEmpty()
+                && !diverged(selection.withRounds(1))
+                && tooSmall.stream().noneMatch(guess -> guess.includes(selection));
+    }
+
+    /** Plays some of these selections at once. Their series then read the trials from the log. */
+    private void playAhead(List<Selection> selections) {
+        concurrent.play(selections.stream()
+                .map(incident::part)
+                .<ConcurrentTrials.Player>map(reproducer -> job -> playInJob(reproducer, job))
+                .toList());
+    }
+
+    private void playInJob(RunReproducer reproducer, int job) {
+        progress.accept("job " + job + " is trying " + reproducer.describe());
+        // All trials have one seed, so only its directory identifies the run of a process that has died.
+        Path runs = options.runs().resolveSibling("job-" + job);
+        Options own = new Options(options.plugins(), options.schism(), options.overrides(), runs);
+        if (newSeries(reproducer, "job " + job + ":", own).playOnce()) {
+            series.remove(reproducer);
+        }
+    }
+
     private TrialSeries<Trial> seriesOf(RunReproducer reproducer) {
-        return series.computeIfAbsent(reproducer, unused -> {
-            byte[] identity = (TestFile.format(reproducer.test()) + binary.orElse("")).getBytes(StandardCharsets.UTF_8);
-            return trials.series(
-                    UUID.nameUUIDFromBytes(identity).toString(), "", new RunReplay(reproducer, options), binary);
-        });
+        return series.computeIfAbsent(reproducer, unused -> newSeries(reproducer, "", options));
+    }
+
+    private TrialSeries<Trial> newSeries(RunReproducer reproducer, String label, Options played) {
+        byte[] identity = (TestFile.format(reproducer.test()) + binary.orElse("")).getBytes(StandardCharsets.UTF_8);
+        return trials.series(
+                UUID.nameUUIDFromBytes(identity).toString(), label, new RunReplay(reproducer, played), binary);
     }
 
     /** Writes the file, with the failure rate and the conditions that every failing trial has met. */

@@ -2,7 +2,9 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.nightly.internal.campaign.RunProcess.Outcome;
 import io.schism.results.spec.TestSpec;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +16,16 @@ interface Runner {
      * @param arguments the subcommand, and its arguments that are not part of the test
      */
     Outcome run(List<String> arguments, TestSpec test);
+
+    /**
+     * Awaits the run that a killed process has started here, and returns its outcome. Starts nothing.
+     *
+     * @return empty if there is no such run, or if it started before this time or left no verdict
+     */
+    Optional<Outcome> adopt(Instant notBefore);
+
+    /** Returns a runner for another job, with the same directory of runs and its own one for other files. */
+    Runner sibling(Path directory);
 
     /** Confirms that the last outcome is stored, so that a resumed campaign does not receive it again. */
     void recorded();

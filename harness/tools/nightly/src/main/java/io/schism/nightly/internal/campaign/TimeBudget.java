@@ -6,7 +6,9 @@ import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -57,14 +59,27 @@ final class TimeBudget {
         this.targets = Math.max(1, targets);
         this.clock = clock;
         this.startNanos = startNanos;
-        Duration recorded =
-                campaignDirectory.runs().stream().map(CampaignRun::duration).reduce(Duration.ZERO, Duration::plus);
-        // The stored elapsed time may be out of date if the campaign was killed, so use at least the total duration of
-        // its runs.
+        Duration recorded = timeWithRuns(campaignDirectory.runs());
+        // The stored elapsed time may be out of date if the campaign was killed, so use at least the time of its runs.
         this.spentBefore = CampaignShard.read(campaignDirectory.path())
                 .map(CampaignShard::spent)
                 .filter(spent -> spent.compareTo(recorded) > 0)
                 .orElse(recorded);
+    }
+
+    /** Returns the time in which at least one of some runs was in progress. */
+    static Duration timeWithRuns(List<CampaignRun> runs) {
+        Duration total = Duration.ZERO;
+        Instant counted = Instant.MIN;
+        for (CampaignRun run :
+                runs.stream().sorted(Comparator.comparing(CampaignRun::started)).toList()) {
+            Instant end = run.started().plus(run.duration());
+            if (end.isAfter(counted)) {
+                total = total.plus(Duration.between(Collections.max(List.of(counted, run.started())), end));
+                counted = end;
+            }
+        }
+        return total;
     }
 
     /** Ends the budget early. */

@@ -72,6 +72,7 @@ final class Triage {
     private int comparisons;
 
     private Runnable beforeComparison = () -> {};
+    private Runnable vacate = () -> {};
     private volatile Runnable stopTrials = () -> {};
 
     Triage(
@@ -102,13 +103,27 @@ final class Triage {
         this.catalog = BugCatalog.of(plugins);
         this.canaries = new EntryCanaries(
                 time.total().dividedBy(CANARY_BUDGET_DIVISOR),
-                () -> time.hasTimeForRun(Duration.ZERO),
+                () -> holdsAlone(() -> time.hasTimeForRun(Duration.ZERO)),
                 line -> progress.accept("        " + line));
     }
 
     /** Sets what to do before the trials of a failure, during which the campaign may be killed. */
     void beforeComparison(Runnable action) {
         beforeComparison = action;
+    }
+
+    /** Sets how to get the machine for a trial. The action may record further runs. */
+    void beforeTrial(Runnable action) {
+        vacate = action;
+    }
+
+    /** Returns whether a condition holds now, and again once the other runs have ended. */
+    private boolean holdsAlone(BooleanSupplier condition) {
+        if (!condition.getAsBoolean()) {
+            return false;
+        }
+        vacate.run();
+        return condition.getAsBoolean();
     }
 
     /** Stops the current replay, if there is one. */
@@ -295,14 +310,17 @@ final class Triage {
                                 .orElse(true));
     }
 
-    /** Returns the run, in which no entry whose reproducer passes accepts a failure. */
+    /** Returns the run with the trials of its neighbors, and without any entry whose reproducer passes. */
     private CampaignRun verifyEntries(CampaignRun recorded, Gate gate) {
         CampaignRun run = recorded;
         for (Decision decision : gate.decide(recorded)) {
-            Optional<ReferenceEvidence> lapsed =
-                    decision.passes() ? lapse(run, decision.id(), gate.baseline()) : Optional.empty();
-            if (lapsed.isPresent()) {
-                run = run.withComparison(decision.failures(), lapsed.get());
+            // The trials of a neighbor with the same failure may have ended after this run was recorded.
+            Optional<ReferenceEvidence> revised = decision.passes()
+                    ? lapse(run, decision.id(), gate.baseline())
+                    : earlierComparison(run, decision.id(), gate)
+                            .filter(found -> decision.status() == Status.UNDECIDED);
+            if (revised.isPresent()) {
+                run = run.withComparison(decision.failures(), revised.get());
                 campaignDirectory.update(run);
                 reviseReport(run, gate);
             }
@@ -388,7 +406,7 @@ final class Triage {
         CampaignRun run = shared.appliedTo(series.applyTo(before));
         try {
             campaignDirectory.update(run);
-            while (condition.getAsBoolean()) {
+            while (holdsAlone(condition)) {
                 series.playNext();
                 CampaignRun own = series.applyTo(run);
                 run = shared.appliedTo(own);

@@ -6,10 +6,12 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
+import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.input.Sizes;
 import io.schism.nightly.internal.campaign.Campaign;
 import io.schism.nightly.internal.campaign.LocalBuilds;
+import io.schism.nightly.internal.campaign.MachineCapacity;
 import io.schism.nightly.internal.campaign.MatrixOptions;
 import io.schism.nightly.internal.campaign.PlanOptions;
 import io.schism.nightly.internal.campaign.Regressions;
@@ -58,6 +60,13 @@ public final class NightlyCommand extends Subcommand {
 
     @Option(names = "--budget", paramLabel = "TIME", description = "Time limit for the campaign (default: 8h).")
     private Duration budget = Duration.ofHours(8);
+
+    @Option(
+            names = "--jobs",
+            paramLabel = "N",
+            description =
+                    "Clusters to run at once on each machine; in real time, only while it keeps up (default: by cores and memory).")
+    private Optional<Integer> jobs = Optional.empty();
 
     @Option(
             names = "--keep",
@@ -298,6 +307,7 @@ public final class NightlyCommand extends Subcommand {
         if (seed.isPresent() && plan.isPresent()) {
             throw new UsageException("--seed has no effect on an existing --plan; pass it with --write-plan instead");
         }
-        return new PlanOptions(seed, plan, maxRuns, Integer.parseInt(matcher.group(1)), shards);
+        return new PlanOptions(
+                seed, plan, maxRuns, Integer.parseInt(matcher.group(1)), shards, MachineCapacity.of(Jobs.of(jobs)));
     }
 }

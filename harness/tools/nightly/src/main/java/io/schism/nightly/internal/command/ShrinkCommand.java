@@ -8,6 +8,7 @@ import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.options.Jobs;
 import io.schism.nightly.internal.campaign.LockStepShrinker;
+import io.schism.nightly.internal.campaign.MachineCapacity;
 import io.schism.nightly.internal.campaign.RunShrinker;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
@@ -75,6 +76,7 @@ public final class ShrinkCommand extends Subcommand {
                     directory,
                     Collections.max(List.of(budget.dividedBy(2), budget.minusNanos(System.nanoTime() - start))));
         }
+        shrink.useMachine(MachineCapacity.of(allowed));
         try (Interrupts interrupts = Interrupts.handledBy(shrink::stop)) {
             return print(shrink.run(), shrink.stopped());
         }

@@ -31,6 +31,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,6 +184,35 @@ public record CampaignRun(
     /** Returns a copy that is inconclusive for the given reason. */
     CampaignRun inconclusiveBecause(String why) {
         return copy(target, directory, failures, why, explanation);
+    }
+
+    /** Returns a copy in which some failures make the run inconclusive instead of invalid. Its other failures stand. */
+    public CampaignRun withDoubtAbout(Predicate<Failure> doubtful, String why) {
+        Optional<Failure> first = failures.stream().filter(doubtful).findFirst();
+        if (first.isEmpty()) {
+            return this;
+        }
+        List<Failure> certain = failures.stream().filter(doubtful.negate()).toList();
+        String doubt = why + ": " + first.get().message();
+        return new CampaignRun(
+                purpose,
+                target,
+                workload,
+                faults,
+                arguments,
+                plugin,
+                test,
+                started,
+                milliseconds,
+                certain.isEmpty() ? Verdict.UNKNOWN : verdict,
+                certain.isEmpty() ? doubt : certain.get(0).message(),
+                certain,
+                doubt,
+                failedFast,
+                directory,
+                metrics,
+                verifiedFaults,
+                explanation);
     }
 
     /** Returns the failures that a search has continued past because the reference has them too. */

@@ -60,6 +60,20 @@ class RunProcessTest {
         assertThat(dyingRun().verdict()).isEqualTo(Verdict.INVALID);
     }
 
+    @Test
+    void keepsOnlyItsOwnViolationAmongThoseOfOtherJobs() throws IOException {
+        RunDirectory run = storedRun(Verdict.INVALID, Instant.now().plus(Duration.ofDays(1)));
+        Files.writeString(run.infoFile(), "{\"seed\": 7}");
+        RunProcess dying = new RunProcess(List.of("/bin/sh", "-c", "kill -9 $$"), directory);
+
+        assertThat(dying.sibling(directory.resolve("2"))
+                        .run(List.of("test"), TestSpec.parse("--seed 8"))
+                        .verdict())
+                .isNull();
+        assertThat(dying.run(List.of("test"), TestSpec.parse("--seed 7")).directory())
+                .isEqualTo(run.path());
+    }
+
     private RunDirectory storedRun(Verdict verdict, Instant written) throws IOException {
         Path path = Files.createDirectories(directory.resolve("runs/set/a"));
         Files.createFile(path.resolve("history.jsonl"));

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
@@ -11,9 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RunShrinkerTest {
     private static final String FAILS_WITH_PARTITION = "[ $partitions = 0 ] || anomaly=stale-read";
 
-    private final List<String> lines = new ArrayList<>();
+    private final List<String> lines = new CopyOnWriteArrayList<>();
     private ScriptedRuns scripted;
 
     @BeforeEach
@@ -58,6 +59,26 @@ class RunShrinkerTest {
         assertThat(lines)
                 .filteredOn(line -> line.matches(" +\\d+ +\\d+ s  (failed|passed).*"))
                 .hasSize(9);
+    }
+
+    @Test
+    void findsTheSameReproducerWithSeveralJobs() throws IOException {
+        RunShrinker shrinker = RunShrinker.of(
+                Plugins.installed(),
+                scripted.schism(FAILS_WITH_PARTITION),
+                RunStore.open(scripted.run),
+                Duration.ofMinutes(10),
+                lines::add);
+        shrinker.useMachine(new MachineCapacity(new Jobs(3, 3), () -> 0, Duration.ZERO));
+
+        RunReproducer shrunk =
+                new RunReproducer(TestFile.read(shrinker.run().reproducer().orElseThrow()));
+
+        assertThat(shrunk.describe())
+                .isEqualTo("4 rounds of partition@one (leader) for 3.00 s; 12 clients of store on 3 nodes for 17s");
+        assertThat(List.of(shrunk.expected().failed(), shrunk.expected().runs()))
+                .containsExactly(5, 5);
+        assertThat(lines).anyMatch(line -> line.startsWith("job 3 is trying"));
     }
 
     @Test

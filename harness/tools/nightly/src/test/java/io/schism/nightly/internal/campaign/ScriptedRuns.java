@@ -16,7 +16,7 @@ final class ScriptedRuns {
             test=$(tr '\\n' ' ' < "$2")
             echo "$test" >> "$0.calls"
             call=$(wc -l < "$0.calls")
-            plan="$0.plan"
+            plan="$0.plan.$$"
             grep '^  - {' "$2" > "$plan"
             partitions=$(grep -c partition "$plan")
             anomaly= verdict=valid isolated=n1 stopped=false skipped=

@@ -86,6 +86,7 @@ final class SimulatedCampaign {
     Map<String, String> leftOut = Map.of();
     boolean explores;
     int missedCanaries;
+    MachineCapacity capacity = MachineCapacity.SINGLE;
     Function<TestSpec, Duration> duration = test -> Duration.ofMinutes(1);
 
     /** The results that every run has besides its failures. */
@@ -122,7 +123,7 @@ final class SimulatedCampaign {
                 directory(),
                 budget,
                 MatrixOptions.of(matrix),
-                new PlanOptions(Optional.of(1L), Optional.empty(), plannedRuns, 1, 1),
+                new PlanOptions(Optional.of(1L), Optional.empty(), plannedRuns, 1, 1, capacity),
                 baseline,
                 Long.MAX_VALUE,
                 lines::add,
@@ -141,7 +142,13 @@ final class SimulatedCampaign {
         return Duration.ofNanos(clock.get());
     }
 
-    long count(Kind kind) {
+    private synchronized Call addCall(Kind kind, TestSpec test) {
+        Call call = new Call(kind, count(kind) + 1, test);
+        calls.add(call);
+        return call;
+    }
+
+    synchronized long count(Kind kind) {
         return calls.stream().filter(call -> call.kind == kind).count();
     }
 
@@ -174,8 +181,7 @@ final class SimulatedCampaign {
             if (base.endsWith("trials")) {
                 kind = test.get(TestKey.BINARY).equals(REFERENCE) ? Kind.ON_REFERENCE : Kind.ON_BUILD;
             }
-            Call call = new Call(kind, count(kind) + 1, test);
-            calls.add(call);
+            Call call = addCall(kind, test);
             return store(
                     kind == Kind.REGRESSION
                             ? TestFile.read(Path.of(arguments.get(1))).overriddenBy(test)
@@ -240,6 +246,16 @@ final class SimulatedCampaign {
         @Override
         public <T> Optional<T> printed(Class<T> type) {
             return Json.read(printed, type);
+        }
+
+        @Override
+        public Optional<Outcome> adopt(Instant notBefore) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Runner sibling(Path directory) {
+            return new SimulatedRunner(base, behavior);
         }
 
         @Override

@@ -1,0 +1,21 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.core.spi.options.Jobs;
+import java.time.Duration;
+import java.util.function.DoubleSupplier;
+
+/**
+ * What limits the runs that share this machine.
+ *
+ * @param pressure see {@link Jobs#pressure}
+ * @param stagger the least time between two starts, in which the load of the first begins to show
+ */
+public record MachineCapacity(Jobs jobs, DoubleSupplier pressure, Duration stagger) {
+    /** One cluster at a time. */
+    static final MachineCapacity SINGLE = of(new Jobs(1, 1));
+
+    /** Returns the capacity of this machine, up to a number of jobs. */
+    public static MachineCapacity of(Jobs jobs) {
+        return new MachineCapacity(jobs, Jobs::pressure, Duration.ofSeconds(5));
+    }
+}

@@ -1,0 +1,48 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.api.environment.provider.OwnEnvironment;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.SystemFailure;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Says which real-time tests may have neighbors on their machine, and which failures a neighbor can cause. */
+final class SharingRules {
+    /** The anomalies that mean only that something did not happen in time. */
+    private static final Set<String> MISSED_DEADLINES = Set.of(
+            "lease-never-expired", "progress-stuck", "stalled-keep-alive", "stalled-watch", "unannounced-expiry");
+
+    /** The keys of a test that measures performance, or whose hosts or ports are fixed. */
+    private static final List<TestKey<?>> EXCLUSIVE = List.of(
+            TestKey.MAX_P99, TestKey.MAX_OUTAGE, TestKey.MAX_ERRORS, TestKey.HOSTS, TestKey.ENDPOINTS, TestKey.COMPOSE);
+
+    private SharingRules() {}
+
+    static boolean allowsNeighbors(Plugins plugins, TestSpec test) {
+        return EXCLUSIVE.stream().noneMatch(test::has)
+                && test.find(TestKey.SYSTEM)
+                        .flatMap(plugins::findSystem)
+                        .filter(OwnEnvironment.class::isInstance)
+                        .isEmpty();
+    }
+
+    /** Returns whether a correct system can have this anomaly if it is starved. */
+    static boolean isMissedDeadline(Anomaly anomaly) {
+        return MISSED_DEADLINES.contains(anomaly.id())
+                || anomaly.systemFailure().equals(Optional.of(SystemFailure.NO_PROGRESS));
+    }
+
+    /** Returns a run as it counts if its neighbors may have starved it. Lock-step has no real deadlines. */
+    static CampaignRun afterDisturbance(CampaignRun run) {
+        return run.exploration()
+                ? run
+                : run.withDoubtAbout(
+                        failure -> isMissedDeadline(failure.anomaly()),
+                        "other runs of the campaign may have starved this one");
+    }
+}

@@ -1,0 +1,113 @@
+package io.schism.nightly.internal.campaign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.SystemFailure;
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.options.Jobs;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.nightly.internal.campaign.SimulatedCampaign.Kind;
+import io.schism.nightly.internal.report.CampaignReport;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.Failure;
+import io.schism.results.spec.TestSpec;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Phaser;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(300)
+class JobSchedulerTest {
+    private static final int JOBS = 3;
+    private static final Failure STALL =
+            new Failure("supervisor", SystemFailure.NO_PROGRESS.anomaly(), "", 1, "No progress.");
+    private static final Failure STALE_READ = new Failure("replay", Anomaly.STALE_READ, "", 1, "Stale read.");
+
+    @TempDir
+    Path runs;
+
+    private SimulatedCampaign campaign;
+    private volatile double pressure;
+
+    @BeforeEach
+    void allowThreeJobs() {
+        campaign = new SimulatedCampaign(runs);
+        campaign.plannedRuns = JOBS;
+        campaign.capacity = new MachineCapacity(new Jobs(JOBS, JOBS), () -> pressure, Duration.ZERO);
+    }
+
+    /** Lets the first attempts meet, raise the pressure and fail. Later runs of the build must be alone. */
+    private CampaignReport runTogether(double pressureTogether, Failure together, List<Failure> alone) {
+        Phaser meeting = new Phaser(JOBS);
+        return campaign.run(call -> {
+            if (call.kind() == Kind.PLANNED && call.number() <= JOBS) {
+                meeting.arriveAndAwaitAdvance();
+                pressure = pressureTogether;
+                return List.of(together);
+            }
+            assertThat(recorded()).hasSize((int) campaign.count(Kind.PLANNED) - (call.kind() == Kind.PLANNED ? 1 : 0));
+            return call.kind() == Kind.ON_REFERENCE ? List.of() : alone;
+        });
+    }
+
+    private List<CampaignRun> recorded() {
+        return campaign.directory().runs().stream().filter(run -> !run.canary()).toList();
+    }
+
+    @Test
+    void repeatsAloneARunThatStalledOnAnOverloadedMachine() {
+        CampaignReport report = runTogether(1, STALL, List.of());
+
+        assertThat(report.verdict()).isNotEqualTo(Verdict.INVALID);
+        assertThat(recorded()).hasSize(2 * JOBS).noneMatch(CampaignRun::hasFailure);
+        assertThat(recorded())
+                .filteredOn(CampaignRun::inconclusive)
+                .hasSize(JOBS)
+                .allMatch(run -> run.incomplete().endsWith("may have starved this one: No progress."));
+    }
+
+    @Test
+    void reportsAStallThatRecursAlone() {
+        assertThat(runTogether(1, STALL, List.of(STALL)).verdict()).isEqualTo(Verdict.INVALID);
+    }
+
+    @Test
+    void keepsAStallIfTheMachineKeptUp() {
+        assertThat(runTogether(0, STALL, List.of(STALL)).verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(recorded()).hasSize(JOBS).allMatch(CampaignRun::hasFailure);
+    }
+
+    @Test
+    void keepsAViolationOnAnOverloadedMachineAndComparesItOnce() {
+        assertThat(runTogether(1, STALE_READ, List.of(STALE_READ)).verdict()).isEqualTo(Verdict.INVALID);
+
+        assertThat(recorded()).hasSize(JOBS).allMatch(CampaignRun::hasFailure);
+        assertThat(campaign.lines)
+                .filteredOn(line -> line.contains("replaying it on both builds"))
+                .hasSize(1);
+        assertThat(TimeBudget.timeWithRuns(List.of(recorded().get(0), recorded().get(0))))
+                .isEqualTo(recorded().get(0).duration());
+    }
+
+    @Test
+    void startsNoSecondRunOnABusyMachine() {
+        pressure = 0.5;
+
+        var unused = campaign.run(call -> List.of());
+
+        assertThat(recorded()).hasSize(JOBS);
+        assertThat(campaign.directory().path().resolve("jobs")).doesNotExist();
+    }
+
+    @Test
+    void aTestWithALimitOrWithHostsRunsAlone() {
+        assertThat(List.of("--system etcd", "--max-p99 1s", "--hosts a,b,c"))
+                .filteredOn(test -> SharingRules.allowsNeighbors(Plugins.installed(), TestSpec.parse(test)))
+                .containsExactly("--system etcd");
+    }
+}
