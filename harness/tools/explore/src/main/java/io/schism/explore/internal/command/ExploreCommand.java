@@ -82,7 +82,7 @@ public final class ExploreCommand extends LockStepCommand {
     @Option(
             names = "--jobs",
             paramLabel = "N",
-            description = "Episodes to run at once, on both builds together (default: one per core, if memory allows).")
+            description = "Episodes to run at once (default: one per core, if memory allows).")
     private Optional<Integer> jobs = Optional.empty();
 
     @Spec

@@ -365,7 +365,7 @@ public final class Reference implements AutoCloseable {
     }
 
     /**
-     * Starts the episodes that follow an index, on up to half of the jobs. Only those that are asked for later count, so
+     * Starts the episodes that follow an index, on up to half of the jobs. Only those that are used count, so
      * the evidence does not depend on the number of jobs.
      */
     void playAhead(EpisodeSource source, long index, BooleanSupplier proceed) {

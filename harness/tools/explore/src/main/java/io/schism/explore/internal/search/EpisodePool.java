@@ -226,7 +226,7 @@ public final class EpisodePool implements AutoCloseable {
         return threads.size();
     }
 
-    /** Returns the total duration of the episodes that callers have {@linkplain #run run} one at a time on its threads. */
+    /** Returns the total duration of the episodes that were {@linkplain #run run} one at a time on its threads. */
     public Duration awaitedTime() {
         return Duration.ofNanos(threads.awaitedNanos());
     }

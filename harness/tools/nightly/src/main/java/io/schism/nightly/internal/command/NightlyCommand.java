@@ -64,8 +64,7 @@ public final class NightlyCommand extends Subcommand {
     @Option(
             names = "--jobs",
             paramLabel = "N",
-            description =
-                    "Clusters to run at once on each machine; in real time, only while it keeps up (default: by cores and memory).")
+            description = "Most clusters to run at once per machine (default: by cores and memory).")
     private Optional<Integer> jobs = Optional.empty();
 
     @Option(

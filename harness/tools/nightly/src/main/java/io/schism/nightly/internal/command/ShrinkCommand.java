@@ -47,8 +47,7 @@ public final class ShrinkCommand extends Subcommand {
     @Option(
             names = "--jobs",
             paramLabel = "N",
-            description =
-                    "Episodes or trials to run at once; trials only while the machine keeps up (default: by cores and memory).")
+            description = "Most episodes or trials to run at once (default: by cores and memory).")
     private Optional<Integer> jobs = Optional.empty();
 
     @ParentCommand
