@@ -63,6 +63,22 @@ final class MembershipRules {
         }
     }
 
+    /**
+     * Ends the check if a leader of two voters has committed entries that it never sent. If changes take effect when
+     * they are appended, one of those may have removed its only follower.
+     */
+    void suspendIfLeftAlone(TermState term, Traced sent) {
+        RaftMessage message = sent.message();
+        long commit = message.type() == RaftMessage.MessageType.SNAPSHOT ? message.index() : message.commit();
+        long lastSent = Math.max(term.seen, term.baseIndex);
+        if (quorums.changes() == Changes.ON_APPEND
+                && commit > lastSent
+                && logs.configuration(term, lastSent).incoming().size() == 2
+                && !logs.committed(commit, term.number)) {
+            tally.suspend(sent.event().time(), SINGLE_VOTER);
+        }
+    }
+
     private void checkChange(TermState term, Traced sent, Voters previous, Voters next) {
         boolean first = next.index() == term.baseIndex + 1;
         if (first && next.sameVoters(previous)) {

@@ -189,6 +189,7 @@ final class RaftEpoch {
         highestIndex = Math.max(highestIndex, Traced.lastIndex(sent));
         replication.replicate(term, sent);
         membership.replicate(term, sent);
+        membership.suspendIfLeftAlone(term, sent);
         if (sent.message().commit() > Math.max(term.commit(), logs.bootstrapIndex)) {
             if (replication.commit(term, sent)) {
                 durability.commit(sender, term, sent);

@@ -11,6 +11,7 @@ import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What the rules tolerate, each beside a bug that the tolerance must not hide. */
@@ -72,6 +73,29 @@ final class RaftTolerancesTest {
         assertThat(firstTerm(Changes.ON_APPLY).send(leads).broken()).containsExactly("elected-by-quorum");
         assertThat(alone.broken()).isEmpty();
         assertThat(alone.report().notChecked()).singleElement().asString().contains("lacks the vote requests");
+    }
+
+    private static RaftScript twoVoters(Changes changes) {
+        return firstTerm(changes).replicate("a", "b", 1, removing(1, 2, "c")).commit("a", 1, 2);
+    }
+
+    @Test
+    void unsentEntryMayHaveRemovedTheOnlyFollower() {
+        RaftMessage addition = append("a", "d", 1, adding(1, 4, "d")).withCommit(3);
+        RaftMessage snapshot = RaftMessage.of(MessageType.SNAPSHOT, "a", "d", 1).at(1, 3);
+
+        for (RaftMessage first : List.of(addition, snapshot)) {
+            RaftScript alone = twoVoters(Changes.ON_APPEND).send(first);
+            assertThat(alone.broken()).isEmpty();
+            assertThat(alone.report().notChecked()).singleElement().asString().contains("single voter");
+            assertThat(twoVoters(Changes.ON_APPLY).send(first).broken()).isNotEmpty();
+            assertThat(firstTerm(Changes.ON_APPEND).send(first).broken()).isNotEmpty();
+        }
+        assertThat(twoVoters(Changes.ON_APPEND)
+                        .send(append("a", "b", 1, entry(1, 3)))
+                        .commit("a", 1, 3)
+                        .broken())
+                .containsExactly("commit-by-quorum");
     }
 
     private static RaftScript addedSilentVoter() {
