@@ -79,8 +79,8 @@ public final class ApplicationClients implements AutoCloseable {
 
     private final Set<Integer> rejected = new HashSet<>();
 
-    /** The calls of the episode that this one {@linkplain #rejectAsIn follows}, until they are repeated. */
-    private final List<RecordedCall> original = new ArrayList<>();
+    /** See {@link #rejectAsIn}. */
+    private RepeatedRejections original = new RepeatedRejections(List.of());
 
     private RandomGenerator seeds = new SplittableRandom(0);
 
@@ -100,7 +100,7 @@ public final class ApplicationClients implements AutoCloseable {
      * Rejects the commands that another state machine rejected before its log, so that both logs get the same entries.
      */
     public void rejectAsIn(History history) {
-        original.addAll(RecordedCall.of(history));
+        original = new RepeatedRejections(RecordedCall.of(history));
     }
 
     /**
@@ -155,7 +155,7 @@ public final class ApplicationClients implements AutoCloseable {
             client.accept(
                     new Response(served ? Optional.empty() : Optional.of(String.valueOf(outcome.error())), List.of()));
         };
-        if (wasRejected(invocation.node, call)) {
+        if (wasRejected(invocation, call)) {
             receiver.accept(Outcome.fail("rejected by the application"));
         } else {
             driver.call(invocation.node, call, invocation.callId, receiver);
@@ -174,15 +174,11 @@ public final class ApplicationClients implements AutoCloseable {
                                 attempt.node.equals(node) && attempt.response.isPresent() && !attempt.succeeded());
     }
 
-    private boolean wasRejected(Node node, ApplicationCall call) {
-        Optional<RecordedCall> same = original.stream()
-                .filter(other -> node.name().equals(other.invocation().node())
-                        && call.json().equals(other.invocation().value()))
-                .findFirst();
-        same.ifPresent(original::remove);
-        return same.map(RecordedCall::completion)
-                .filter(completion -> completion.errorKind() == ErrorKind.PRECONDITION_FAILED)
-                .isPresent();
+    private boolean wasRejected(Invocation attempt, ApplicationCall call) {
+        int retry = attempt.attempts.indexOf(attempt);
+        return retry == 0
+                ? original.rejectsNext(attempt.node, call.json())
+                : original.rejectsRetry(attempt.callId, retry);
     }
 
     /** Takes an event of a node, which enters the history at the next {@link #flush}. */
@@ -227,7 +223,8 @@ public final class ApplicationClients implements AutoCloseable {
             rejected.add(process);
             if (attempt.process != attempt.operation()) {
                 recordInvocation(attempt.process + 1, attempt.node, call.f(), call.json());
-                recordCompletion(attempt.process + 1, attempt.node, call.f(), outcome);
+                Outcome named = RepeatedRejections.ofRetry(attempt.callId, attempt.attempts.indexOf(attempt), outcome);
+                recordCompletion(attempt.process + 1, attempt.node, call.f(), named.withValue(call.json()));
             }
         }
         if (completes) {
