@@ -21,8 +21,7 @@ public final class AcknowledgedMembers {
     public List<SteppedNode> stayingVoters() {
         return cluster.nodes().stream()
                 .filter(node -> !node.removalRequested)
-                .filter(node ->
-                        cluster.voters.contains(node.name()) || succeeded(call -> makesVoter(call, node.name())))
+                .filter(this::becameVoter)
                 .toList();
     }
 
@@ -43,10 +42,22 @@ public final class AcknowledgedMembers {
             return false;
         }
         Set<Node> members = cluster.members(staying.get(0));
-        List<SteppedNode> peers = cluster.nodes().stream()
+        return leaveNoQuorum(cluster.nodes().stream()
                 .filter(node -> node.removalRequested && members.contains(node.name()))
-                .toList();
-        return !peers.isEmpty() && peers.stream().noneMatch(peer -> peer.running() || peer.mayJoin());
+                .map(node -> new LeavingPeer(becameVoter(node), !node.running() && !node.mayJoin()))
+                .toList());
+    }
+
+    /** A member that the last voter lists, and whose removal was requested. */
+    record LeavingPeer(boolean votes, boolean gone) {}
+
+    static boolean leaveNoQuorum(List<LeavingPeer> peers) {
+        return peers.stream().anyMatch(LeavingPeer::gone)
+                && peers.stream().filter(LeavingPeer::votes).allMatch(LeavingPeer::gone);
+    }
+
+    private boolean becameVoter(SteppedNode node) {
+        return cluster.voters.contains(node.name()) || succeeded(call -> makesVoter(call, node.name()));
     }
 
     private boolean succeeded(Predicate<Invocation> request) {

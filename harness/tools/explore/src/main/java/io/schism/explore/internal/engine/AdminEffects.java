@@ -81,6 +81,9 @@ final class AdminEffects {
      * others are gone. Call this when all members have applied a write that followed those requests.
      */
     void checkCampaigns(Stepper stepper) throws IOException {
+        if (cluster.membership.stayingVoters().size() < 2) {
+            return; // the only voter requests no votes
+        }
         for (SteppedNode node : stepper.running()) {
             Node name = node.name();
             if (voters.contains(name)

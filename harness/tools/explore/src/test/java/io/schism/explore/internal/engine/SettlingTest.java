@@ -89,6 +89,15 @@ class SettlingTest {
     }
 
     @Test
+    void aNewVoterThatIsTheLastNeedNotCampaign() throws IOException {
+        String twoLeft = "add-voter n1 n4; remove n1 n3; remove n1 n2; ";
+
+        assertThat(failures("all-vote", twoLeft + "heal campaign")).containsOnly("impossible-response (passive voter)");
+        assertThat(failures("all-vote", twoLeft + "remove n1 n1; heal campaign"))
+                .isEmpty();
+    }
+
+    @Test
     void aNewWriteHidesAFollowerThatLags() throws IOException {
         assertThat(failures("lazy", "write n1; heal")).isEmpty();
     }
