@@ -77,7 +77,7 @@ class TwoNodeCampaignIT {
     void healthyBuildPassesWhileANodeIsCutOff() throws Exception {
         Files.writeString(directory.resolve("pod.yaml"), SPREAD);
         Process caller = callers.start(
-                cluster, NIGHTLY + " --binary bin/etcd --shards 2 --budget 150s --name cut --pod-spec pod.yaml");
+                cluster, NIGHTLY + " --binary bin/etcd --shards 2 --budget 4m --name cut --pod-spec pod.yaml");
         callers.awaitOutput("] pod (\\S+)", 1);
         String pod = cluster.kubectl(
                         "get",
@@ -107,7 +107,8 @@ class TwoNodeCampaignIT {
 
     @Test
     void seededBugFailsAndItsCardReplaysOnThisMachine() throws Exception {
-        Files.writeString(build, "#!/bin/sh\nexec etcd \"$@\" --unsafe-no-fsync\n");
+        // A member of this build forgets its peers when it restarts.
+        Files.writeString(build, "#!/bin/sh\nexec etcd \"$@\" --force-new-cluster\n");
 
         Process caller = callers.start(
                 cluster, NIGHTLY + " --binary bin/etcd --against etcd --shards 2 --budget 150s --name seeded");
@@ -122,8 +123,7 @@ class TwoNodeCampaignIT {
     void cronJobTestsTheBuildOnItsVolume() throws Exception {
         Path runs = Files.createDirectory(directory.resolve("runs"));
         assertThat(runs.toFile().setWritable(true, false)).isTrue();
-        Process dryRun =
-                callers.start(cluster, NIGHTLY + " --binary /runs/bin/etcd --against none --budget 2m --dry-run");
+        Process dryRun = callers.start(cluster, NIGHTLY + " --binary /runs/etcd --against none --budget 2m --dry-run");
         assertThat(dryRun.waitFor()).as(callers::output).isZero();
         Path manifests =
                 Files.writeString(directory.resolve("cronjob.yaml"), VOLUME.formatted(runs) + callers.output());
@@ -132,11 +132,11 @@ class TwoNodeCampaignIT {
             copyBuildToVolume();
 
             cluster.kubectl("create", "job", "first-night", "--from=cronjob/schism-nightly");
-            cluster.kubectl("wait", "job/first-night", "--for=jsonpath={.status.conditions[1].type}", "--timeout=9m");
+            cluster.kubectl("wait", "job/first-night", "--for=jsonpath={.status.conditions[0].type}", "--timeout=9m");
 
             assertThat(cluster.kubectl("get", "job/first-night", "--output=jsonpath={.status.conditions[*].type}"))
                     .as(cluster.kubectl("logs", "job/first-night"))
-                    .contains("Complete");
+                    .contains("SuccessCriteriaMet");
             assertThat(runsOf("first-night")).isNotEmpty();
         } finally {
             cluster.kubectl("delete", "--filename=" + manifests);
@@ -151,7 +151,7 @@ class TwoNodeCampaignIT {
                 "pods",
                 "--selector=app.kubernetes.io/name=schism-reports",
                 "--output=jsonpath={.items[0].metadata.name}");
-        cluster.kubectl("cp", directory.resolve("bin").toString(), pod.strip() + ":/runs/");
+        cluster.kubectl("cp", build.toString(), pod.strip() + ":/runs/etcd");
         cluster.kubectl("scale", "deployment", "schism-reports", "--replicas=0");
     }
 

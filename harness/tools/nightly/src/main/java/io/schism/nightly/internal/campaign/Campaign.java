@@ -298,9 +298,9 @@ public final class Campaign {
         progress.accept(storedPlan.describe());
         Scope scope = CampaignTarget.scope(targets, "", List.of());
         scope.references().forEach(progress);
-        scope.unavailable()
-                .forEach(faults -> progress.accept(
-                        "not available on " + faults.target() + ": " + faults.names() + ": " + faults.reason()));
+        if (planOptions.shard() == 1) {
+            scope.describeUnavailable().forEach(progress);
+        }
         EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
         earlier.warnings().forEach(progress);
         triage.beforeComparison(() -> report(earlier, inProgressStatus(), true));

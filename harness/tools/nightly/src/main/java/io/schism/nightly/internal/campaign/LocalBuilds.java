@@ -37,7 +37,7 @@ public final class LocalBuilds {
                         .ifPresentOrElse(
                                 files -> builds.put(program, files),
                                 () -> progress.accept("the pods look for " + program
-                                        + " in their image, since this machine has no such build to send"));
+                                        + " in their image; it is neither a path nor a cached release here"));
             }
         }
         return builds;

@@ -194,7 +194,7 @@ public final class Manifests {
                         named(SERVICE_ACCOUNT, NAME))
                 + yaml("", named(ROLE, NAME))
                 + yaml("", named(ROLE_BINDING, NAME))
-                + yaml("Holds the reports and the history. Only the CronJob's pod writes to it.", named(CLAIM, NAME))
+                + yaml("Holds the reports, the history and the build to test.", named(CLAIM, NAME))
                 + (fits ? yaml("The files that the command line names.", configMap(caller)) : "")
                 + yaml(
                         "Its Job fails unless the campaign is valid." + (fits ? "" : FILES_TOO_LARGE),

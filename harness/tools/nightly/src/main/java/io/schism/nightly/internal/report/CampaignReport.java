@@ -387,12 +387,7 @@ public final class CampaignReport {
         byTarget.forEach((target, own) -> CampaignMetrics.thoroughness(own)
                 .missed()
                 .ifPresent(missed -> lines.add("Missed on " + target + ": " + missed)));
-        scope.unavailable().stream()
-                .collect(Collectors.groupingBy(
-                        Scope.LeftOut::target,
-                        TreeMap::new,
-                        Collectors.mapping(Scope.LeftOut::names, Collectors.joining(", "))))
-                .forEach((target, faults) -> lines.add("Not available on " + target + ": " + faults));
+        lines.addAll(scope.summarizeUnavailable());
         scope.omitted().forEach(omitted -> lines.add("Left out of this short campaign: " + omitted));
         return lines;
     }

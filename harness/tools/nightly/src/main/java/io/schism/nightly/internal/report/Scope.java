@@ -1,6 +1,9 @@
 package io.schism.nightly.internal.report;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -25,14 +28,37 @@ public record Scope(
         references = List.copyOf(references);
     }
 
+    /** Returns a line for each reason why faults are unavailable, however many targets it applies to. */
+    public List<String> describeUnavailable() {
+        Map<String, List<String>> targets = new LinkedHashMap<>();
+        for (LeftOut row : unavailable) {
+            targets.computeIfAbsent(row.names() + ": " + row.reason(), first -> new ArrayList<>())
+                    .add(row.target());
+        }
+        return targets.entrySet().stream()
+                .map(reason -> "not available on " + String.join("; ", reason.getValue()) + ": " + reason.getKey())
+                .toList();
+    }
+
+    /** Returns a line for each target with the faults that it lacks. */
+    List<String> summarizeUnavailable() {
+        Map<String, List<String>> faults = new LinkedHashMap<>();
+        for (LeftOut row : unavailable) {
+            faults.computeIfAbsent(row.target(), first -> new ArrayList<>()).addAll(row.faults());
+        }
+        return faults.entrySet().stream()
+                .map(target -> "Not available on " + target.getKey() + ": " + String.join(", ", target.getValue())
+                        + (target.getValue().contains("power") ? "; a missing fsync can go unnoticed" : ""))
+                .toList();
+    }
+
     /** Faults that were left out on a target for the same reason. */
     public record LeftOut(String target, List<String> faults, String reason) {
         public LeftOut {
             faults = List.copyOf(faults);
         }
 
-        /** Returns the faults, separated by commas. */
-        public String names() {
+        String names() {
             return String.join(", ", faults);
         }
     }

@@ -104,13 +104,14 @@ class SimulatedCampaignTest {
 
     @Test
     void namesUnavailableFaultsAtTheStartAndInTheResult() {
-        campaign.leftOut = Map.of("disk:full", "no FUSE", "pause@one", CampaignTarget.NOT_SELECTED);
+        campaign.leftOut = Map.of("power@all", "no FUSE", "pause@one", CampaignTarget.NOT_SELECTED);
 
         CampaignReport report = campaign.run(call -> List.of());
 
         assertStatus("valid", report);
-        assertThat(campaign.lines).contains("not available on " + SimulatedCampaign.TARGET + ": disk: no FUSE");
-        assertThat(report.consoleLines()).contains("Not available on " + SimulatedCampaign.TARGET + ": disk");
+        assertThat(campaign.lines).contains("not available on " + SimulatedCampaign.TARGET + ": power: no FUSE");
+        assertThat(report.consoleLines())
+                .contains("Not available on " + SimulatedCampaign.TARGET + ": power; a missing fsync can go unnoticed");
     }
 
     @Test
