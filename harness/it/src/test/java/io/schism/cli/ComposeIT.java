@@ -106,6 +106,23 @@ class ComposeIT {
                 .containsPattern("\"election-timeout\" *: \"1500ms\"");
     }
 
+    /** With disks, the same nodes are invalid; see {@link #etcdIsInvalidWithoutFsync}. */
+    @Test
+    void confinedRunIsUnknownIfItMustCheckSyncs() throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("compose.yaml"),
+                Files.readString(ETCD).replace("command: etcd", "command: etcd --unsafe-no-fsync"));
+
+        ForkedJvm.Result result =
+                etcd(Engine.ISOLATED, file, "--confine", "--protocol=enforce", "--faults=none", "--time-limit=2s");
+
+        assertThat(result.output()).contains("none is root-equivalent");
+        assertThat(run().resolve("verdict.json"))
+                .content(StandardCharsets.UTF_8)
+                .contains("observed syncs", "--confine", "were not seen");
+        assertThat(result.exit()).as(result.output()).isEqualTo(2);
+    }
+
     @Test
     void namesMissingDisksInVerdictAndReportAndStillChecksMessages() throws Exception {
         ProcessBuilder schism = command(Engine.ISOLATED, ETCD, "--faults=none", "--time-limit=2s");

@@ -90,6 +90,10 @@ public final class TestKey<T> {
             .withTraits(Trait.EXTERNAL)
             .declare("Base image of the containers that inject faults (default: built on first use).");
 
+    public static final TestKey<Boolean> CONFINE = key(Section.CLUSTER, "confine", ValueTypes.SWITCH)
+            .byDefault(false)
+            .declare("Start no root-equivalent container. Nodes in containers then have no disk or power faults, "
+                    + "and their syncs are not checked. See SECURITY.md.");
     public static final TestKey<List<String>> ARG = key(Section.CLUSTER, "arg", ValueTypes.TEXTS)
             .label("TEXT")
             .byDefault(List.of())

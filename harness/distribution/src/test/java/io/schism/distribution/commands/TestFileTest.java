@@ -44,6 +44,7 @@ class TestFileTest {
             client: python3 client.py
             image: etcd:3.7
             helper-image: debian
+            confine: true
             arg: [--verbose, "a,b", "@file"]
             ready-timeout: 1m30s
             workload: store

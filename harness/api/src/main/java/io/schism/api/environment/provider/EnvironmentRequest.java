@@ -46,15 +46,17 @@ public record EnvironmentRequest(
      * @param helperImage the value of {@code --helper-image}
      * @param compose the file that defines the nodes, if Schism does not
      * @param supplied the containers of a test that defines the nodes itself
+     * @param confined whether the run must start no root-equivalent container, even if it then lacks faults or checks
      */
     public record Containers(
             Optional<String> image,
             Optional<String> helperImage,
             Optional<Compose> compose,
-            Optional<OwnEnvironment> supplied) {
+            Optional<OwnEnvironment> supplied,
+            boolean confined) {
         /** No option is set. */
         public static final Containers DEFAULTS =
-                new Containers(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+                new Containers(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
 
         /** Returns whether the user has configured the nodes, so that Schism chooses none of their flags. */
         public boolean definedByUser() {

@@ -18,6 +18,7 @@ import io.schism.core.spi.options.Version;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.FaultLabel;
+import io.schism.results.spec.TestKey;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -85,18 +86,23 @@ public final class Doctor {
     /**
      * Returns the availability of each fault. If the environment has several ways to manipulate packets, the first
      * entry names the one in use. Returns a single failed check with the reason if the environment cannot create nodes
-     * of this system, or if the system does not run with these options and its default settings.
+     * of this system, or if the system does not run with these options and its default settings. Starts no
+     * root-equivalent container, so the faults that need one are reported as unavailable.
      *
      * @param environment the name of the environment
      * @param name the name of the system
      */
     public List<DoctorCheck> faults(String environment, String name) {
-        return faults(environment, name, line -> {});
+        return faults(environment, name, true, line -> {});
     }
 
-    /** Like {@link #faults(String, String)}, and reports slow steps, such as building an image, to {@code progress}. */
-    public List<DoctorCheck> faults(String environment, String name, Consumer<String> progress) {
-        RunOptions run = options(environment, name);
+    /**
+     * Like {@link #faults(String, String)}, and reports slow steps, such as building an image, to {@code progress}.
+     *
+     * @param confined the value of {@link TestKey#CONFINE}
+     */
+    public List<DoctorCheck> faults(String environment, String name, boolean confined, Consumer<String> progress) {
+        RunOptions run = options(environment, name).with(TestKey.CONFINE, confined);
         return faults(hosts.isEmpty() ? run.nodes(5) : run, progress);
     }
 
@@ -111,7 +117,7 @@ public final class Doctor {
         return run;
     }
 
-    /** Like {@link #faults(String, String, Consumer)}, for a run with the given options. */
+    /** Like {@link #faults(String, String, boolean, Consumer)}, for a run with the given options. */
     public List<DoctorCheck> faults(RunOptions run, Consumer<String> progress) {
         Path directory = null;
         try {

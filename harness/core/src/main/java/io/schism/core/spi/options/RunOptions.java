@@ -63,7 +63,8 @@ public final class RunOptions {
                 test.find(TestKey.IMAGE),
                 test.find(TestKey.HELPER_IMAGE),
                 readCompose(environment, system),
-                Optional.ofNullable(suppliedContainers));
+                Optional.ofNullable(suppliedContainers),
+                test.get(TestKey.CONFINE));
         TestSpec requested = test.with(TestKey.SYSTEM, system.name())
                 .with(TestKey.WORKLOAD, workload.name())
                 .withDefault(TestKey.SEED, 0L);

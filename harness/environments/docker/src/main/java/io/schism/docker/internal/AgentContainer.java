@@ -17,7 +17,6 @@ import io.schism.docker.internal.agent.AgentChannel;
 import io.schism.docker.internal.agent.AgentControl;
 import io.schism.docker.internal.agent.TraceReceiver;
 import io.schism.docker.internal.sidecar.ExecStreams;
-import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.DiskControl.FileListener;
@@ -89,9 +88,9 @@ final class AgentContainer implements AutoCloseable {
     }
 
     /** Returns the settings of an agent that has no disks, and so needs no capability. */
-    static HostConfig confined(Sidecar clients) {
+    static HostConfig confined(String sidecarId) {
         return HostConfig.newHostConfig()
-                .withNetworkMode("container:" + clients.sidecarId())
+                .withNetworkMode("container:" + sidecarId)
                 .withReadonlyRootfs(true)
                 .withTmpFs(Map.of("/tmp", "exec", AgentControl.DIRECTORY, "")) // jnr-ffi loads its library from /tmp
                 .withSecurityOpts(List.of("no-new-privileges"))
@@ -99,15 +98,13 @@ final class AgentContainer implements AutoCloseable {
     }
 
     /** Returns the settings of an agent whose mounts appear in a volume; see {@link AgentDisks#createMounts}. */
-    static HostConfig mounting(Sidecar clients, AgentDisks.Mounts mounts) {
-        return confined(clients)
+    static HostConfig mounting(String sidecarId, AgentDisks.Mounts mounts, Privileges privileges) {
+        HostConfig config = confined(sidecarId)
                 .withCpuShares(CPU_SHARES)
                 .withCapAdd(Capability.SYS_ADMIN, Capability.CHOWN, Capability.DAC_OVERRIDE, Capability.FOWNER)
                 .withDevices(new Device("rw", "/dev/fuse", "/dev/fuse"))
                 // The default profile forbids mount(2).
                 .withSecurityOpts(List.of("no-new-privileges", "apparmor=unconfined"))
-                // A node cannot die while its file operation is held, so the disk must see that it is being killed.
-                .withPidMode("host")
                 // The first keeps the volume mounted. Only the second, a bind mount, can propagate mounts.
                 // Neither may lie in another volume, to which it would propagate and stay.
                 .withBinds(
@@ -119,6 +116,8 @@ final class AgentContainer implements AutoCloseable {
                                 SELContext.none,
                                 null,
                                 PropagationMode.RSHARED));
+        // A node cannot die while its file operation is held, so the disk must see that it is being killed.
+        return privileges == Privileges.DISK_FAULTS ? config.withPidMode("host") : config;
     }
 
     /** See {@link Tappable#tap}. */

@@ -107,7 +107,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         Map<Node, NodeDefinition> definitions = containers.definitions();
         Map<Node, String> data = new HashMap<>();
         definitions.forEach((node, definition) -> definition.data(system).ifPresent(path -> data.put(node, path)));
-        if (request.disks() && data.size() < definitions.size()) {
+        if (request.disks() && !Instrumentation.isConfined(request) && data.size() < definitions.size()) {
             containers.findData(run).forEach(data::putIfAbsent);
         }
         Setup setup = new Setup(

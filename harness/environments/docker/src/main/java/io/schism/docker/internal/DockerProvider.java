@@ -99,8 +99,11 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
             List<DoctorCheck> checks = new ArrayList<>();
             String image = engine.sidecarImage(Optional.empty(), line -> {});
 
-            checks.add(new DoctorCheck(name(), true, engine.description()));
-            tryHelpers(engine, image).forEach(missing -> checks.add(new DoctorCheck("docker agent", false, missing)));
+            checks.add(new DoctorCheck(
+                    name(),
+                    true,
+                    engine.description() + "; disks were not tried, because they need a root-equivalent container"));
+            tryHelpers(engine, image).ifPresent(missing -> checks.add(new DoctorCheck("docker agent", false, missing)));
             limits.control().ifPresent(limit -> checks.add(new DoctorCheck("docker cgroups", false, limit)));
             return checks;
         } catch (EnvironmentException e) {
@@ -108,8 +111,8 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
         }
     }
 
-    /** Starts a sidecar, the tunnel and the agent, as a run does. Returns what a run would lack. */
-    private static List<String> tryHelpers(DockerEngine engine, String image) {
+    /** Starts a sidecar, the tunnel and the agent, as a confined run does. Returns what it lacks without the proxy. */
+    private static Optional<String> tryHelpers(DockerEngine engine, String image) {
         String run = "doctor-" + UUID.randomUUID();
         try {
             Helpers helpers = new Helpers(engine.client(), run, image);
@@ -118,12 +121,22 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
                     PortForwarder ports = new PortForwarder(sidecar, LocalImages.tunnel(), () -> {})) {
                 ports.awaitStart();
                 shell.run("nft list tables");
-                var all = new Instrumentation.Wanted(
-                        true, true, Optional.empty(), Optional.empty(), DataFiles.UNKNOWN, line -> {});
-                Instrumentation tried =
-                        new Instrumentation(all, List.of(new Node("n1")), helpers, sidecar, errors -> {}, () -> {});
-                tried.agent().ifPresent(AgentContainer::close);
-                return tried.missing();
+                var confined = new Instrumentation.Wanted(
+                        true,
+                        false,
+                        Optional.empty(),
+                        Optional.of(Instrumentation.CONFINED),
+                        DataFiles.UNKNOWN,
+                        line -> {});
+                Instrumentation tried = new Instrumentation(
+                        confined, List.of(new Node("n1")), helpers, sidecar, errors -> {}, () -> {});
+                tried.agent().ifPresent(agent -> {
+                    try (agent) {
+                        agent.control.flush(); // fails unless the agent responds
+                    }
+                });
+                return tried.noProxy()
+                        .map(reason -> "not available: " + Instrumentation.PROXY_FEATURES + " (" + reason + ")");
             }
         } catch (DockerException | FaultException e) {
             throw new EnvironmentException("helper containers do not work: " + e.getMessage(), e);

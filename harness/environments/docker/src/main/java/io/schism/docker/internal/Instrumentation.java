@@ -13,21 +13,31 @@ import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.Node;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sets up the proxy and the disks of a run, and records why either is unavailable on this engine.
  * Thread-safe.
  */
 final class Instrumentation {
+    /** What a run lacks without the proxy. */
+    static final String PROXY_FEATURES = "Raft rules, message faults, lag";
+
+    /** Why a confined run has no disks. */
+    static final String CONFINED =
+            "disks need a root-equivalent container, which confined runs and doctor do not start;"
+                    + " run a test without --confine or SCHISM_CONFINE";
+
     /**
      * What a run asks for.
      *
-     * @param proxy whether it wants the proxy, and with that also disks
-     * @param disks whether it wants disks even without the proxy
+     * @param proxy whether it wants the proxy, and with that also disks that show its syncs
+     * @param disks whether its faults need disks
      * @param noProxy why its nodes cannot use the proxy on any engine, with a hint
      * @param noDisks why they cannot have disks on any engine, with a hint
      * @param progress receives one-line progress messages
@@ -47,13 +57,22 @@ final class Instrumentation {
                     request.proxied(),
                     request.disks(),
                     noProxy,
-                    noDisks,
+                    isConfined(request) ? Optional.of(CONFINED) : noDisks,
                     DataLayout.of(request.database()),
                     request.progress());
+        }
+
+        /** Returns the least privileges that serve the run, given whether it gets the proxy. */
+        Privileges privileges(boolean proxied) {
+            if (noDisks.isPresent() || !(disks || proxied)) {
+                return Privileges.CONFINED;
+            }
+            return disks ? Privileges.DISK_FAULTS : Privileges.MOUNTS;
         }
     }
 
     private final Wanted wanted;
+    private final Privileges privileges;
     private final Optional<String> noProxy;
     private volatile Optional<String> noDisks = Optional.empty();
     private volatile Optional<AgentContainer> agent = Optional.empty();
@@ -83,12 +102,26 @@ final class Instrumentation {
             return new AgentContainer(
                     clients.client(), helpers.agent(image, config, wanted.progress), image.command(), errors, onExit);
         };
-        if (wanted.disks || noProxy.isEmpty()) {
-            noDisks = wanted.noDisks.or(() -> mount(nodes, helpers, clients, start));
+        privileges = wanted.privileges(noProxy.isEmpty());
+        wanted.progress.accept(privileges.notice());
+        if (privileges != Privileges.CONFINED) {
+            noDisks = mount(nodes, helpers, clients, start);
+        } else if (wanted.disks || noProxy.isEmpty()) {
+            noDisks = wanted.noDisks;
         }
         if (noProxy.isEmpty() && agent.isEmpty()) {
-            agent = Optional.of(start.apply(AgentContainer.confined(clients)));
+            agent = Optional.of(start.apply(AgentContainer.confined(clients.sidecarId())));
         }
+    }
+
+    /** Returns whether {@code --confine} or {@code SCHISM_CONFINE} forbids a root-equivalent agent. */
+    static boolean isConfined(EnvironmentRequest request) {
+        return isConfined(request.containers().confined(), System.getenv("SCHISM_CONFINE"));
+    }
+
+    /** A misspelled value confines too, because that is the safer mistake. */
+    static boolean isConfined(boolean option, @Nullable String variable) {
+        return option || (variable != null && !List.of("", "0", "false").contains(variable.toLowerCase(Locale.ROOT)));
     }
 
     /** Starts an agent with disks. Returns why that failed, or empty if it did not. */
@@ -96,16 +129,16 @@ final class Instrumentation {
             List<Node> nodes, Helpers helpers, Sidecar clients, Function<HostConfig, AgentContainer> start) {
         try {
             AgentDisks.Mounts mounts = AgentDisks.createMounts(helpers);
-            AgentContainer started = start.apply(AgentContainer.mounting(clients, mounts));
+            AgentContainer started = start.apply(AgentContainer.mounting(clients.sidecarId(), mounts, privileges));
             agent = Optional.of(started);
             disks = Optional.of(new AgentDisks(started, helpers, mounts, nodes, wanted.files, this::changed));
             return Optional.empty();
         } catch (FaultException e) {
             agent.ifPresent(
                     started -> started.control.flush()); // a broken agent is an error, not a limit of the engine
-            return Optional.of(
-                    "a container on this engine cannot serve disks (" + e.getMessage()
-                            + "); run modprobe fuse on its machine, or use an engine that runs as root and grants SYS_ADMIN and --pid host");
+            return Optional.of("a container on this engine cannot serve disks (" + e.getMessage()
+                    + "); run modprobe fuse on its machine, or use an engine that runs as root and grants SYS_ADMIN"
+                    + (privileges == Privileges.DISK_FAULTS ? " and --pid host" : ""));
         }
     }
 
@@ -131,7 +164,7 @@ final class Instrumentation {
     List<String> missing() {
         Map<String, String> byReason = new LinkedHashMap<>();
         Optional<String> proxyMissing = noProxy.filter(reason -> wanted.proxy);
-        proxyMissing.ifPresent(reason -> byReason.put(reason, "Raft rules, message faults, lag"));
+        proxyMissing.ifPresent(reason -> byReason.put(reason, PROXY_FEATURES));
         noDisks.ifPresent(reason -> byReason.merge(
                 reason, "disk faults, power failures, observed syncs", (first, second) -> first + ", " + second));
         return byReason.entrySet().stream()

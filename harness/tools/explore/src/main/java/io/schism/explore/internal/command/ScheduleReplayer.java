@@ -108,8 +108,10 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
     }
 
     private static Recording recording(ScheduleFile schedule, TestSpec test, Options options) {
-        List<TestKey<?>> unsupported =
-                options.overrides().without(TestKey.SET, TestKey.TARGET_NAME).keys();
+        // A schedule starts no container, so it is always confined.
+        List<TestKey<?>> unsupported = options.overrides()
+                .without(TestKey.SET, TestKey.TARGET_NAME, TestKey.CONFINE)
+                .keys();
         if (!unsupported.isEmpty()) {
             throw new UsageException("a schedule takes no " + unsupported.get(0).option() + "; remove it");
         }

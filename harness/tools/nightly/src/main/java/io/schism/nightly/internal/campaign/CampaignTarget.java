@@ -133,10 +133,14 @@ record CampaignTarget(
         return !exploredAs.isEmpty();
     }
 
-    /** Returns what a replay takes from this target instead of its recording: the environment, programs, hosts and settings. */
+    /**
+     * Returns what a replay takes from this target instead of its recording: the environment and its confinement,
+     * programs, hosts and settings.
+     */
     TestSpec replayOverrides() {
         return options.programsAndHosts()
                 .withOptional(TestKey.ENV, options.find(TestKey.ENV))
+                .withOptional(TestKey.CONFINE, options.find(TestKey.CONFINE))
                 .withSettings(options.get(TestKey.SET));
     }
 

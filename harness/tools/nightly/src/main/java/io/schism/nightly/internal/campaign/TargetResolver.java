@@ -204,7 +204,8 @@ final class TargetResolver {
                 : matrix.plugins().system(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));
         List<DoctorCheck> faults = entry.usesImages() || entry.test().has(TestKey.NODES)
                 ? doctor.faults(run, progress)
-                : doctor.faults(entry.environment(), entry.system(), progress);
+                : doctor.faults(
+                        entry.environment(), entry.system(), entry.test().get(TestKey.CONFINE), progress);
         String version = system.description().getOrDefault("version", "");
         return target(entry, version, system.capabilities()::containsAll, faults);
     }
