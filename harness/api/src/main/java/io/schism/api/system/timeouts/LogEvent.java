@@ -103,12 +103,14 @@ public sealed interface LogEvent {
             HARMLESS,
             /** A warning that is expected around a restart, an election or another problem, but not otherwise. */
             AFTERMATH,
+            /** A warning or an error of the product that embeds the system, which need not concern the cluster. */
+            APPLICATION,
             UNKNOWN_WARNING,
             UNKNOWN_ERROR;
 
             /** Returns whether the kind leaves open what went wrong. */
             public boolean isUnexplained() {
-                return this == AFTERMATH || this == UNKNOWN_WARNING || this == UNKNOWN_ERROR;
+                return this == AFTERMATH || this == APPLICATION || this == UNKNOWN_WARNING || this == UNKNOWN_ERROR;
             }
         }
     }

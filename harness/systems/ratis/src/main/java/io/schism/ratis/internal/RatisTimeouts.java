@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.Timer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -57,6 +58,11 @@ final class RatisTimeouts implements TimeoutModel {
 
     /** The thread and the logger, which precede the message in the usual layouts. */
     private static final Pattern HEADER = Pattern.compile("^.{0,300}?(?: -|:) ++");
+
+    private static final Pattern LOGGER = Pattern.compile("org\\.apache\\.ratis\\.[\\w.$]++(?<!Exception)");
+    /** What concerns the cluster only if Ratis logs it. A full disk concerns it in any case. */
+    private static final Set<LogEvent.Symptom.Kind> ONLY_FROM_RATIS = Set.of(
+            LogEvent.Symptom.Kind.UNKNOWN_WARNING, LogEvent.Symptom.Kind.UNKNOWN_ERROR, LogEvent.Symptom.Kind.MISMATCH);
 
     private static final Pattern TERM = Pattern.compile(" at term (\\d{1,18})");
 
@@ -149,6 +155,9 @@ final class RatisTimeouts implements TimeoutModel {
         VOCABULARY
                 .classify(line, Optional.of(parsed.level()).filter(any -> !thrown))
                 .filter(kind -> !thrown || !kind.isUnexplained())
+                .map(kind -> !thrown && ONLY_FROM_RATIS.contains(kind) && !isOwn(line)
+                        ? LogEvent.Symptom.Kind.APPLICATION
+                        : kind)
                 .ifPresent(kind -> {
                     if (VOCABULARY.isOwn(line)) {
                         events.add(new LogEvent.Routine(false, ""));
@@ -165,6 +174,11 @@ final class RatisTimeouts implements TimeoutModel {
                         events.add(new LogEvent.PeerClosed(peer));
                     }
                 });
+    }
+
+    /** Returns whether Ratis wrote a line. The product's own lines may quote its exceptions. */
+    private static boolean isOwn(String line) {
+        return WRITER.matcher(line).find() || LOGGER.matcher(line).find() || VOCABULARY.isOwn(line);
     }
 
     private static List<LogEvent> events(String line) {

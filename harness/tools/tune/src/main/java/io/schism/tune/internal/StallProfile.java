@@ -121,7 +121,7 @@ public record StallProfile(
         logged.sort(Comparator.comparing(ClusterLogs.Stall::length).reversed());
         logged.removeIf(stall -> stall.length().compareTo(SHORTEST) < 0);
         List<Seen> seen = new ArrayList<>();
-        for (List<Seen> bucket : fromMetrics(observed.measured())) {
+        for (List<Seen> bucket : fromMetrics(observed.measuredInFull())) {
             Predicate<ClusterLogs.Stall> inBucket = stall -> stall.kind() == LogEvent.Stall.Kind.FSYNC
                     && stall.length().compareTo(bucket.get(0).shortest) > 0
                     && stall.length().compareTo(bucket.get(0).longest) <= 0;
@@ -312,7 +312,7 @@ public record StallProfile(
      */
     double failoverSeconds(Timeouts current, Forecast setting) {
         int failures = observed.elections(ClusterLogs.Cause.CRASH).size()
-                + observed.elections(ClusterLogs.Cause.NETWORK).size();
+                + observed.elections(ClusterLogs.Cause.QUORUM_LOST).size();
         double blocked = failures * seconds(setting.median());
         double factor = seconds(setting.timeouts().election()) / seconds(current.election());
         for (ClusterLogs.Election election : observed.elections(ClusterLogs.Cause.HIGHER_TERM)) {

@@ -81,7 +81,14 @@ class AdvisorTest {
                 .toList();
         Period period = new Period(Instant.EPOCH, Instant.EPOCH.plus(Duration.ofHours(6)));
         List<ClusterLogs.Member> members = Stream.of("n1", "n2", "n3")
-                .map(name -> new ClusterLogs.Member(name, Optional.of(period), 0, 0, Optional.empty(), Duration.ZERO))
+                .map(name -> new ClusterLogs.Member(
+                        name,
+                        Optional.of(period),
+                        0,
+                        0,
+                        Optional.empty(),
+                        Duration.ZERO,
+                        new ClusterLogs.LeaderView(true, period.from())))
                 .toList();
         ClusterLogs logs = new ClusterLogs(
                 "etcd",

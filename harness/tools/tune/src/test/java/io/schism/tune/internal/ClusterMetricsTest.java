@@ -114,7 +114,6 @@ class ClusterMetricsTest {
                 "' ' | is empty",
                 "<html>404 page not found</html> | :1 is not a Prometheus sample",
                 "node_load1 0.5 | lacks sync_bucket",
-                "sync_bucket{le=\"1\"} 4 | lacks process_start_time_seconds",
                 "{\"data\": | is not valid JSON",
                 "{\"data\":{\"resultType\":\"vector\",\"result\":[]}} | is not the result of a range query",
                 "{\"data\":{\"resultType\":\"matrix\",\"result\":[]}} | has no series",

@@ -43,7 +43,12 @@ record Diagnosis(Observations observed) {
                     + ".");
         }
         for (ClusterMetrics.Member member : observed.measured()) {
-            boolean startsLate = observed.measured().stream()
+            if (member.isExcerpt()) {
+                lines.add("Metrics of " + member.name() + ": an excerpt without "
+                        + member.lacking().orElseThrow() + ".");
+                continue;
+            }
+            boolean startsLate = observed.measuredInFull().stream()
                     .anyMatch(other -> other.period()
                             .from()
                             .plus(Objection.MIN_SPAN)
@@ -84,22 +89,29 @@ record Diagnosis(Observations observed) {
                                             .map(Timeouts::format)
                                             .toList()) + ".");
         });
-        observed.metrics().ifPresent(all -> {
-            long slow = all.total(member -> member.logSyncs().countAbove(StallProfile.LONG));
-            long late = all.total(member -> member.lateHeartbeats().orElse(0L));
-            sentences.add("The metrics count "
-                    + all.witness()
-                            .leaderChanges()
-                            .map(changes -> Formats.count(changes, "leader change") + " and ")
-                            .orElse("")
-                    + Formats.count(slow, "WAL fsync") + " above 1 s in "
-                    + span(all.witness().span())
-                    + (late == 0
-                            ? "."
-                            : ", and " + Formats.count(late, "late heartbeat") + " ("
-                                    + all.names().lateHeartbeats() + "), whose delay only logs show."));
-        });
+        observed.metrics().flatMap(Diagnosis::counters).ifPresent(sentences::add);
         return sentences;
+    }
+
+    /** Describes only the counters that the metrics include. */
+    private static Optional<String> counters(ClusterMetrics all) {
+        List<String> counts = new ArrayList<>();
+        all.witness().leaderChanges().ifPresent(changes -> counts.add(Formats.count(changes, "leader change")));
+        if (all.total(member -> member.logSyncs().buckets().size()) > 0) {
+            long slow = all.total(member -> member.logSyncs().countAbove(StallProfile.LONG));
+            counts.add(Formats.count(slow, "WAL fsync") + " above 1 s");
+        }
+        if (counts.isEmpty()) {
+            return Optional.empty();
+        }
+        long late = all.total(member -> member.lateHeartbeats().orElse(0L));
+        boolean excerpt = all.members().stream().anyMatch(ClusterMetrics.Member::isExcerpt);
+        return Optional.of("The metrics count " + String.join(" and ", counts)
+                + (excerpt ? "" : " in " + span(all.witness().span()))
+                + (late == 0
+                        ? "."
+                        : ", and " + Formats.count(late, "late heartbeat") + " ("
+                                + all.names().lateHeartbeats() + "), whose delay only logs show."));
     }
 
     private static String elections(ClusterLogs log) {
@@ -108,8 +120,13 @@ record Diagnosis(Observations observed) {
                 .flatMap(election -> election.stall().stream())
                 .collect(Collectors.groupingBy(Stall::kind, TreeMap::new, Collectors.toList()));
         byKind.forEach((kind, stalls) -> causes.add(stalls.size() + " followed " + describe(kind) + nodes(stalls)));
-        addCause(causes, log, Cause.CRASH, "followed a crash of the leader");
-        addCause(causes, log, Cause.NETWORK, "followed a network fault");
+        // Only the leader's own log shows that it did not shut down.
+        List<String> logged =
+                log.members().stream().map(ClusterLogs.Member::name).toList();
+        boolean crashed =
+                log.elections(Cause.CRASH).stream().allMatch(election -> logged.contains(election.previous()));
+        addCause(causes, log, Cause.CRASH, "followed " + (crashed ? "a crash" : "an exit") + " of the leader");
+        addCause(causes, log, Cause.QUORUM_LOST, "followed the leader's loss of its quorum");
         addCause(causes, log, Cause.HIGHER_TERM, "followed the higher term of a follower");
         addCause(causes, log, Cause.REMOVAL, "followed the removal of the leader");
         addCause(causes, log, Cause.START, "at startup");

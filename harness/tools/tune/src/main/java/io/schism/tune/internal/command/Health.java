@@ -9,6 +9,7 @@ import io.schism.tune.internal.observation.ClusterMetrics;
 import io.schism.tune.internal.observation.Finding;
 import io.schism.tune.internal.observation.Finding.Kind;
 import io.schism.tune.internal.observation.Histogram;
+import io.schism.tune.internal.observation.LeaderlessMembers;
 import io.schism.tune.internal.observation.Observations;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +57,14 @@ record Health(String status, String summary, List<Problem> problems) {
         List<Finding> findings = new ArrayList<>();
         observed.logs().ifPresent(logs -> findings.addAll(logs.findings()));
         observed.measured().forEach(member -> findings.addAll(ofMember(member, observed)));
-        observed.metrics().ifPresent(metrics -> findings.add(leaderChanges(metrics, observed)));
+        observed.metrics()
+                .filter(metrics -> !metrics.witness().isExcerpt())
+                .ifPresent(metrics -> findings.add(leaderChanges(metrics, observed)));
+        if (LeaderlessMembers.of(observed)
+                .filter(members -> members.quorum() == LeaderlessMembers.QuorumState.INTACT)
+                .isPresent()) {
+            findings.replaceAll(finding -> finding.kind() == Kind.NO_QUORUM ? finding.as(Kind.CUT_OFF) : finding);
+        }
         List<Problem> problems = findings.stream()
                 .filter(finding -> finding.count() > 0)
                 .sorted(Comparator.comparing(
@@ -74,14 +82,15 @@ record Health(String status, String summary, List<Problem> problems) {
                 .toList();
         List<Problem> serious =
                 problems.stream().filter(problem -> !problem.tolerable).toList();
-        String data = " in " + Diagnosis.span(observed.span()) + " of data from "
-                + Formats.count(observed.membersCovering(Duration.ZERO), "member") + "."
-                + observed.logs()
-                        .map(ClusterLogs::effects)
-                        .filter(count -> count > 0)
-                        .map(count ->
-                                " Not listed: " + Formats.count(count, "warning") + " that another event explains.")
-                        .orElse("");
+        String data =
+                " in " + (observed.span().isZero() ? "the" : Diagnosis.span(observed.span()) + " of") + " data from "
+                        + Formats.count(observed.membersCovering(Duration.ZERO), "member") + "."
+                        + observed.logs()
+                                .map(ClusterLogs::effects)
+                                .filter(count -> count > 0)
+                                .map(count -> " Not listed: " + Formats.count(count, "warning")
+                                        + " that another event explains.")
+                                .orElse("");
         if (serious.stream().anyMatch(problem -> !problem.inconclusive)) {
             return new Health("unhealthy", Formats.count(serious.size(), "problem") + data, problems);
         }
@@ -105,7 +114,7 @@ record Health(String status, String summary, List<Problem> problems) {
         long count = findings.stream().mapToLong(Finding::count).sum();
         boolean inconclusive =
                 switch (kind) {
-                    case UNKNOWN_WARNINGS, UNLOGGED_RESTART -> true;
+                    case UNKNOWN_WARNINGS, APPLICATION_MESSAGES, UNLOGGED_RESTART -> true;
                     case UNKNOWN_ERRORS, UNEXPLAINED_ELECTIONS -> count < 3 || Advisor.isRare(count, span);
                     default -> false;
                 };
@@ -114,6 +123,7 @@ record Health(String status, String summary, List<Problem> problems) {
                     case REMOVED_LEADER, MEMBERSHIP_CHANGE, MAINTENANCE -> true;
                     // These are states that last, rather than events that recur.
                     case NO_QUORUM,
+                            CUT_OFF,
                             NO_PRE_VOTE,
                             QUOTA,
                             DISK_ERROR,
@@ -151,9 +161,11 @@ record Health(String status, String summary, List<Problem> problems) {
         findings.add(slowDisk(Kind.SLOW_FSYNC, name, member.logSyncs(), Duration.ofMillis(10)));
         findings.add(slowDisk(Kind.SLOW_COMMIT, name, member.commits(), Duration.ofMillis(25)));
         findings.add(counted(Kind.NO_QUORUM, name, member.leaderless() ? 1 : 0));
-        if (observed.logs()
-                .filter(logs -> logs.span().toSeconds() >= 0.9 * member.span().toSeconds())
-                .isEmpty()) {
+        if (!member.isExcerpt()
+                && observed.logs()
+                        .filter(logs ->
+                                logs.span().toSeconds() >= 0.9 * member.span().toSeconds())
+                        .isEmpty()) {
             long slow = member.logSyncs().countAbove(StallProfile.LONG);
             Duration longest =
                     member.logSyncs().last().map(Histogram.Bucket::low).orElse(Duration.ZERO);
@@ -166,17 +178,18 @@ record Health(String status, String summary, List<Problem> problems) {
                     Optional.empty()));
             findings.add(counted(
                     Kind.PAUSES, name, slow > 0 ? 0 : member.lateHeartbeats().orElse(0L)));
-            findings.add(counted(Kind.CRASH, name, member.restarts() > 1 ? member.restarts() : 0));
+            findings.add(counted(Kind.UNEXPLAINED_RESTARTS, name, member.restarts() > 1 ? member.restarts() : 0));
         }
         return findings;
     }
 
     /** Counts the slow operations, if the p99 exceeds the limit wherever it lies in its bucket. */
     private static Finding slowDisk(Kind kind, String member, Histogram times, Duration limit) {
-        long slow = times.countAbove(limit);
-        String subject = member + " (" + Timeouts.format(times.percentile(99).orElse(Duration.ZERO)) + ")";
-        return new Finding(
-                kind, member, subject, 100 * slow > times.count() ? slow : 0, Duration.ZERO, Optional.empty());
+        Duration bound = times.lowerBound(99);
+        long slow = bound.compareTo(limit) >= 0 ? times.countAbove(limit) : 0;
+        String subject = member + " (above " + Timeouts.format(bound) + ", about "
+                + Timeouts.format(times.percentile(99).orElse(Duration.ZERO)) + ")";
+        return new Finding(kind, member, subject, slow, Duration.ZERO, Optional.empty());
     }
 
     /** A member counts each return to its leader as a change, so one with a bad link counts more than the others. */

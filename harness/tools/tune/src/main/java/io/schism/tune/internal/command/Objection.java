@@ -14,7 +14,7 @@ import io.schism.tune.internal.observation.ClusterLogs.Cause;
 import io.schism.tune.internal.observation.ClusterLogs.Election;
 import io.schism.tune.internal.observation.ClusterLogs.Setting;
 import io.schism.tune.internal.observation.ClusterMetrics;
-import io.schism.tune.internal.observation.Finding;
+import io.schism.tune.internal.observation.LeaderlessMembers;
 import io.schism.tune.internal.observation.Observations;
 import io.schism.tune.internal.observation.Period;
 import java.time.Duration;
@@ -75,7 +75,7 @@ record Objection(Reach reach, String text) {
      */
     static List<Objection> toLogs(Observations observed, ClusterLogs logs, boolean pauseStated) {
         List<Objection> found = new ArrayList<>();
-        for (Cause cause : List.of(Cause.UNEXPLAINED, Cause.NETWORK, Cause.HIGHER_TERM)) {
+        for (Cause cause : List.of(Cause.UNEXPLAINED, Cause.QUORUM_LOST, Cause.HIGHER_TERM)) {
             List<Election> elections = logs.elections(cause);
             if (!elections.isEmpty() && !(pauseStated && cause == Cause.UNEXPLAINED)) {
                 boolean dominant =
@@ -88,7 +88,8 @@ record Objection(Reach reach, String text) {
                         + " the leader was paused, add the length, such as --pause 2s.";
                 String hint =
                         switch (cause) {
-                            case NETWORK -> "The leader lost contact with its quorum; check the network.";
+                            case QUORUM_LOST ->
+                                "The leader did not hear from its quorum; check its links, and the followers for stalls.";
                             case HIGHER_TERM -> "No timeout prevents these; enable pre-vote first.";
                             default -> unexplained;
                         };
@@ -128,11 +129,16 @@ record Objection(Reach reach, String text) {
                 .filter(files -> !files.isEmpty())
                 .ifPresent(files -> found.add(incomplete("some files were not understood: "
                         + Diagnosis.abbreviated(files) + ". Convert them to text, or leave them out.")));
-        if (observed.shows(Finding.Kind.NO_QUORUM)
-                || observed.measured().stream().anyMatch(ClusterMetrics.Member::leaderless)) {
-            found.add(0, incomplete("the data ends without a leader. Restore the quorum first."));
+        LeaderlessMembers.of(observed).ifPresent(members -> found.add(0, toLeaderless(members)));
+        for (ClusterMetrics.Member member : observed.measured()) {
+            member.lacking()
+                    .ifPresent(metric -> found.add(incomplete("the metrics of " + member.name() + " lack " + metric
+                            + ", so they do not show how often it stalls. Save its whole /metrics page.")));
         }
-        if (observed.span().compareTo(MIN_SPAN) < 0) {
+        boolean onlyExcerpts = observed.logs().isEmpty()
+                && observed.metrics().isPresent()
+                && observed.measuredInFull().isEmpty();
+        if (!onlyExcerpts && observed.span().compareTo(MIN_SPAN) < 0) {
             found.add(incomplete("the data covers only " + Diagnosis.span(observed.span()) + ". Collect at least "
                     + Diagnosis.span(MIN_SPAN) + ", and preferably a week."));
         }
@@ -208,6 +214,7 @@ record Objection(Reach reach, String text) {
         }
         predicted.flatMap(forecast -> toReplay(observed, tolerated, forecast)).ifPresent(found::add);
         observed.metrics()
+                .filter(metrics -> !metrics.witness().isExcerpt())
                 .flatMap(metrics -> toCounters(observed, metrics, advice.current(), predicted))
                 .ifPresent(found::add);
         if (assumed && found.stream().noneMatch(objection -> objection.reach == Reach.MODEL)) {
@@ -284,6 +291,18 @@ record Objection(Reach reach, String text) {
                         counted > 2 * explained ? Reach.CAUSE : Reach.COMPLETENESS,
                         count + "logged elections, restarts and slow fsyncs explain at most " + explained + ". "
                                 + hint));
+    }
+
+    private static Objection toLeaderless(LeaderlessMembers members) {
+        String own = "the data of " + Diagnosis.abbreviated(members.names()) + " ends without a leader";
+        return incomplete(
+                switch (members.quorum()) {
+                    case LOST -> "the data ends without a leader. Restore the quorum first.";
+                    case INTACT ->
+                        "the quorum is intact, but does not include " + Diagnosis.abbreviated(members.names())
+                                + ". Reconnect every member first.";
+                    case UNKNOWN -> own + ". Check whether the other members have one, and add their data.";
+                });
     }
 
     private static Objection incomplete(String text) {

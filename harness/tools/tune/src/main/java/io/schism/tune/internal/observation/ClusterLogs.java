@@ -57,12 +57,12 @@ public record ClusterLogs(
     public enum Cause {
         /** A logged stall that coincides with the election and is long enough to cause it. */
         STALL,
-        /** The leader's process ended without logging a shutdown. */
+        /** The leader's process ended, and no log shows a shutdown. */
         CRASH,
         /** A leadership transfer, as in a graceful shutdown. */
         TRANSFER,
-        /** The leader kept running, but lost contact with its quorum. */
-        NETWORK,
+        /** The leader kept running, but did not hear from its quorum, because of the network or an unlogged stall. */
+        QUORUM_LOST,
         /** The leader was removed from the cluster. */
         REMOVAL,
         /** A member that had raised its term without pre-vote deposed a working leader. */
@@ -80,6 +80,7 @@ public record ClusterLogs(
      * @param crashes the restarts that followed no logged shutdown
      * @param setting its most recently logged setting
      * @param leaderless for how long it has had no leader when its log ends; zero if for less than a minute
+     * @param lastView what it knows about a leader when its log ends
      */
     public record Member(
             String name,
@@ -87,11 +88,15 @@ public record ClusterLogs(
             int restarts,
             int crashes,
             Optional<Setting> setting,
-            Duration leaderless) {
+            Duration leaderless,
+            LeaderView lastView) {
         public Duration span() {
             return period.map(Period::length).orElse(Duration.ZERO);
         }
     }
+
+    /** Whether a member's log shows that it has a leader, and when that last changed. */
+    public record LeaderView(boolean hasLeader, Instant since) {}
 
     /**
      * The files that are not logs of the system.

@@ -35,13 +35,14 @@ public record ClusterMetrics(List<Member> members, MetricNames names) {
      * The metrics of one member, summed over the lifetimes of its processes.
      *
      * @param name its {@code instance} label, or else the name of its first file
-     * @param span the part of the period that the counters cover
+     * @param span the part of the period that the counters cover; zero for an excerpt
      * @param logSyncs the fsyncs of the write-ahead log
      * @param commits the commits of the database, which delay requests but no heartbeats
      * @param roundTrip the round trip to its most distant live peer
      * @param clusterSize the number of members that it knows, including itself
      * @param leaderChanges the new leaders that it saw, except the first after each start; empty if not exported
-     * @param leaderless whether it had no leader in its last sample
+     * @param hasLeader whether it had a leader in its last sample; empty if not exported
+     * @param lacking the metric without which these are only an excerpt, which shows percentiles but no rate of stalls
      */
     public record Member(
             String name,
@@ -54,7 +55,17 @@ public record ClusterMetrics(List<Member> members, MetricNames names) {
             Optional<Integer> clusterSize,
             Optional<Long> leaderChanges,
             Optional<Long> lateHeartbeats,
-            boolean leaderless) {}
+            Optional<Boolean> hasLeader,
+            Optional<String> lacking) {
+        /** Returns whether it is known to have had no leader in its last sample. */
+        public boolean leaderless() {
+            return !hasLeader.orElse(true);
+        }
+
+        public boolean isExcerpt() {
+            return lacking.isPresent();
+        }
+    }
 
     public ClusterMetrics {
         members = List.copyOf(members);
@@ -176,7 +187,8 @@ public record ClusterMetrics(List<Member> members, MetricNames names) {
     public Member witness() {
         return Collections.max(
                 members,
-                Comparator.comparing((Member member) -> member.leaderChanges.orElse(-1L))
+                Comparator.comparing((Member member) -> !member.isExcerpt())
+                        .thenComparing(member -> member.leaderChanges.orElse(-1L))
                         .thenComparing(Member::span));
     }
 

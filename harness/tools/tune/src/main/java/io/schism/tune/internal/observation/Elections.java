@@ -67,9 +67,11 @@ final class Elections {
             Optional<Instant> deposed = deposedAt(before, first);
             // A leader that stepped down before the election was not silent, however late it logs the result.
             boolean awake = deposed.filter(first.time()::isAfter).isPresent();
-            Optional<ClusterLogs.Stall> stall = causingStall(first.time(), name(previous))
-                    .or(() -> before.filter(any -> !awake).flatMap(line -> silence(line, first)));
             Instant since = before.map(Entry::time).orElse(LogTimeline.UNDATED);
+            Optional<ClusterLogs.Stall> stall = causingStall(first.time(), name(previous))
+                    .or(() -> stallAtStepDown(name(previous), since, first.time()))
+                    .or(() -> before.filter(any -> !awake).flatMap(line -> silence(line, first)));
+
             Cause cause = cause(first, previous, since, stall.isPresent(), deposed.isPresent());
             elections.add(new Election(
                     term(first),
@@ -106,7 +108,7 @@ final class Elections {
             return Cause.START;
         }
         if (timeline.logged(name(previous), LogEvent.QuorumLost.class, since, time.plus(electionTime(time)))) {
-            return Cause.NETWORK;
+            return Cause.QUORUM_LOST;
         }
         return deposed ? Cause.HIGHER_TERM : Cause.UNEXPLAINED;
     }
@@ -179,6 +181,13 @@ final class Elections {
                         leader.isEmpty() || stall.node().equals(leader) || !namesById.containsValue(stall.node()))
                 .findFirst()
                 .or(() -> coinciding.stream().filter(stall -> several).findFirst());
+    }
+
+    /** Returns the stall that cost a leader its quorum. The election can follow several timeouts later. */
+    private Optional<ClusterLogs.Stall> stallAtStepDown(String leader, Instant since, Instant election) {
+        return timeline.last(leader, LogEvent.QuorumLost.class, election)
+                .filter(line -> line.time().isAfter(since) && line.time().isAfter(election.minus(STARTUP)))
+                .flatMap(line -> causingStall(line.time(), line.member()));
     }
 
     /**

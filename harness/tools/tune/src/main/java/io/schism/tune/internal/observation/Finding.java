@@ -34,7 +34,13 @@ public record Finding(
         DOWN("A member was down", "Check that it runs, and read its log from that time."),
         UNLOGGED_RESTART("A member was down before its log begins", "Add the log of its previous process."),
         RESTARTS("Restarts more often than the others", "Look for failed liveness probes and restart policies."),
-        NO_QUORUM("No leader at the end of the data", "Check that the other members run and are reachable."),
+        UNEXPLAINED_RESTARTS("Restarts, whose cause metrics do not show", "Read the logs from that time."),
+        CUT_OFF(
+                "Members are cut off, and the quorum is intact",
+                "Check their links to the leader, and that they still are members."),
+        NO_QUORUM(
+                "Members have no leader at the end of their data",
+                "Check that the other members run and are reachable."),
         UNSAFE_CHANGE("A membership change cost the quorum", "Start the new member. Next time, add it as a learner."),
         DEPOSED_LEADER(
                 "A follower's higher term deposed a working leader",
@@ -53,11 +59,11 @@ public record Finding(
                 "A member did not respond, but did not miss its leader either",
                 "Look for a pause of its process or host, or for lost outbound traffic."),
         FLAPPING_LINK(
-                "Lost contact between members", "Check that both run, and the network for packet loss and resets."),
+                "Lost contact between members", "Check both for exits and stalls, and their link for packet loss."),
         MISSED_HEARTBEATS("A follower heard nothing from its leader", "Check their link, and both for pauses."),
         SLOW_FOLLOWER("A follower responds to heartbeats, but stores entries late", "Check its disk."),
         CLOCK_SKEW("Clocks differ, or probes are slow", "Synchronize the clocks, for example with NTP."),
-        LEADERLESS("Members had no leader", "Check that a majority was running and connected."),
+        LEADERLESS("Members had no leader", "Check their links, and whether the others had one."),
         FAILED_REQUESTS("Requests time out or are rejected", "Check the quorum, the disks and the load."),
         SLOW_REQUESTS(
                 "Slow requests, counted once a minute",
@@ -67,6 +73,7 @@ public record Finding(
         UNEXPLAINED_ELECTIONS(
                 "Leaders were replaced for no logged reason", "Look at their hosts and links at that time."),
         LEADER_CHANGES("Leader changes", "The members' logs for that time show their cause."),
+        APPLICATION_MESSAGES("Messages of the application, apart from Raft", "Look them up; tune cannot assess them."),
         REMOVED_LEADER("The leader was removed from the cluster", "Next time, transfer the leadership first."),
         MEMBERSHIP_CHANGE("Members were added or removed", "Check that this was intended.");
 
@@ -77,6 +84,11 @@ public record Finding(
             this.title = title;
             this.action = action;
         }
+    }
+
+    /** Returns the same evidence as a finding of another kind. */
+    public Finding as(Kind other) {
+        return new Finding(other, member, subject, count, longest, evidence);
     }
 
     /** Returns a finding whose only measurement is its count. */

@@ -73,6 +73,15 @@ public record Histogram(List<Bucket> buckets) {
         return Optional.empty();
     }
 
+    /** Returns a time that a percentile is certain to exceed; zero if it lies in the first bucket. */
+    public Duration lowerBound(double percent) {
+        return buckets.stream()
+                .skip(1)
+                .map(Bucket::low)
+                .filter(low -> 100.0 * countAbove(low) > (100 - percent) * count())
+                .reduce(Duration.ZERO, (lower, higher) -> higher);
+    }
+
     /** Returns the bucket of the longest observation; empty without observations. */
     public Optional<Bucket> last() {
         return buckets.stream().filter(bucket -> bucket.count > 0).reduce((first, second) -> second);

@@ -67,6 +67,29 @@ record Incidents(
                         .anyMatch(other -> other.member().equals(member));
     }
 
+    /** Returns whether a line reports an error on a link that one of its ends has logged as its own. */
+    boolean isSecondHand(Entry<?> line) {
+        return line.event() instanceof Symptom error
+                && !peer(line).isEmpty()
+                && around(error.kind(), line)
+                        .filter(own -> peer(own).isEmpty())
+                        .anyMatch(own ->
+                                own.member().equals(peer(line)) || own.member().equals(line.member()));
+    }
+
+    /** Returns whether the peer of a failed request responded with a disk error, which shows that the link works. */
+    boolean isRejectedByDisk(Entry<?> line) {
+        return !peer(line).isEmpty()
+                && around(Symptom.Kind.DISK_ERROR, line)
+                        .anyMatch(error ->
+                                error.mayBeOf(line.member()) && peer(error).equals(peer(line)));
+    }
+
+    /** Returns the peer that a line is about, or else its writer. */
+    String subject(Entry<?> line) {
+        return peer(line).isEmpty() ? line.member() : peer(line);
+    }
+
     boolean isDuringChange(Entry<?> line) {
         return changes(line.time().minus(STARTUP), line.time().plus(STARTUP)).anyMatch(change -> !followsStart(change));
     }

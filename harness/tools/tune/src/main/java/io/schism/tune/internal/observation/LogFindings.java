@@ -30,7 +30,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -58,14 +57,6 @@ final class LogFindings {
             Kind.FATAL_ERROR,
             Symptom.Kind.CLOCK_SKEW,
             Kind.CLOCK_SKEW));
-
-    /** The fields of a structured line that precede its message. */
-    private static final Pattern PREAMBLE = Pattern.compile("^\\{.*?\"msg\":");
-
-    /** Numbers, IDs and addresses. */
-    private static final Pattern VARIABLE = Pattern.compile("\\b[a-zA-Z_]*+\\d\\w*+");
-
-    private static final int MAX_QUOTE_LENGTH = 200;
 
     /** Failed campaigns and restarts also occur in healthy clusters, but not this often. */
     private static final int REPEATED = 3;
@@ -97,10 +88,7 @@ final class LogFindings {
     List<Finding> find(List<Entry<LogEvent.Leader>> reconnections) {
         List<Finding> found = new ArrayList<>();
         incidents.members().forEach(member -> found.addAll(ofMember(member)));
-        CAUSES.forEach((symptom, kind) -> found.addAll(count(
-                kind,
-                symptoms(symptom).filter(unless(line -> kind == Kind.MISMATCH && incidents.isDuringChange(line))),
-                this::blamed)));
+        CAUSES.forEach((symptom, kind) -> found.addAll(ofCause(kind, symptoms(symptom))));
         found.addAll(ofElections());
         found.addAll(ofStalls());
         found.addAll(ofLinks(reconnections));
@@ -111,12 +99,33 @@ final class LogFindings {
                 Stream.concat(
                         symptoms(Symptom.Kind.UNKNOWN_WARNING),
                         symptoms(Symptom.Kind.AFTERMATH).filter(unless(incidents::isInIncident)))));
+        found.addAll(byMessage(Kind.APPLICATION_MESSAGES, symptoms(Symptom.Kind.APPLICATION)));
         // Every member logs a membership change, and logs it again when it starts.
         incidents
                 .changes(Instant.MIN, Instant.MAX)
                 .filter(line -> !incidents.followsStart(line))
-                .forEach(line -> found.add(Finding.counted(effect(line), incidents.peer(line), 1, quote(line))));
+                .forEach(line ->
+                        found.add(Finding.counted(effect(line), incidents.peer(line), 1, LogQuotes.quote(line))));
         return found;
+    }
+
+    private List<Finding> ofCause(Kind kind, Stream<Entry<Symptom>> lines) {
+        return switch (kind) {
+            case FATAL_ERROR -> count(kind, lines, Entry::member);
+            case MISMATCH -> count(kind, lines.filter(unless(incidents::isDuringChange)), this::blamed);
+            case DISK_ERROR -> count(kind, lines.filter(unless(incidents::isSecondHand)), incidents::subject);
+            case CORRUPTION, RESOURCES -> {
+                // A request can fail for these reasons at its sender too.
+                var errors = lines.filter(unless(incidents::isSecondHand)).toList();
+                var own = errors.stream().filter(line -> incidents.subject(line).equals(line.member()));
+                var quoted =
+                        errors.stream().filter(line -> !incidents.subject(line).equals(line.member()));
+                List<Finding> found = new ArrayList<>(count(kind, own, Entry::member));
+                found.addAll(count(kind, quoted, this::blamed, " or its peer", 1));
+                yield found;
+            }
+            default -> count(kind, lines, this::blamed);
+        };
     }
 
     private List<Finding> ofElections() {
@@ -131,8 +140,12 @@ final class LogFindings {
                 election -> election.cause() == Cause.CRASH
                         && incidents
                                 .member(election.previous())
-                                .filter(member -> member.crashes() > 0)
-                                .isEmpty()));
+                                .filter(member -> member.crashes() == 0)
+                                .isPresent()));
+        found.addAll(ofDeposed(
+                Kind.DOWN,
+                election -> election.cause() == Cause.CRASH
+                        && incidents.member(election.previous()).isEmpty()));
         found.addAll(ofDeposed(Kind.UNEXPLAINED_ELECTIONS, election -> election.cause() == Cause.UNEXPLAINED));
         var terms = timeline.all(LogEvent.HigherTerm.class).filter(line -> incidents.near(Cause.HIGHER_TERM, line));
         found.addAll(count(
@@ -182,10 +195,11 @@ final class LogFindings {
         symptoms(Symptom.Kind.PEER_LOST)
                 .filter(unless(
                         line -> incidents.isExplained(line, incidents.peer(line)) || incidents.isDuringTeardown(line)))
+                .filter(unless(incidents::isRejectedByDisk))
                 .collect(Collectors.groupingBy(this::causeOfLoss, TreeMap::new, Collectors.toList()))
                 .forEach((kind, lines) -> found.addAll(count(kind, lines.stream(), this::blamed)));
         var silences = symptoms(Symptom.Kind.SILENCE)
-                .filter(unless(line -> incidents.isExplained(line, "") || incidents.near(Cause.NETWORK, line)));
+                .filter(unless(line -> incidents.isExplained(line, "") || incidents.near(Cause.QUORUM_LOST, line)));
         var late = symptoms(Symptom.Kind.PEER_SLOW)
                 .filter(unless(line -> incidents.isExplained(line, incidents.peer(line))
                         || incidents
@@ -280,23 +294,17 @@ final class LogFindings {
     private static List<Finding> byMessage(Kind kind, Stream<Entry<Symptom>> lines) {
         return lines
                 .collect(Collectors.groupingBy(
-                        line -> template(line.event().detail()), TreeMap::new, Collectors.toList()))
+                        line -> LogQuotes.template(line.event().detail()), TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
                 .map(same -> {
                     Entry<Symptom> last = same.get(same.size() - 1);
-                    String subject = "\"" + shorten(last.event().detail()) + "\" on "
+                    String subject = "\"" + LogQuotes.shorten(last.event().detail()) + "\" on "
                             + distinct(same.stream().map(Entry::member)) + " (" + Formats.count(same.size(), "time")
                             + ")";
-                    return new Finding(kind, last.member(), subject, same.size(), Duration.ZERO, quote(last));
+                    return new Finding(kind, last.member(), subject, same.size(), Duration.ZERO, LogQuotes.quote(last));
                 })
                 .toList();
-    }
-
-    /** Returns what the lines of one logging call have in common. */
-    static String template(String message) {
-        String masked = VARIABLE.matcher(message).replaceAll("#");
-        return masked.substring(0, Math.min(masked.length(), MAX_QUOTE_LENGTH / 2));
     }
 
     private Kind effect(Entry<Symptom> change) {
@@ -317,7 +325,7 @@ final class LogFindings {
         String own = member.name();
         if (member.crashes() > 0) {
             var start = timeline.last(own, LogEvent.Start.class, Instant.MAX);
-            found.add(Finding.counted(Kind.CRASH, own, member.crashes(), start.flatMap(LogFindings::quote)));
+            found.add(Finding.counted(Kind.CRASH, own, member.crashes(), start.flatMap(LogQuotes::quote)));
         }
         // A rollout restarts all members equally often.
         int graceful = member.restarts() - member.crashes();
@@ -328,7 +336,7 @@ final class LogFindings {
                 .orElse(0);
         if (graceful >= others + REPEATED) {
             var stop = timeline.last(own, LogEvent.Stop.class, Instant.MAX);
-            found.add(Finding.counted(Kind.RESTARTS, own, graceful, stop.flatMap(LogFindings::quote)));
+            found.add(Finding.counted(Kind.RESTARTS, own, graceful, stop.flatMap(LogQuotes::quote)));
         }
         // A leadership transfer skips the pre-vote.
         List<Entry<Campaign>> campaigns = timeline.all(Campaign.class)
@@ -413,32 +421,15 @@ final class LogFindings {
                                     own.size() == 1 ? "" : own.size() + " times",
                                     timed ? "for up to " + Timeouts.format(worst.length()) : "",
                                     partners.isEmpty() ? "" : "on its links to " + partners,
-                                    kind == Kind.SLOW_REQUESTS ? "" : errors(own))
+                                    kind == Kind.SLOW_REQUESTS ? "" : LogQuotes.errors(own))
                             .filter(fact -> !fact.isEmpty())
                             .collect(Collectors.joining("; "));
                     String subject = (member.isEmpty() ? "an unknown member" : member)
                             + predicate
                             + (facts.isEmpty() ? "" : " (" + facts + ")");
-                    found.add(new Finding(kind, member, subject, own.size(), worst.length(), quote(worst)));
+                    found.add(new Finding(kind, member, subject, own.size(), worst.length(), LogQuotes.quote(worst)));
                 });
         return found.stream().filter(finding -> finding.count() >= minimum).toList();
-    }
-
-    /** Quotes the two errors that the lines state most often. */
-    private static String errors(List<? extends Entry<?>> lines) {
-        return lines.stream()
-                .map(line -> line.event() instanceof Symptom symptom ? symptom.detail() : "")
-                .filter(error -> !error.isEmpty())
-                .collect(Collectors.groupingBy(
-                        error -> template(error.substring(error.lastIndexOf(": ") + 1)),
-                        TreeMap::new,
-                        Collectors.toList()))
-                .values()
-                .stream()
-                .sorted(Comparator.comparing(same -> -same.size()))
-                .limit(2)
-                .map(same -> "\"" + shorten(same.get(0)) + "\"")
-                .collect(Collectors.joining(", "));
     }
 
     private static String distinct(Stream<String> names) {
@@ -459,19 +450,5 @@ final class LogFindings {
                 .map(Entry::member)
                 .distinct()
                 .count();
-    }
-
-    private static Optional<String> quote(Entry<?> line) {
-        return Optional.of(
-                line.source() + ": " + shorten(PREAMBLE.matcher(line.text()).replaceFirst("{…")));
-    }
-
-    /** Keeps both ends of a long message, because the cause comes last. */
-    private static String shorten(String message) {
-        String text = message.replaceAll("\\p{Cc}", " ");
-        int half = MAX_QUOTE_LENGTH / 2;
-        return text.length() <= MAX_QUOTE_LENGTH
-                ? text
-                : text.substring(0, half) + "…" + text.substring(text.length() - half);
     }
 }

@@ -108,7 +108,7 @@ final class LogSources {
                                 entry.time().truncatedTo(burst),
                                 symptom.kind(),
                                 symptom.peer(),
-                                LogFindings.template(symptom.detail())),
+                                LogQuotes.template(symptom.detail())),
                         entry.with(entry.member(), entry.time().truncatedTo(ChronoUnit.SECONDS)),
                         BinaryOperator.maxBy(Comparator.comparing(Entry::length)));
             }
@@ -145,6 +145,9 @@ final class LogSources {
 
     /** The group that each family named last, and when. */
     private final Map<String, Map.Entry<String, Instant>> lastGroups = new HashMap<>();
+
+    /** The stack trace in which each family of the current file may be. */
+    private final Map<String, StackTraceContext> traces = new HashMap<>();
 
     LogSources(Map<String, TimeoutModel> systems) {
         this.systems = systems;
@@ -234,6 +237,7 @@ final class LogSources {
         String stem = ROTATION.matcher(file).replaceFirst("");
         lastTime = LogTimeline.UNDATED;
         foreignLines = 0;
+        traces.clear();
         try {
             LogEnvelopes.read(file, content, this::mayBeOwn, message -> accept(found, file, stem, message));
         } catch (IOException e) {
@@ -301,10 +305,12 @@ final class LogSources {
         Instant time = message.time().orElse(lastTime); // as for a stack trace
         lastTime = time;
         String family = message.origin().isEmpty() ? stem : message.origin();
-        Key key = new Key(family, group(family, reading.events, time), message.guessedYear());
+        List<LogEvent> events =
+                traces.computeIfAbsent(family, any -> new StackTraceContext()).complete(message.text(), reading.events);
+        Key key = new Key(family, group(family, events, time), message.guessedYear());
         Source source = found.computeIfAbsent(key, Source::new);
         String location = file + ":" + message.number();
-        if (reading.events.contains(new LogEvent.Malformed()) || isUnread(message, reading.system.isPresent())) {
+        if (events.contains(new LogEvent.Malformed()) || isUnread(message, reading.system.isPresent())) {
             source.unparsed.add(location);
         }
         deployments.stream()
@@ -320,7 +326,7 @@ final class LogSources {
                             Optional.of(source.period.orElse(moment).with(moment)));
         }
         String writer = "";
-        for (LogEvent event : reading.events) {
+        for (LogEvent event : events) {
             if (event instanceof LogEvent.Identity identity) {
                 writer = identity.id().or(identity::name).orElseThrow();
                 source.identities.add(identity);

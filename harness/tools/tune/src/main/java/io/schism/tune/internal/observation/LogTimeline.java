@@ -193,7 +193,23 @@ final class LogTimeline {
                 .findFirst()
                 .map(lost -> Duration.between(lost.time, end))
                 .orElse(Duration.ZERO);
-        return new ClusterLogs.Member(name, period, restarts, crashes, setting(name, Instant.MAX), leaderless);
+        return new ClusterLogs.Member(
+                name, period, restarts, crashes, setting(name, Instant.MAX), leaderless, lastView(name, led));
+    }
+
+    /** Returns whether a member still has the leader that it logged last, at the given time. */
+    private ClusterLogs.LeaderView lastView(String member, Instant led) {
+        Instant from = led.plusNanos(1);
+        Stream<Entry<?>> losses = Stream.concat(
+                between(LogEvent.Term.class, from, Instant.MAX)
+                        .filter(term -> term.event.lostLeader().isPresent()),
+                Stream.of(LogEvent.Campaign.class, LogEvent.QuorumLost.class, LogEvent.Stop.class, LogEvent.Start.class)
+                        .<Entry<?>>flatMap(type -> between(type, from, Instant.MAX)));
+        return losses.filter(line -> line.mayBeOf(member))
+                .map(Entry::time)
+                .min(Comparator.naturalOrder())
+                .map(lost -> new ClusterLogs.LeaderView(false, lost))
+                .orElseGet(() -> new ClusterLogs.LeaderView(!led.equals(UNDATED), led));
     }
 
     /** Returns the setting of a member at some time. An unlogged timeout keeps its default ratio to the heartbeat. */

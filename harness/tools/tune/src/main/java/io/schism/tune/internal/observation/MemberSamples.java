@@ -3,7 +3,6 @@ package io.schism.tune.internal.observation;
 import io.schism.api.system.timeouts.TimeoutModel.MetricNames;
 import io.schism.tune.internal.input.MetricsFile;
 import io.schism.tune.internal.input.MetricsFile.Series;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -42,6 +41,8 @@ final class MemberSamples {
     /** Whether all samples of the first process are from one page, or from copies of it. */
     private final boolean sinceStart;
 
+    private final boolean hasLogSyncs;
+
     MemberSamples(List<Series> all, MetricNames names) {
         this.names = names;
         for (Series each : all) {
@@ -53,6 +54,10 @@ final class MemberSamples {
             if (each.name().equals(names.logSync() + "_bucket")) {
                 times.addAll(each.values().keySet());
             }
+        }
+        hasLogSyncs = !times.isEmpty();
+        if (!hasLogSyncs) {
+            all.forEach(each -> times.addAll(each.values().keySet()));
         }
         starts = values(new Key(MetricsFile.START_TIME, "", 0));
         NavigableMap<Double, Double> clock =
@@ -80,13 +85,13 @@ final class MemberSamples {
                 .collect(Collectors.joining());
     }
 
-    ClusterMetrics.Member observe(String name) throws IOException {
-        if (times.isEmpty() || (sinceStart && starts.isEmpty())) {
-            throw new IOException(
-                    name + " lacks " + (times.isEmpty() ? names.logSync() + "_bucket" : MetricsFile.START_TIME)
-                            + "; save all its metrics");
-        }
-        double from = Math.min(times.first(), sinceStart ? starts.firstEntry().getValue() : times.first());
+    ClusterMetrics.Member observe(String name) {
+        Optional<String> lacking = hasLogSyncs
+                ? Optional.of(MetricsFile.START_TIME).filter(any -> sinceStart && starts.isEmpty())
+                : Optional.of(names.logSync() + "_bucket");
+        double from = Math.min(
+                times.first(),
+                sinceStart && !starts.isEmpty() ? starts.firstEntry().getValue() : times.first());
         double seconds = times.last() - from;
         for (double restart : restarts) {
             // Nothing is known from the last sample of one process to the start of the next.
@@ -101,7 +106,7 @@ final class MemberSamples {
         return new ClusterMetrics.Member(
                 name,
                 new Period(Instant.EPOCH.plus(duration(from)), Instant.EPOCH.plus(duration(times.last()))),
-                duration(seconds),
+                lacking.isPresent() ? Duration.ZERO : duration(seconds),
                 restarts.size(),
                 histogram(names.logSync(), ""),
                 histogram(names.databaseCommit(), ""),
@@ -109,7 +114,11 @@ final class MemberSamples {
                 Optional.of(size).filter(members -> members > 0),
                 counter(names.leaderChanges(), 1),
                 counter(names.lateHeartbeats(), 0),
-                !peers(names.hasLeader(), value -> value == 0).isEmpty());
+                peers(names.hasLeader(), value -> true).isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(
+                                peers(names.hasLeader(), value -> value == 0).isEmpty()),
+                lacking);
     }
 
     /**

@@ -46,6 +46,11 @@ public record Observations(Optional<ClusterLogs> logs, Optional<ClusterMetrics> 
         return metrics.map(ClusterMetrics::members).orElse(List.of());
     }
 
+    /** Returns the members whose metrics show how often they stall. */
+    public List<ClusterMetrics.Member> measuredInFull() {
+        return measured().stream().filter(member -> !member.isExcerpt()).toList();
+    }
+
     /** Returns the logged elections with the given cause. */
     public List<ClusterLogs.Election> elections(ClusterLogs.Cause cause) {
         return logs.map(log -> log.elections(cause)).orElse(List.of());

@@ -48,7 +48,7 @@ class HealthTest {
             logs | support-bundle | 0 | HEALTHY & KEEP & Skipped & cp3-previous.log | Not understood
             logs | journal-of-an-earlier-year.log | 2 | UNHEALTHY & in 50 min & Slow disk | Tolerable
             logs | crash-loop.log | 0 | UNHEALTHY & no logged shutdown: cp1 (6 times) | Tolerable
-            metrics | wal-fsync-p99-of-227ms | 0 | UNHEALTHY & 10 ms of etcd & cp1 (227 ms) & KEEP & nonetheless. Slow disk | 25 ms of etcd
+            metrics | wal-fsync-p99-of-227ms | 0 | UNHEALTHY & 10 ms of etcd & cp1 (above 128 ms, about 227 ms) & KEEP & nonetheless. Slow disk | 25 ms of etcd
             metrics | one-member-counts-the-changes | 2 | UNHEALTHY & cp3 (280 leader changes, against 0 on the others) | Slow disk
             metrics | one-member-restarted | 2 | UNHEALTHY & Leader changes: seen by | Lost contact
             metrics | two-clusters-in-one-job | 64 | schism & 2 clusters & [events-0, events-1, events-2] & [main-0, main-1, main-2] | FIX

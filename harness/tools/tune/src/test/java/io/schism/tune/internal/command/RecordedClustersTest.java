@@ -118,7 +118,7 @@ class RecordedClustersTest {
     @CsvSource({"stalls, FIX", "harmless, KEEP", "crashes, KEEP", "rolling, KEEP", "mix, FIX"})
     void attributesEachElectionToTheInjectedFault(String recording, String decision) throws IOException {
         Map<String, Cause> causes = Map.of(
-                "stall", Cause.STALL, "crash", Cause.CRASH, "rolling", Cause.TRANSFER, "partition", Cause.NETWORK);
+                "stall", Cause.STALL, "crash", Cause.CRASH, "rolling", Cause.TRANSFER, "partition", Cause.QUORUM_LOST);
         List<Cause> injected = new ArrayList<>(List.of(Cause.START));
         Files.readAllLines(RECORDED.resolve(recording + "/faults.tsv")).stream()
                 .skip(1)
