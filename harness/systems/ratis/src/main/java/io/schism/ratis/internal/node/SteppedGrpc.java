@@ -285,6 +285,10 @@ final class SteppedGrpc {
         private final MethodDescriptor<Q, R> method;
         private final Meaning meaning;
         private final ServerCall.Listener<Q> listener;
+
+        /** The response of a unary call, which gRPC sends only when the server closes the call. */
+        private @Nullable Message buffered;
+
         private String kind = "";
         private boolean last;
         private boolean closed;
@@ -328,10 +332,17 @@ final class SteppedGrpc {
 
         @Override
         public void sendMessage(R response) {
+            if (method.getType() == MethodDescriptor.MethodType.UNARY) {
+                buffered = (Message) response;
+            } else {
+                send((Message) response);
+            }
+        }
+
+        private void send(Message body) {
             if (cancelled) {
                 return;
             }
-            Message body = (Message) response;
             context.send(
                     key.client(),
                     kind + "-response",
@@ -344,6 +355,8 @@ final class SteppedGrpc {
             closed = true;
             if (!status.isOk() && !cancelled) {
                 fail(key, status.withCause(null), trailers);
+            } else if (buffered != null) {
+                send(buffered);
             }
         }
 

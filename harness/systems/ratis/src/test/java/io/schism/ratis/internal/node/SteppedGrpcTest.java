@@ -1,0 +1,57 @@
+package io.schism.ratis.internal.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.api.system.EmbeddedNode;
+import io.schism.ratis.internal.raft.PeerIds;
+import io.schism.ratis.internal.raft.RatisDecoder;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Future;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SteppedGrpcTest {
+    private final Queue<Object> sent = new ArrayDeque<>();
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void completesAUnaryCallOnlyIfTheServerClosesIt(boolean closes) throws IOException {
+        SteppedGrpc grpc = new SteppedGrpc(loopback(), new RatisDecoder(PeerIds.NAMES), Duration.ofDays(1));
+        var service = new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {
+            @Override
+            public void startLeaderElection(
+                    StartLeaderElectionRequestProto request, StreamObserver<StartLeaderElectionReplyProto> responses) {
+                responses.onNext(StartLeaderElectionReplyProto.getDefaultInstance());
+                if (closes) {
+                    responses.onCompleted();
+                }
+            }
+        };
+        grpc.addService(service.bindService());
+
+        Future<?> response = RaftServerProtocolServiceGrpc.newFutureStub(grpc.new PeerChannel())
+                .withExecutor(Runnable::run)
+                .startLeaderElection(StartLeaderElectionRequestProto.getDefaultInstance());
+        while (!sent.isEmpty()) {
+            grpc.receive("n1", sent.remove());
+        }
+
+        assertThat(response.isDone()).isEqualTo(closes);
+    }
+
+    /** Returns a context that has a name and collects what is sent. */
+    private EmbeddedNode.Context loopback() {
+        return (EmbeddedNode.Context) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {EmbeddedNode.Context.class},
+                (proxy, method, arguments) -> method.getName().equals("send") ? sent.add(arguments[2]) : "n1");
+    }
+}
