@@ -70,7 +70,9 @@ final class RatisVariations {
             .sometimes("raft.server.log.segment.cache.num.max", "1")
             .sometimes("raft.server.log.segment.size.max", "64B", "512B", "32MB")
             .sometimes("raft.server.snapshot.retention.file.num", "1")
-            .sometimes("raft.server.snapshot.trigger-when-stop.enabled", "false")
+            .sometimes(List.of(
+                    Map.of("raft.server.snapshot.trigger-when-stop.enabled", "false"),
+                    Map.of("raft.server.snapshot.auto.trigger.enabled", "false")))
             .sometimes("raft.grpc.server.heartbeat.channel", "false")
             .sometimes("raft.grpc.server.leader.outstanding.appends.max", "1", "2");
 
