@@ -68,7 +68,7 @@ public interface LockStep extends VariedSettings {
         Driver drive(List<Node> voters, Host host) throws IOException;
     }
 
-    /** A property of responses that not every system has. */
+    /** A property that not every system has. */
     enum Guarantee {
         /** A member responds to every request within 100 ticks, if only with an error, even if messages were lost. */
         ANSWERS_EVERY_REQUEST,
@@ -79,7 +79,11 @@ public interface LockStep extends VariedSettings {
         /** A voter that follows a stable leader serves writes, by forwarding them. */
         FOLLOWERS_SERVE_WRITES,
         /** A stable leader acknowledges a retried write, whatever became of its earlier attempts. */
-        COMPLETES_RETRIES
+        COMPLETES_RETRIES,
+        /** Every voter that has caught up starts an election within 80 election timeouts if its leader is silent. */
+        FOLLOWERS_CAMPAIGN,
+        /** An election begins with a pre-vote, unless the candidate has received a {@code timeout-now} message. */
+        PRE_VOTES
     }
 
     /** What Schism provides to a {@link Driver}. */

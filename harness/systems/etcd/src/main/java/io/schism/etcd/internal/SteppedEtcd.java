@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -122,10 +123,18 @@ final class SteppedEtcd implements LockStep.Servers {
 
     @Override
     public Set<LockStep.Guarantee> guarantees() {
-        return Set.of(
+        Set<LockStep.Guarantee> guarantees = EnumSet.of(
                 LockStep.Guarantee.AWAITS_TRANSFERS,
+                LockStep.Guarantee.FOLLOWERS_CAMPAIGN,
                 LockStep.Guarantee.FOLLOWERS_SERVE_READS,
                 LockStep.Guarantee.FOLLOWERS_SERVE_WRITES);
+        // A native flag can override the setting.
+        if (EtcdFlags.ofSettings(release.version(), settings).stream()
+                .filter(flag -> flag.contains("-pre-vote"))
+                .allMatch("--pre-vote=true"::equals)) {
+            guarantees.add(LockStep.Guarantee.PRE_VOTES);
+        }
+        return guarantees;
     }
 
     @Override

@@ -118,6 +118,15 @@ final class SteppedRatis implements EmbeddedServers {
         if (!settings.get(LibraryUsage.REJECTIONS)) {
             guarantees.add(LockStep.Guarantee.COMPLETES_RETRIES);
         }
+        // A native property can override either setting.
+        boolean overridden =
+                nodeSettings.keySet().stream().anyMatch(name -> name.startsWith("raft.server.leaderelection."));
+        if (!overridden && settings.get(RatisSettings.STEP_DOWN_WAIT).isZero()) {
+            guarantees.add(LockStep.Guarantee.FOLLOWERS_CAMPAIGN);
+        }
+        if (!overridden && settings.get(RatisSettings.PRE_VOTE)) {
+            guarantees.add(LockStep.Guarantee.PRE_VOTES);
+        }
         return guarantees;
     }
 

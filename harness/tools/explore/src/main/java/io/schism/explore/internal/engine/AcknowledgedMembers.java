@@ -1,5 +1,6 @@
 package io.schism.explore.internal.engine;
 
+import io.schism.api.system.LockStep.Guarantee;
 import io.schism.api.system.LockStep.Request;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.nemesis.control.Node;
@@ -23,6 +24,12 @@ public final class AcknowledgedMembers {
                 .filter(node -> !node.removalRequested)
                 .filter(this::becameVoter)
                 .toList();
+    }
+
+    /** Returns whether {@code heal campaign} may check more than {@code heal}. */
+    public boolean mayOweCampaigns() {
+        return cluster.nodes().size() > cluster.voters.size()
+                || (cluster.application.isEmpty() && cluster.guarantees.contains(Guarantee.FOLLOWERS_CAMPAIGN));
     }
 
     /** Returns whether all other nodes have been removed, so that no message shows the role of this one. */

@@ -5,8 +5,6 @@ import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
-import io.schism.explore.internal.schedule.ScheduleStep;
-import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RoleChange;
 import java.io.IOException;
@@ -23,7 +21,7 @@ final class AdminEffects {
 
     private final SteppedCluster cluster;
     private final List<Invocation> succeeded;
-    /** The acknowledged voters, as of the last {@link #check}. */
+
     private final Set<Node> voters = new TreeSet<>();
 
     AdminEffects(SteppedCluster cluster) {
@@ -76,31 +74,9 @@ final class AdminEffects {
         }
     }
 
-    /**
-     * Lets each new voter time out that has never campaigned. One that is a voter only on paper goes unnoticed until the
-     * others are gone. Call this when all members have applied a write that followed those requests.
-     */
-    void checkCampaigns(Stepper stepper) throws IOException {
-        if (cluster.membership.stayingVoters().size() < 2) {
-            return; // the only voter requests no votes
-        }
-        for (SteppedNode node : stepper.running()) {
-            Node name = node.name();
-            if (voters.contains(name)
-                    && !cluster.voters.contains(name)
-                    && !node.removalRequested
-                    && node.campaigns == 0
-                    && !node.leads()
-                    && stepper.perform(ScheduleStep.of(StepKind.TIMEOUT, name))
-                    && node.running()
-                    && node.passive()) {
-                fail(
-                        SystemFailure.IMPOSSIBLE_RESPONSE,
-                        "passive voter",
-                        name,
-                        name + " was acknowledged as a voter, but starts no election when its leader is silent");
-            }
-        }
+    /** Returns the acknowledged voters as of the last {@link #check}, including those that were removed. */
+    Set<Node> voters() {
+        return voters;
     }
 
     /** A removal that overtakes the addition may succeed without an effect. */

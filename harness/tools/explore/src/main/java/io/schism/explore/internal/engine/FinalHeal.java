@@ -63,7 +63,7 @@ final class FinalHeal {
                 }
                 // Last, because it can depose the leader.
                 if (step.argument().equals("campaign")) {
-                    effects.checkCampaigns(stepper);
+                    new ElectionTimers(stepper).check(effects.voters());
                 }
                 return;
             }

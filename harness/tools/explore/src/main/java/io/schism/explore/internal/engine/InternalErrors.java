@@ -1,8 +1,10 @@
 package io.schism.explore.internal.engine;
 
 import io.schism.api.spi.process.CrashReport;
+import io.schism.api.system.LockStep;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
+import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,10 +30,44 @@ public final class InternalErrors {
             "java\\.(lang|util)\\.(AssertionError|(IllegalState|NullPointer|\\w*IndexOutOfBounds|NegativeArraySize"
                     + "|ClassCast|Arithmetic|ConcurrentModification|NoSuchElement)Exception)");
 
-    private InternalErrors() {}
+    private final SteppedCluster cluster;
 
-    /** Adds one failure for each kind of error that the nodes have logged. */
-    static void check(SteppedCluster cluster) throws IOException {
+    /** The first request that failed with each type of programming error. */
+    private final Map<String, Invocation> failedRequests = new LinkedHashMap<>();
+
+    InternalErrors(SteppedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /**
+     * Notes a programming error that reaches a client, which a server need not log. A null response ends as one too.
+     * Adapters report ordinary failures as an {@code IllegalStateException}, and an application may throw anything.
+     */
+    void responded(Invocation call, LockStep.Response response) {
+        if (call.applicationCall.isEmpty()
+                && !cluster.find(call.node).orElseThrow().impaired()) {
+            PROGRAMMING_ERROR
+                    .matcher(response.error().orElse(""))
+                    .results()
+                    .map(error -> error.group(2))
+                    .filter(type -> !type.equals("IllegalStateException"))
+                    .forEach(type -> failedRequests.putIfAbsent(type, call));
+        }
+    }
+
+    /** Adds one failure for each kind of error that the nodes have logged or responded with. */
+    void check() throws IOException {
+        checkLogs();
+        failedRequests.forEach((type, call) -> cluster.failures.add(cluster.log.failure(
+                SystemFailure.INTERNAL_ERROR,
+                type + " at a client",
+                call.node,
+                call.node + " failed " + call.describe() + " with " + type,
+                call.response.flatMap(LockStep.Response::error).map(CrashReport::printable).stream()
+                        .toList())));
+    }
+
+    private void checkLogs() throws IOException {
         Set<String> seen = new HashSet<>();
         for (SteppedNode node : cluster.nodes()) {
             in(node.started ? cluster.fileFaults.unimpairedOutput(node) : "").forEach((signature, report) -> {

@@ -55,6 +55,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     final RetriedWrites retries = new RetriedWrites(this);
     final MemberTransitions transitions = new MemberTransitions(this);
     final AcknowledgedMembers membership = new AcknowledgedMembers(this);
+    final InternalErrors internalErrors = new InternalErrors(this);
     final List<Incident.Failed> failures = new ArrayList<>();
     final List<Invocation> invocations = new ArrayList<>();
     final LineRecorder changedLines;
@@ -290,6 +291,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             log.delivered(held);
             transitions.delivering(message);
             message.raft().ifPresent(receiver::received);
+            receiver.askedToCampaign |= message.kind().equals("timeout-now");
             driver.deliver(message);
         });
     }
@@ -433,6 +435,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         sent.clear();
         store.ifPresent(all -> all.history.flush());
         application.ifPresent(ApplicationClients::flush);
+        responses.forEach(internalErrors::responded);
         responses.forEach(clients::complete);
         responses.clear();
     }

@@ -57,7 +57,12 @@ public final class SteppedNode {
     boolean removalRequested;
     boolean followsLeader;
     boolean passive;
+
+    /** Whether a leadership transfer has reached it since its latest start. */
+    boolean askedToCampaign;
+
     int campaigns;
+    int preVotes;
     int restarts;
     private volatile Role role = Role.FOLLOWER;
     private long term;
@@ -177,6 +182,7 @@ public final class SteppedNode {
         role = Role.FOLLOWER;
         followsLeader = false;
         holdsSyncs = false;
+        askedToCampaign = false;
     }
 
     /** Forgets what its messages have shown, because it gets older data. */
@@ -208,6 +214,7 @@ public final class SteppedNode {
                 become(Role.CANDIDATE, message.type() == RaftMessage.MessageType.VOTE ? message.term() : term);
                 followsLeader = false;
                 campaigns++;
+                preVotes += message.type() == RaftMessage.MessageType.PRE_VOTE ? 1 : 0;
             }
             case APPEND, HEARTBEAT, SNAPSHOT -> {
                 become(Role.LEADER, message.term());

@@ -364,7 +364,7 @@ public final class Stepper {
             }
             return true;
         } else if (step.kind() == StepKind.CHECK_LOGS) {
-            InternalErrors.check(cluster);
+            cluster.internalErrors.check();
             return true;
         } else if (step.kind() == StepKind.DELIVER) {
             return deliver(step);

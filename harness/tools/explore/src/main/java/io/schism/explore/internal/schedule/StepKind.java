@@ -86,7 +86,7 @@ public enum StepKind {
     RESTART(1),
     /** Starts A for the first time, once a member has applied its addition. */
     JOIN(1),
-    /** Fails if a Java node has logged a failed assertion or a similar programming error. */
+    /** Fails if a Java node has logged or responded with a failed assertion or a similar programming error. */
     CHECK_LOGS(0),
     /** Copies the data directories of all nodes. */
     BACKUP(0),
@@ -97,8 +97,8 @@ public enum StepKind {
     /** Like {@link #SETTLE}, after which the voter A must serve requests. For an application, it gets this query. */
     SERVE(1, CommandText.OPTIONAL, CommandText.EXAMPLE),
     /**
-     * Drops all waiting messages, then runs all nodes fairly until each has served a new write. With {@code campaign}, each
-     * new voter must then start an election. For an application, the argument is the command to write.
+     * Drops all waiting messages, then runs all nodes fairly until each has served a new write. With {@code campaign},
+     * followers must then start an election. For an application, the argument is the command to write.
      */
     HEAL(0, "campaign|" + CommandText.OPTIONAL, "campaign");
 

@@ -123,8 +123,8 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
             restartAll();
         }
         first.serve();
-        boolean grown = cluster.nodeCount() > cluster.shape().voters();
-        cluster.apply(ScheduleStep.of(StepKind.HEAL).with(grown ? "campaign" : ""));
+        boolean campaigns = cluster.membership().mayOweCampaigns();
+        cluster.apply(ScheduleStep.of(StepKind.HEAL).with(campaigns ? "campaign" : ""));
         if (cluster.application().isPresent()) {
             queryAll();
         }

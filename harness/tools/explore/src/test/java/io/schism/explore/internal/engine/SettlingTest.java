@@ -45,6 +45,7 @@ class SettlingTest {
         "mute-admin, compact n1; settle, no-progress (unanswered administration)",
         "mute-admin, restart n2, no-progress (shutdown)",
         "failing-admin, restart n2, 'failed-restart (shutdown, java.lang.UnsupportedOperationException)'",
+        "null-write, write n1; read n2; check-logs, internal-error (NullPointerException at a client)",
         "unready, settle, no-progress (no read)",
         "idle-admin, remove n1 n3; settle, impossible-response (removal without effect)",
         "idle-admin, transfer n1 n2; heal, impossible-response (transfer without effect)",
@@ -110,9 +111,13 @@ class SettlingTest {
         assertThat(run(new ToyStore(), 1, "none", steps).failures()).isEmpty();
     }
 
-    /** Leaves out the rules of Raft, because n1 leads without an election. */
     private static List<String> failures(String flaw, String steps) throws IOException {
-        return run(new PrimaryBackup(), 3, flaw, steps).failures().stream()
+        return failures(new PrimaryBackup(), flaw, steps);
+    }
+
+    /** Leaves out the rules of Raft, because n1 leads without an election. */
+    static List<String> failures(LockStep system, String flaw, String steps) throws IOException {
+        return run(system, 3, flaw, steps).failures().stream()
                 .filter(failure -> !failure.checker().equals(ProtocolReport.NAME))
                 .map(failure -> failure.anomaly().id())
                 .toList();
@@ -144,12 +149,12 @@ class SettlingTest {
 
         @Override
         public Set<Guarantee> guarantees() {
-            return EnumSet.allOf(Guarantee.class);
+            return EnumSet.complementOf(EnumSet.of(Guarantee.FOLLOWERS_CAMPAIGN));
         }
     }
 
     /** n1 sends its whole log with each write and heartbeat. */
-    public static final class Replica implements EmbeddedNode {
+    public static class Replica implements EmbeddedNode {
         private final KeyValueStateMachine store = new KeyValueStateMachine();
         private final List<byte[]> log = new ArrayList<>();
         private Set<String> members;
@@ -212,6 +217,9 @@ class SettlingTest {
         public CompletableFuture<byte[]> write(byte[] command) {
             byte[] response = apply(command);
             send(log);
+            if (flaw.equals("null-write")) {
+                return CompletableFuture.completedFuture(null);
+            }
             return flaw.equals("mute-write") ? new CompletableFuture<>() : CompletableFuture.completedFuture(response);
         }
 
