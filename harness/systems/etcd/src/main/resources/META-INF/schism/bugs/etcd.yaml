@@ -151,6 +151,13 @@
   workaround: write a key just before a planned restart, so that a snapshot is unlikely to end the log
   reproducer: etcd-resurrected-entries.schedule
 
+- id: etcd-removed-leader-stale-read
+  reason: A leader that was removed from a cluster of two serves stale linearizable reads
+  versions: [3.4, 3.7]
+  workaround: transfer leadership before you remove the leader
+  standalone: findings/etcd-removed-leader-stale-read.sh
+  reproducer: etcd-removed-leader-stale-read.schedule
+
 - id: etcd-first-event-lacks-previous-value
   reason: The first events of a new watch lack their prev_kv
   versions: [3.5, 3.6, 3.7]
