@@ -1,6 +1,7 @@
 package io.schism.simulation;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /**
@@ -48,6 +49,21 @@ public record FailoverStatistics(
 
     /** Fails the leader of a new cluster in each trial, in the given way. Deterministic for a given seed. */
     public static FailoverStatistics simulate(ClusterModel model, Way way, int trials, long seed) {
+        return simulateTrials(model, way, List.of(), trials, seed);
+    }
+
+    /**
+     * Silences several nodes at once, one of which leads, as the loss of a zone does. A trial ends with the first write,
+     * which {@link #followed} then reports too. Deterministic for a given seed.
+     *
+     * @param lost the nodes, numbered from 0; not empty
+     */
+    public static FailoverStatistics simulateLoss(ClusterModel model, List<Integer> lost, int trials, long seed) {
+        return simulateTrials(model.withLeaders(lost), Way.PAUSE, lost, trials, seed);
+    }
+
+    private static FailoverStatistics simulateTrials(
+            ClusterModel model, Way way, List<Integer> lost, int trials, long seed) {
         if (trials < 1) {
             throw new IllegalArgumentException("trials (" + trials + ") must be at least 1");
         }
@@ -56,7 +72,7 @@ public record FailoverStatistics(
         int multiRoundTrials = 0;
         int givenUp = 0;
         for (int i = 0; i < trials; i++) {
-            Trial trial = new Trial(model, model.leaderOfTrial(i), way, random.split());
+            Trial trial = new Trial(model, model.leaderOfTrial(i), way, lost, random.split());
             times[0][i] = trial.detected;
             times[1][i] = trial.elected;
             times[2][i] = trial.followed;
@@ -86,18 +102,20 @@ public record FailoverStatistics(
         private long followed = -1;
         private long served = -1;
 
-        private Trial(ClusterModel model, int leader, Way way, SplittableRandom random) {
+        private Trial(ClusterModel model, int leader, Way way, List<Integer> lost, SplittableRandom random) {
             simulation = new Simulation(model, random, this::observe, model.protocol::node);
             simulation.lead(leader);
             simulation.run(simulation.warmUpTime());
             failedAt = simulation.now();
             failedLeader = simulation.leader().orElse(leader);
             failLeader(way);
+            lost.stream().filter(node -> node != failedLeader).forEach(simulation::pause);
             if (random.nextDouble() < model.differentLogs) {
                 simulation.divergeLogs(failedLeader);
             }
             Duration limit = Duration.ofNanos(model.longestTimeout()).multipliedBy(MAX_ELECTION_TIMEOUTS);
-            recovered = simulation.run(limit, () -> served >= 0 && followed >= 0);
+            recovered = simulation.run(limit, () -> served >= 0 && (followed >= 0 || !lost.isEmpty()));
+            followed = lost.isEmpty() ? followed : served;
             if (!recovered) {
                 detected = detected < 0 ? limit.toNanos() : detected;
                 elected = elected < 0 ? limit.toNanos() : elected;

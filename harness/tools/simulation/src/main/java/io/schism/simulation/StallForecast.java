@@ -30,7 +30,15 @@ public record StallForecast(Estimate elections, Estimate unavailableSeconds) {
     /** Longer undated stalls are always placed, so that all settings are compared on the same timelines. */
     private static final double BRIEF_SECONDS = 0.6;
 
-    /** A mean with its 90% prediction interval. */
+    /** The limits on the work for a mean. Rare stalls need many replays, which are then cheap. */
+    private static final int MAX_REPLAYS_FOR_MEAN = 10_000;
+
+    private static final double MAX_STALLS_FOR_MEAN = 30_000;
+
+    /** The half-width of a 99% confidence interval, in standard errors. */
+    private static final double STANDARD_ERRORS = 2.58;
+
+    /** A mean with an interval; unless noted, the 90% prediction interval. */
     public record Estimate(double mean, double low, double high) {
         /** Returns this estimate increased by a constant. */
         public Estimate plus(double constant) {
@@ -68,9 +76,7 @@ public record StallForecast(Estimate elections, Estimate unavailableSeconds) {
             double blocking = stopsQuorum ? 1 : (double) each.nodes().size() / model.nodes;
             briefShare += blocking * each.perSecond() * each.meanLength();
         }
-        double rate = placed.stream()
-                .mapToDouble(each -> each.perSecond() * each.nodes().size())
-                .sum();
+        double rate = rate(placed);
         double span = timeline.dated().isEmpty()
                 ? Math.min(seconds(period), MAX_STALLS / MIN_REPLAYS / rate)
                 : seconds(timeline.span());
@@ -88,6 +94,39 @@ public record StallForecast(Estimate elections, Estimate unavailableSeconds) {
             unavailable[i] = Math.min(1, replay.blocked / span + briefShare) * seconds(period);
         }
         return new StallForecast(Estimate.of(elections), Estimate.of(unavailable));
+    }
+
+    /** Returns the mean number of elections per period, with its 99% confidence interval. Deterministic for a seed. */
+    public static Estimate meanElections(ClusterModel model, StallTimeline timeline, Duration period, long seed) {
+        double[][] thresholds = thresholds(model, seed);
+        double rate = rate(timeline.undated());
+        double span = timeline.dated().isEmpty()
+                ? Math.min(seconds(period), MAX_STALLS_FOR_MEAN / MIN_REPLAYS / rate)
+                : seconds(timeline.span());
+        double size = timeline.dated().size() + rate * span;
+        int replays = (int) Math.max(MIN_REPLAYS, Math.min(MAX_REPLAYS_FOR_MEAN, MAX_STALLS_FOR_MEAN / size));
+        double[] elections = new double[replays];
+        SplittableRandom random = new SplittableRandom(seed);
+        for (int i = 0; i < replays; i++) {
+            StallSimulation replay = new StallSimulation(model, thresholds, 0, i % model.nodes, random.split());
+            replay.play(place(timeline.undated(), timeline, span, random.split()));
+            elections[i] = replay.elections * (seconds(period) / span);
+        }
+        double mean = Arrays.stream(elections).average().orElseThrow();
+        double squares = Arrays.stream(elections)
+                .map(each -> (each - mean) * (each - mean))
+                .sum();
+        // Replays without any election bound the mean too: five expected ones are all missed less than 1% of the time.
+        double error = mean == 0
+                ? 5 * seconds(period) / span / replays
+                : STANDARD_ERRORS * Math.sqrt(squares / (replays - 1) / replays);
+        return new Estimate(mean, Math.max(0, mean - error), mean + error);
+    }
+
+    private static double rate(List<Undated> stalls) {
+        return stalls.stream()
+                .mapToDouble(each -> each.perSecond() * each.nodes().size())
+                .sum();
     }
 
     private static double[][] thresholds(ClusterModel model, long seed) {

@@ -55,7 +55,7 @@ public record StallTimeline(List<Stall> dated, Duration span, List<Undated> unda
         }
 
         /** Returns the mean length in seconds. */
-        double meanLength() {
+        public double meanLength() {
             double low = seconds(shortest);
             double high = seconds(longest);
             return high == low ? low : (high - low) / StrictMath.log(high / low);
@@ -65,6 +65,19 @@ public record StallTimeline(List<Stall> dated, Duration span, List<Undated> unda
     public StallTimeline {
         dated = dated.stream().sorted(Comparator.comparingDouble(Stall::start)).toList();
         undated = List.copyOf(undated);
+    }
+
+    /** Returns a copy without the stalls of at most this length, except those that mark a change of leader. */
+    public StallTimeline longerThan(Duration length) {
+        return new StallTimeline(
+                dated.stream()
+                        .filter(each -> each.handover || each.length > seconds(length))
+                        .toList(),
+                span,
+                undated.stream()
+                        .filter(each -> each.longest.compareTo(length) > 0)
+                        .toList(),
+                together);
     }
 
     /** Returns a copy in which the undated stalls coincide. */
