@@ -61,6 +61,20 @@ public interface TimeoutModel {
     /** Returns the {@code --set} values that start a cluster with these timeouts and with pre-vote. */
     Map<String, String> settings(Timeouts timeouts);
 
+    /** Returns the {@code --set} name that passes a key of the user's configuration to the servers; empty by default. */
+    default Optional<String> settingFor(String configurationKey) {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns sentences on where {@link #settings} departs from the system's defaults, apart from the timeouts.
+     *
+     * @param stated the user's {@code --set} values, which take precedence
+     */
+    default List<String> departures(Map<String, String> stated) {
+        return List.of();
+    }
+
     /**
      * Returns whether the system has a {@link io.schism.nemesis.control.SettingsControl} that accepts these
      * {@link #settings}, so that a change can be rolled out member by member. False by default.

@@ -30,6 +30,11 @@ final class RatisTimeouts implements TimeoutModel {
     /** The default of {@code raft.server.close.threshold}: a server shuts down after a longer JVM pause. */
     private static final Duration CLOSE_THRESHOLD = Duration.ofSeconds(60);
 
+    private static final String STEP_DOWN_WAIT = "raft.server.leaderelection.leader.step-down.wait-time";
+
+    /** Products put their own prefix before the properties that they pass on. */
+    private static final Pattern SERVER_PROPERTY = Pattern.compile("(?:^|\\.)(raft\\.(?:server|grpc)\\..+)");
+
     private static final Pattern PAUSE = Pattern.compile(
             "pause in JVM or host machine (?:\\(eg GC\\): pause of )?approximately " + LOGGED + "(?:[ .]|$)");
     /** The lines that continue the message of a pause. */
@@ -101,6 +106,24 @@ final class RatisTimeouts implements TimeoutModel {
                 // By default, a leader that steps down cannot campaign for ten seconds, which delays the next failover.
                 "step-down-wait",
                 election);
+    }
+
+    @Override
+    public Optional<String> settingFor(String configurationKey) {
+        return find(SERVER_PROPERTY, configurationKey);
+    }
+
+    @Override
+    public List<String> departures(Map<String, String> stated) {
+        List<String> departures = new ArrayList<>();
+        if (!stated.containsKey(STEP_DOWN_WAIT) && !stated.containsKey("step-down-wait")) {
+            departures.add(
+                    STEP_DOWN_WAIT + " is the maximum timeout, not the default of 10 s; state it to test yours.");
+        }
+        if (!stated.containsKey("read")) {
+            departures.add("Reads go through the log; see --set read.");
+        }
+        return departures;
     }
 
     @Override
