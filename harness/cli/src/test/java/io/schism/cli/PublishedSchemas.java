@@ -20,6 +20,7 @@ public enum PublishedSchemas {
     VERDICT("verdict", InputFormat.JSON),
     RESOURCES("resources", InputFormat.JSON),
     TEST("test", InputFormat.YAML),
+    DEPLOYMENT("deployment", InputFormat.YAML),
     NIGHTLY("nightly", InputFormat.YAML);
 
     private final String file;

@@ -41,7 +41,8 @@ class VirtualFailoversIT {
                 Plugins.installed());
         Timeouts timeouts = new Timeouts(Duration.ofMillis(heartbeat), Duration.ofSeconds(5));
 
-        Measurement measured = new FailoverTrials(conditions, timeouts, Way.PAUSE, Duration.ofMillis(pause), 1)
+        Measurement measured = new FailoverTrials(
+                        conditions, timeouts, Way.PAUSE, Duration.ofMillis(pause), Duration.ZERO, 1)
                 .measureVirtually(40, Duration.ofMinutes(5));
 
         Duration simulated = Forecast.of(conditions, timeouts, Way.PAUSE, conditions.sync(), 1)

@@ -1,7 +1,7 @@
-// Draws failover time against tolerated pause, and a heat map of all settings. Times are in milliseconds.
+// Draws the measured failovers, failover time against tolerated pause, and all settings. Times are in milliseconds.
 (() => {
   'use strict';
-  const { settings, front, measured, chosen, requiredPauseMs: pause } = page.data;
+  const { settings = [], front, measured, chosen, maxOutageMs: limit } = page.data;
   const formatMillis = millis => page.duration(millis * 1e6);
   const formatSetting = setting => formatMillis(setting.heartbeatMs) + '/' + formatMillis(setting.electionTimeoutMs);
   const sameSetting = (a, b) =>
@@ -17,7 +17,8 @@
       formatMillis(setting.failoverP90Ms) +
       '\npauses up to ' +
       formatMillis(setting.toleratedPauseMs) +
-      ' cause no election'
+      ' cause no election' +
+      setting.unmet.map(requirement => '\nfails on ' + requirement).join('')
     );
   }
 
@@ -25,6 +26,59 @@
     selection
       .on('pointermove', (event, datum) => page.show(text(datum), event.clientX, event.clientY))
       .on('pointerleave', page.hide);
+  }
+
+  // One strip per setting and clock, with a dot for each failover and a bar at the p90.
+  function drawFailovers(element, width) {
+    const margin = 24,
+      row = 64;
+    const strips = measured
+      .flatMap(real => [
+        { ...real.virtual, label: real.setting + ', virtual clock' },
+        { ...real, label: real.setting + ', real time' },
+      ])
+      .filter(strip => strip.failovers > 0);
+    const bottom = strips.length * row;
+    const longest = d3.max([limit, ...strips.map(strip => strip.failoverMaxMs)]);
+    const x = d3.scaleLinear([0, longest * 1.1], [margin, width - margin]).nice();
+    const svg = d3
+      .select(element)
+      .append('svg')
+      .attr('width', width)
+      .attr('height', bottom + 44)
+      .attr('role', 'img')
+      .attr('aria-label', 'The time of each measured failover');
+    const axis = d3
+      .axisBottom(x)
+      .ticks(width / 90)
+      .tickFormat(formatMillis);
+    svg.append('g').attr('class', 'axis').attr('transform', `translate(0,${bottom})`).call(axis);
+    const addRule = (parent, millis, from, to) =>
+      parent.append('line').attr('x1', x(millis)).attr('x2', x(millis)).attr('y1', from).attr('y2', to);
+    strips.forEach((strip, index) => {
+      const group = svg.append('g').attr('transform', `translate(0,${index * row})`);
+      const label = strip.label + ': p90 ' + formatMillis(strip.failoverP90Ms);
+      group.append('text').attr('x', margin).attr('y', 16).text(label);
+      group
+        .selectAll('circle')
+        .data(strip.failoversMs)
+        .join('circle')
+        .attr('class', 'tune-failover')
+        .attr('cx', x)
+        .attr('cy', (_, i) => 28 + ((i * 7) % 26))
+        .attr('r', 3);
+      addRule(group, strip.failoverP90Ms, 22, 60).attr('class', 'tune-p90');
+    });
+    if (limit) {
+      addRule(svg, limit, 0, bottom).attr('class', 'tune-limit');
+      svg
+        .append('text')
+        .attr('class', 'fault-name')
+        .attr('x', x(limit))
+        .attr('y', bottom + 36)
+        .attr('text-anchor', 'middle')
+        .text('limit ' + formatMillis(limit));
+    }
   }
 
   function drawFront(element, width) {
@@ -40,7 +94,7 @@
       ...measurements.map(measurement => measurement.failoverP50Ms),
     ]);
     const x = d3
-      .scaleLinear([0, d3.max([pause, ...viable.map(setting => setting.toleratedPauseMs)])], [left, width - right])
+      .scaleLinear([0, d3.max(viable, setting => setting.toleratedPauseMs)], [left, width - right])
       .nice();
     const y = d3.scaleLinear([0, longest * 1.15], [bottom, top]).nice();
     const svg = d3
@@ -79,21 +133,6 @@
       .attr('y', top + 6)
       .text('median failover time');
     svg
-      .append('line')
-      .attr('class', 'tune-pause')
-      .attr('x1', x(pause))
-      .attr('x2', x(pause))
-      .attr('y1', top + 14)
-      .attr('y2', bottom);
-    const leftward = x(pause) > width / 2;
-    svg
-      .append('text')
-      .attr('class', 'fault-name')
-      .attr('x', x(pause) + (leftward ? -6 : 6))
-      .attr('y', bottom - 8)
-      .attr('text-anchor', leftward ? 'end' : 'start')
-      .text(formatMillis(pause) + ' with the margin');
-    svg
       .append('path')
       .attr('class', 'tune-front')
       .attr(
@@ -109,7 +148,8 @@
         .selectAll('circle')
         .data(viable)
         .join('circle')
-        .attr('class', 'tune-simulated')
+        .attr('class', s => 'tune-simulated' + (sameSetting(s, chosen) ? ' chosen' : ''))
+        .attr('opacity', s => (s.verdict === 'invalid' ? 0.35 : 1))
         .attr('cx', s => x(s.toleratedPauseMs))
         .attr('cy', s => y(s.failoverP50Ms))
         .attr('r', 4),
@@ -218,15 +258,15 @@
       .attr('height', row - 3)
       .attr('fill-opacity', s => (s.works ? shade(s.failoverP50Ms) : 0));
     cells
-      .filter(s => !s.works || s.toleratedPauseMs < pause)
+      .filter(s => s.verdict !== 'valid')
       .append('text')
       .attr('class', 'muted')
       .attr('x', x.bandwidth() / 2)
       .attr('y', 16)
       .attr('text-anchor', 'middle')
-      .text('×');
+      .text(s => (s.verdict === 'invalid' ? '×' : '?'));
     cells
-      .filter(s => s.works && s.toleratedPauseMs >= pause && x.bandwidth() > 46)
+      .filter(s => s.verdict === 'valid' && x.bandwidth() > 46)
       .append('text')
       .attr('x', x.bandwidth() / 2)
       .attr('y', 16)
@@ -235,11 +275,11 @@
     addTooltip(cells, describe);
   }
 
-  const charts = { front: drawFront, settings: drawSettings };
+  const charts = { failovers: drawFailovers, front: drawFront, settings: drawSettings };
   document.querySelectorAll('[data-tune]').forEach(element =>
     page.responsive(element, width => {
       element.replaceChildren();
-      if (viable.length > 0) {
+      if (viable.length > 0 || element.dataset.tune === 'failovers') {
         charts[element.getAttribute('data-tune')](element, width);
       }
     }),

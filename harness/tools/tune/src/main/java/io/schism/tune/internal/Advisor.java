@@ -2,6 +2,7 @@ package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.Verdict;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.FailoverStatistics;
 import io.schism.simulation.FailoverStatistics.Way;
@@ -9,30 +10,35 @@ import io.schism.simulation.StallForecast;
 import io.schism.simulation.StallTimeline;
 import io.schism.tune.internal.Advice.Reason;
 import io.schism.tune.internal.observation.ClusterLogs;
+import io.schism.tune.internal.observation.Observations;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides by simulation whether the timeouts should change. A change has to be rolled out to every member, so the
- * current setting stays unless stalls trigger elections with it, or a safe setting fails over much faster. A longer
+ * Searches for a setting that the {@link Evaluator} passes. A change has to be rolled out to every member, so the
+ * current setting stays unless it fails a requirement, or a safe setting fails over much faster. A longer
  * timeout must not add to the time in which writes are blocked. Deterministic for a given seed, and thread-safe.
  */
 public final class Advisor {
-    private static final Duration DAY = Duration.ofDays(1);
-    /** Fewer elections per day than this do not justify a change. */
+    /** Without a stated limit, no new setting fails over more slowly than the lease of Kubernetes controllers lasts. */
+    private static final Duration DEFAULT_MAX_OUTAGE = Duration.ofSeconds(15);
+
+    /** A timeout below this is advised only for a known round trip. */
+    private static final Duration ANY_NETWORK_TIMEOUT = Duration.ofSeconds(1);
+    /** Fewer events per day than this are rare. */
     public static final double NEGLIGIBLE_ELECTIONS = 1 / 7.0;
     /** A faster setting is worth a change if its median failover time is at most this fraction of the current one. */
     private static final double WORTHWHILE_FAILOVER = 2 / 3.0;
-    /** A setting that does not tolerate all stalls is proposed if at most this fraction of the elections remains. */
-    private static final double REMAINING_ELECTIONS = 0.25;
 
     /** Two downtimes count as equal if they differ by less than this factor. */
     private static final double EQUAL_DOWNTIME = 1.02;
@@ -41,24 +47,47 @@ public final class Advisor {
     private static final int FAILOVERS = 300;
 
     private final Conditions conditions;
-    private final Goals goals;
+    private final Evaluator evaluator;
+    private final TunedDeployment deployment;
+    private final SearchPreferences preferences;
+    private final Map<Timeouts, Measurement> measured;
     private final Way way;
     private final Duration disk;
     private final long seed;
 
-    /**
-     * Creates an advisor.
-     *
-     * @param way the leader failure for which failover times are compared. A graceful shutdown is replaced by a crash,
-     *     because the timeouts hardly matter for it.
-     * @param disk the mean latency of an ordinary fsync
-     */
-    public Advisor(Conditions conditions, Goals goals, Way way, Duration disk, long seed) {
-        this.conditions = conditions;
-        this.goals = goals;
-        this.way = way == Way.TERMINATE ? Way.KILL : way;
-        this.disk = disk;
-        this.seed = seed;
+    /** Creates an advisor that has no measurements. */
+    public Advisor(Evaluator evaluator, SearchPreferences preferences) {
+        this(evaluator, preferences, Map.of());
+    }
+
+    private Advisor(Evaluator evaluator, SearchPreferences preferences, Map<Timeouts, Measurement> measured) {
+        this.evaluator = evaluator;
+        this.preferences = preferences;
+        this.measured = Map.copyOf(measured);
+        deployment = evaluator.deployment();
+        conditions = deployment.conditions();
+        // The timeouts hardly matter for a graceful shutdown, so settings are then ranked by a crash.
+        way = deployment.way() == Way.TERMINATE ? Way.KILL : deployment.way();
+        disk = conditions.sync();
+        seed = evaluator.seed();
+    }
+
+    /** Returns an advisor that evaluates these settings with their measurements. */
+    Advisor with(Map<Timeouts, Measurement> measurements) {
+        return new Advisor(evaluator, preferences, measurements);
+    }
+
+    public Evaluator evaluator() {
+        return evaluator;
+    }
+
+    public SearchPreferences preferences() {
+        return preferences;
+    }
+
+    /** Returns the highest p90 failover time of a new setting. */
+    public Duration maxOutage() {
+        return deployment.limits().failover().orElse(DEFAULT_MAX_OUTAGE);
     }
 
     /**
@@ -67,43 +96,120 @@ public final class Advisor {
      * @throws UsageException if the system rejects the current setting
      */
     public Advice advise() {
-        Forecast current = simulate(goals.current());
-        Duration stall = goals.stalls().longest();
-        Grid grid = new Grid(
-                goals.allowed(Grid.candidates(conditions, goals.required(stall), goals.current())).parallelStream()
-                        .map(this::simulate)
-                        .toList());
-        if (current.works() && current.toleratedPause().compareTo(stall) >= 0) {
-            return grid.best(goals.required(stall))
-                    .filter(best -> best.median().toNanos() <= current.median().toNanos() * WORTHWHILE_FAILOVER
-                            && best.p90().compareTo(current.p90()) <= 0)
-                    .map(best -> goals.stalls().isExhaustive(conditions.nodes())
-                            ? advice(Reason.FASTER_FAILOVER, current, best, stall, grid)
-                            : advice(Reason.TOO_LITTLE_TO_SHORTEN, current, current, stall, grid))
-                    .orElseGet(() -> advice(Reason.TOLERATES_STALLS, current, current, stall, grid));
-        }
-        OptionalDouble elections = dailyElections(current);
-        int seen = goals.stalls().observed().elections(ClusterLogs.Cause.STALL).size();
-        if (current.works()
-                && (seen == 0 || isRare(seen, goals.stalls().observed().span()))
-                && elections.orElse(NEGLIGIBLE_ELECTIONS) < NEGLIGIBLE_ELECTIONS) {
+        Forecast current = simulate(deployment.current());
+        Grid grid = new Grid(preferences.candidates(deployment).parallelStream()
+                .map(this::simulate)
+                .toList());
+        return evaluate(current).verdict() == Verdict.INVALID ? replace(current, grid) : keepOrShorten(current, grid);
+    }
+
+    private Evaluation evaluate(Forecast setting) {
+        return evaluator.evaluate(
+                setting.timeouts(), Optional.ofNullable(measured.get(setting.timeouts())), Optional.empty());
+    }
+
+    /** Returns whether a setting passes, or would if its measurement had been conclusive. */
+    private boolean passes(Forecast setting) {
+        Verdict verdict = evaluate(setting).verdict();
+        return verdict == Verdict.VALID
+                || (verdict == Verdict.UNKNOWN
+                        && evaluator.evaluate(setting.timeouts()).verdict() == Verdict.VALID);
+    }
+
+    private Advice keepOrShorten(Forecast current, Grid grid) {
+        Duration stall = deployment.stalls().longest();
+        if (current.toleratedPause().compareTo(stall) < 0) {
             return advice(Reason.RARE_ELECTIONS, current, current, stall, grid);
         }
-        Optional<Forecast> safe = acceptable(grid, stall);
-        if (safe.isPresent()) {
-            return lengthen(Reason.FEWER_ELECTIONS, current, safe.get(), stall, grid);
+        Grid faster =
+                grid.filter(each -> each.median().toNanos() <= current.median().toNanos() * WORTHWHILE_FAILOVER
+                        && each.p90().compareTo(current.p90()) <= 0
+                        && passes(each));
+        Duration required = preferences.required(deployment, stall);
+        Optional<Forecast> best = faster.filter(this::needsNoAssumption).best(required);
+        if (best.isEmpty()) {
+            Reason reason = faster.best(required).isPresent() ? Reason.TOO_LITTLE_TO_SHORTEN : Reason.TOLERATES_STALLS;
+            return advice(reason, current, current, stall, grid);
         }
-        for (Duration shorter : goals.stalls().lengths()) {
-            Optional<Forecast> partial = acceptable(grid, shorter);
-            if (partial.isPresent()) {
-                boolean enough = elections.isPresent()
-                        && dailyElections(partial.get()).orElseThrow() <= elections.getAsDouble() * REMAINING_ELECTIONS;
-                return enough
-                        ? lengthen(Reason.FEWER_ELECTIONS_BUT_OUTLIERS, current, partial.get(), shorter, grid)
-                        : advice(Reason.STALLS_TOO_LONG, current, current, shorter, grid);
+        Measurement before = measured.get(current.timeouts());
+        Measurement after = measured.get(best.get().timeouts());
+        return before == null || after == null || after.isSignificantlyFasterThan(before)
+                ? advice(Reason.FASTER_FAILOVER, current, best.get(), stall, grid)
+                : advice(Reason.GAIN_NOT_CONFIRMED, current, current, stall, grid);
+    }
+
+    /** Returns whether a setting is safe without a guess at the stalls or the network. A longer timeout always is. */
+    private boolean needsNoAssumption(Forecast setting) {
+        Duration timeout = setting.timeouts().election();
+        return timeout.compareTo(deployment.current().election()) >= 0
+                || (deployment.knowsLongestStall()
+                        && (!conditions.roundTrip().isZero() || timeout.compareTo(ANY_NETWORK_TIMEOUT) >= 0));
+    }
+
+    /** Searches first among the settings that pass, and then among those that a measurement may show to pass. */
+    private Advice replace(Forecast current, Grid grid) {
+        Duration longest = deployment.stalls().longest();
+        Grid possible = grid.filter(each -> evaluate(each).verdict() != Verdict.INVALID
+                && (deployment.limits().failover().isPresent() || each.p90().compareTo(DEFAULT_MAX_OUTAGE) <= 0));
+        Grid safe = possible.filter(this::needsNoAssumption);
+        Map<Forecast, Duration> proposals = new LinkedHashMap<>();
+        for (Grid candidates : List.of(safe.filter(this::passes), safe)) {
+            for (Duration stall : stallsToProvideFor(current)) {
+                fastest(candidates, stall, hasFewChoices(grid)).ifPresent(found -> proposals.putIfAbsent(found, stall));
             }
         }
-        return advice(Reason.STALLS_TOO_LONG, current, current, stall, grid);
+        for (Map.Entry<Forecast, Duration> proposal : proposals.entrySet()) {
+            Forecast proposed = proposal.getKey();
+            if (drawback(current, proposed).isEmpty()) {
+                Reason reason = current.works() && proposed.toleratedPause().compareTo(current.toleratedPause()) < 0
+                        ? Reason.FASTER_FAILOVER
+                        : proposal.getValue().equals(longest)
+                                ? Reason.FEWER_ELECTIONS
+                                : Reason.FEWER_ELECTIONS_BUT_OUTLIERS;
+                return advice(reason, current, proposed, proposal.getValue(), grid);
+            }
+        }
+        return proposals.entrySet().stream()
+                .findFirst()
+                .map(first -> advice(
+                        drawback(current, first.getKey()).orElseThrow(),
+                        current,
+                        first.getKey(),
+                        first.getValue(),
+                        grid))
+                .orElseGet(() -> withoutProposal(current, possible, grid));
+    }
+
+    private Advice withoutProposal(Forecast current, Grid possible, Grid grid) {
+        Duration longest = deployment.stalls().longest();
+        if (!evaluate(current).unmet().equals(List.of(Requirement.ELECTIONS))) {
+            boolean lacksFacts = possible.filter(each -> !needsNoAssumption(each))
+                    .best(longest)
+                    .isPresent();
+            return advice(lacksFacts ? Reason.UNSAFE_TO_SHORTEN : Reason.LIMITS_UNMET, current, current, longest, grid);
+        }
+        Grid fastEnough = grid.filter(each -> each.p90().compareTo(maxOutage()) <= 0);
+        Duration tolerable = deployment.stalls().lengths().stream()
+                .filter(stall -> fastest(fastEnough, stall, hasFewChoices(grid)).isPresent())
+                .findFirst()
+                .orElse(longest);
+        return advice(Reason.STALLS_TOO_LONG, current, current, tolerable, grid);
+    }
+
+    /** Returns the stalls to which the margin may apply, longest first. Longer ones count against the weekly limit. */
+    private List<Duration> stallsToProvideFor(Forecast current) {
+        List<Duration> lengths = deployment.stalls().lengths();
+        Predicate<Duration> harmful = stall -> stall.compareTo(current.toleratedPause()) > 0;
+        List<Duration> stalls = new ArrayList<>(lengths.stream().filter(harmful).toList());
+        boolean acceptsElections = deployment
+                .limits()
+                .elections()
+                .filter(limit -> limit <= TunedDeployment.Limits.DEFAULT_ELECTIONS)
+                .isEmpty();
+        if (stalls.isEmpty() || acceptsElections || !evaluate(current).unmet().contains(Requirement.ELECTIONS)) {
+            stalls.add(lengths.stream().filter(harmful.negate()).findFirst().orElse(Duration.ZERO));
+        }
+        return stalls;
     }
 
     /** Returns whether this many events in a period are fewer than one per week. */
@@ -111,40 +217,48 @@ public final class Advisor {
         return events < period.toDays() * NEGLIGIBLE_ELECTIONS;
     }
 
-    /** Advises a longer timeout, unless waiting out the stalls and crashes costs more than failing over does now. */
-    private Advice lengthen(Reason reason, Forecast current, Forecast longer, Duration stall, Grid grid) {
-        Advice change = advice(reason, current, longer, stall, grid);
-        if (goals.objective() == Goals.Objective.ELECTIONS || !current.works()) {
-            return change;
+    /** Objects to a longer timeout if waiting out the stalls and crashes costs more than failing over does now. */
+    private Optional<Reason> drawback(Forecast current, Forecast proposed) {
+        // Stalls that both settings tolerate cost both the same, and would only hide the difference.
+        Duration harmless = current.toleratedPause();
+        Optional<StallTimeline> harmful = deployment
+                .stalls()
+                .timeline()
+                .map(all -> all.longerThan(harmless))
+                .filter(rest -> !rest.undated().isEmpty()
+                        || rest.dated().stream().anyMatch(stall -> stall.length() * 1e9 > harmless.toNanos()));
+        if (preferences.objective() == SearchPreferences.Objective.ELECTIONS
+                || !current.works()
+                || harmful.isEmpty()
+                || proposed.toleratedPause().compareTo(harmless) < 0) {
+            return Optional.empty();
         }
-        if (goals.stalls().observed().hasSharedStalls() && 2 * downtime(change, longer) >= downtime(change, current)) {
-            return new Advice(goals, Reason.SHARED_STALLS, current, longer, stall, change.options(), grid);
+        double now = downtime(harmful.get(), current);
+        double then = downtime(harmful.get(), proposed);
+        if (deployment.stalls().observed().hasSharedStalls() && 2 * then >= now) {
+            return Optional.of(Reason.SHARED_STALLS);
         }
-        if (downtime(change, longer) > downtime(change, current) * EQUAL_DOWNTIME) {
-            return new Advice(goals, Reason.WAITING_COSTS_MORE, current, longer, stall, change.options(), grid);
-        }
-        boolean gains = downtime(change, longer) * EQUAL_DOWNTIME < downtime(change, current);
-        return !gains && goals.stalls().observed().showsStableLeader(conditions.nodes())
-                ? new Advice(goals, Reason.NO_ELECTIONS_SEEN, current, current, stall, change.options(), grid)
-                : change;
+        return then > now * EQUAL_DOWNTIME ? Optional.of(Reason.WAITING_COSTS_MORE) : Optional.empty();
     }
 
     private static StallForecast.Estimate widen(StallForecast.Estimate estimate, double upwards) {
         return new StallForecast.Estimate(estimate.mean(), estimate.low(), estimate.high() + upwards);
     }
 
-    private static double downtime(Advice advice, Forecast setting) {
-        return advice.outlook(setting)
-                .map(outlook -> outlook.unavailableSeconds().mean())
-                .orElse(0.0);
+    private double downtime(StallTimeline timeline, Forecast setting) {
+        StallProfile stalls = deployment.stalls();
+        return replay(timeline, setting.timeouts(), stalls.horizon())
+                        .unavailableSeconds()
+                        .mean()
+                + stalls.failoverSeconds(deployment.current(), setting);
     }
 
     /** Forecasts the effect of the stalls, and adds a failover for each expected failure of the leader. */
     private Advice.Option option(Forecast setting) {
-        StallProfile stalls = goals.stalls();
-        double failovers = stalls.failoverSeconds(goals.current(), setting);
+        StallProfile stalls = deployment.stalls();
+        double failovers = stalls.failoverSeconds(deployment.current(), setting);
         // Any setting may or may not prevent the elections whose cause is unknown.
-        double unexplained = goals.complete()
+        double unexplained = deployment.pause().isPresent()
                 ? 0
                 : stalls.perHorizon(stalls.observed()
                         .elections(ClusterLogs.Cause.UNEXPLAINED)
@@ -167,25 +281,24 @@ public final class Advisor {
     }
 
     /**
-     * Returns the fastest setting that tolerates the stall with the margin and within the limit on failover time.
+     * Returns the fastest setting that tolerates the stall with the margin.
      * Prefers one whose heartbeats are frequent enough for members that still have the current timeout.
      */
-    private Optional<Forecast> acceptable(Grid grid, Duration stall) {
-        Grid fastEnough = grid.filter(each -> each.p90().compareTo(goals.maxOutage()) <= 0);
-        Optional<Forecast> best = fastEnough.best(goals.required(stall));
-        return best.map(fastest -> fastEnough
-                        .filter(each -> canFollow(goals.current(), each.timeouts())
+    private Optional<Forecast> fastest(Grid candidates, Duration stall, boolean fewChoices) {
+        Optional<Forecast> best = candidates.best(preferences.required(deployment, stall));
+        return best.map(fastest -> candidates
+                        .filter(each -> canFollow(deployment.current(), each.timeouts())
                                 && each.timeouts()
                                         .election()
                                         .equals(fastest.timeouts().election()))
-                        .best(goals.required(stall))
+                        .best(preferences.required(deployment, stall))
                         .orElse(fastest))
                 // Among a few given settings, one without the margin is better than none.
-                .or(() -> fastEnough.best(stall).filter(any -> hasFewChoices(grid)));
+                .or(() -> candidates.best(stall).filter(any -> fewChoices));
     }
 
     private boolean hasFewChoices(Grid grid) {
-        return !goals.choices().isEmpty() || grid.settings().size() <= MAX_OPTIONS;
+        return !preferences.choices().isEmpty() || grid.settings().size() <= MAX_OPTIONS;
     }
 
     /** Returns whether a follower gets two heartbeats per election timeout from a leader with another setting. */
@@ -194,14 +307,14 @@ public final class Advisor {
     }
 
     /** Returns the advice for a decision, with the settings worth comparing. */
-    Advice advice(Reason reason, Forecast current, Forecast proposed, Duration stall, Grid grid) {
+    private Advice advice(Reason reason, Forecast current, Forecast proposed, Duration stall, Grid grid) {
         Map<Duration, Forecast> shown = new TreeMap<>();
         // Show the settings that tolerate half, once, twice … the stall, as far as they were simulated.
-        Duration pause = Grid.max(stall, Goals.ASSUMED_STALL).dividedBy(2);
+        Duration pause = Grid.max(stall, SearchPreferences.UNSEEN_STALL).dividedBy(2);
         for (int i = 2; i < MAX_OPTIONS; i++, pause = pause.multipliedBy(2)) {
             grid.best(pause).ifPresent(each -> shown.put(each.timeouts().election(), each));
         }
-        for (Duration less = Grid.max(stall, Goals.ASSUMED_STALL);
+        for (Duration less = Grid.max(stall, SearchPreferences.UNSEEN_STALL);
                 shown.size() < 3 && less.toMillis() > 0;
                 less = less.dividedBy(2)) {
             grid.best(less).ifPresent(each -> shown.putIfAbsent(each.timeouts().election(), each));
@@ -215,28 +328,25 @@ public final class Advisor {
                 .parallel()
                 .map(this::option)
                 .toList();
-        return new Advice(goals, reason, current, proposed, stall, options, grid);
+        Map<Timeouts, Evaluation> evaluations =
+                grid.settings().parallelStream().collect(Collectors.toMap(Forecast::timeouts, this::evaluate));
+        return new Advice(reason, current, proposed, stall, options, grid, evaluations);
     }
 
     /** Simulates the failovers and the pause tolerance of one setting. */
-    Forecast simulate(Timeouts timeouts) {
+    private Forecast simulate(Timeouts timeouts) {
         return Forecast.of(conditions, timeouts, way, disk, seed);
     }
 
-    private OptionalDouble dailyElections(Forecast setting) {
-        return goals.stalls().timeline().stream()
-                .mapToDouble(timeline -> replay(timeline.withAnyLeader(), setting.timeouts(), DAY)
-                        .elections()
-                        .mean())
-                .findFirst();
-    }
-
     /**
-     * Returns what the stalls cause within a period if each meets the leader that it really met; empty if their
-     * frequency is unknown.
+     * Returns what the observed stalls cause with the current setting if each meets the leader that it really met; empty
+     * if their frequency is unknown. Stated spikes are left out, because they cannot explain what happened.
      */
-    public Optional<StallForecast> forecast(Timeouts timeouts, Duration period) {
-        return goals.stalls().timeline().map(timeline -> replay(timeline.withObservedLeaders(), timeouts, period));
+    public Optional<StallForecast> replayObserved() {
+        Observations observed = deployment.stalls().observed();
+        return StallProfile.observed(observed, conditions.nodes(), deployment.pause())
+                .timeline()
+                .map(timeline -> replay(timeline.withObservedLeaders(), deployment.current(), observed.span()));
     }
 
     private StallForecast replay(StallTimeline timeline, Timeouts timeouts, Duration period) {
@@ -245,7 +355,7 @@ public final class Advisor {
                 .recovery()
                 .mean();
         // An fsync stalls a leader only while clients write. Other stalls are simulated for the worse, idle case.
-        return StallForecast.of(model.withClients(goals.stalls().disk()), timeline, recovery, period, seed);
+        return StallForecast.of(model.withClients(deployment.stalls().disk()), timeline, recovery, period, seed);
     }
 
     /** Returns the forecast for a leader in each zone; empty if there is only one zone. */

@@ -38,7 +38,7 @@ import java.util.function.Predicate;
  * @param jitter the mean additional round-trip time
  * @param loss the fraction of packets lost between nodes
  * @param diskDelay the additional fsync latency
- * @param fsyncStalls whether a leader stall is injected by blocking its fsyncs, rather than by pausing its process
+ * @param fsyncStalls whether trials can block the fsyncs of a node
  * @param settings additional system settings, from {@code --set}
  * @param program the value of {@code --binary}; empty for the default binary
  * @param machines the remote hosts, if any; latency is then measured instead of imposed
@@ -177,14 +177,19 @@ public record Conditions(
         return !isPlugin() && timeouts().timer() == TimeoutModel.Timer.SLEEPING;
     }
 
-    /** Returns the leader stalls that fsync spikes cause: none if the system syncs in the background. */
-    public StallProfile stallsOf(List<Spike> spikes) {
-        return StallProfile.ofSpikes(timeouts().timer() == TimeoutModel.Timer.TICKING ? spikes : List.of(), nodes());
+    /** Returns whether a leader keeps sending heartbeats during a slow fsync. */
+    public boolean syncsInBackground() {
+        return followersSleep();
     }
 
-    /** Returns a copy in which leader stalls are injected by blocking fsyncs. */
+    /** Returns a copy in which trials can block fsyncs. */
     public Conditions withFsyncStalls() {
         return new Conditions(system, topology, jitter, loss, diskDelay, true, settings, program, machines, plugins);
+    }
+
+    /** Returns whether the test machine can block fsyncs. */
+    public boolean canBlockSyncs() {
+        return withFsyncStalls().supportedLocally().fsyncStalls();
     }
 
     /** Returns a copy with one more setting. */
@@ -200,7 +205,7 @@ public record Conditions(
         return machines.map(remote -> String.join(", ", remote.hosts)).orElse("this machine");
     }
 
-    /** Returns the fsync latency that simulations assume until the latency has been fitted to measured failovers. */
+    /** Returns the fsync latency that simulations assume, without the disk delay. */
     public Duration sync() {
         return machines.map(Machines::sync).orElse(Duration.ofMillis(2));
     }
@@ -282,11 +287,6 @@ public record Conditions(
                 plugins);
     }
 
-    /** Returns a copy with another disk delay. */
-    Conditions withDiskDelay(Duration delay) {
-        return new Conditions(system, topology, jitter, loss, delay, fsyncStalls, settings, program, machines, plugins);
-    }
-
     /** Returns the default leader fault: pause if followers sleep, because a candidate then waits for an unresponsive
      * node but not for a dead one; otherwise kill. */
     public Way defaultLeaderFault() {
@@ -329,7 +329,7 @@ public record Conditions(
         return oneWay(roundTrip());
     }
 
-    private Delay oneWay(Duration roundTrip) {
+    Delay oneWay(Duration roundTrip) {
         return Delay.atLeast(roundTrip.dividedBy(2).plus(LOOPBACK), jitter.dividedBy(2));
     }
 

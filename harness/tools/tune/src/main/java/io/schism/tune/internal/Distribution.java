@@ -1,6 +1,7 @@
 package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.Verdict;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
@@ -10,6 +11,11 @@ import org.apache.commons.statistics.distribution.BinomialDistribution;
 public final class Distribution {
     /** The probability outside the confidence interval on each side. */
     private static final double TAIL = 0.025;
+
+    private static final double STRICT_TAIL = 0.005;
+
+    /** The fraction by which a simulated time may be off; see {@code docs/measurements/timeout-tuning.md}. */
+    static final double MODEL_ERROR = 0.15;
 
     private final long[] sorted;
 
@@ -43,10 +49,19 @@ public final class Distribution {
      * the sample is too small.
      */
     public Interval interval(int percent) {
+        return between(percent, TAIL);
+    }
+
+    /** Like {@link #interval}, with the 99% confidence that a verdict needs. */
+    public Interval strictInterval(int percent) {
+        return between(percent, STRICT_TAIL);
+    }
+
+    private Interval between(int percent, double tail) {
         // The number of samples below the true percentile.
         BinomialDistribution below = BinomialDistribution.of(count(), percent / 100.0);
-        int low = below.inverseCumulativeProbability(TAIL) - 1;
-        int high = below.inverseCumulativeProbability(1 - TAIL);
+        int low = below.inverseCumulativeProbability(tail) - 1;
+        int high = below.inverseCumulativeProbability(1 - tail);
         return new Interval(
                 low < 0 ? Optional.empty() : Optional.of(Duration.ofNanos(sorted[low])),
                 high >= count() ? Optional.empty() : Optional.of(Duration.ofNanos(sorted[high])));
@@ -54,6 +69,21 @@ public final class Distribution {
 
     /** A confidence interval; an unknown bound is empty. */
     public record Interval(Optional<Duration> low, Optional<Duration> high) {
+        /** Returns whether the true value is at most the limit: unknown while the interval contains the limit. */
+        Verdict atMost(Duration limit) {
+            if (high.filter(most -> most.compareTo(limit) <= 0).isPresent()) {
+                return Verdict.VALID;
+            }
+            return low.filter(least -> least.compareTo(limit) > 0).isPresent() ? Verdict.INVALID : Verdict.UNKNOWN;
+        }
+
+        /** Widens the interval of a simulated time by the error of the model. */
+        Interval withModelError() {
+            return new Interval(
+                    low.map(least -> Duration.ofNanos(Math.round(least.toNanos() * (1 - MODEL_ERROR)))),
+                    high.map(most -> Duration.ofNanos(Math.round(most.toNanos() * (1 + MODEL_ERROR)))));
+        }
+
         @Override
         public String toString() {
             if (low.isEmpty() || high.isEmpty()) {

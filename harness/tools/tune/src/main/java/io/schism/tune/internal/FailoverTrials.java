@@ -4,6 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.run.Replayer.Stepwise;
+import io.schism.nemesis.control.Node;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.TrialLog.Event;
 import java.io.IOException;
@@ -23,9 +24,11 @@ import java.util.stream.IntStream;
  * Leader pauses and leader failures alternate, so that each pause hits a new leader. Immutable.
  *
  * @param pause the length of leader pauses; zero for none
+ * @param slowSync how long the fsyncs of each leader are blocked; zero for not at all
  */
-public record FailoverTrials(Conditions conditions, Timeouts timeouts, Way way, Duration pause, long seed) {
-    public static final int MAX_FAILOVERS = 60;
+public record FailoverTrials(
+        Conditions conditions, Timeouts timeouts, Way way, Duration pause, Duration slowSync, long seed) {
+    public static final int MAX_FAILOVERS = 100;
 
     /** The time that the failed leader stays down after the failover, so that it misses some writes. */
     private static final Duration EXTRA_DOWNTIME = Duration.ofMillis(300);
@@ -48,18 +51,27 @@ public record FailoverTrials(Conditions conditions, Timeouts timeouts, Way way, 
     Measurement measureWhile(Path directory, Duration budget, Predicate<Measurement> needsMore) {
         SplittableRandom random = new SplittableRandom(seed);
         List<Event> events = new ArrayList<>();
-        TrialRun run = new TrialRun(conditions, timeouts, directory, seed);
+        boolean blocksSyncs = !slowSync.isZero() && conditions.canBlockSyncs();
+        TrialRun run = new TrialRun(blocksSyncs ? conditions.withFsyncStalls() : conditions, timeouts, directory, seed);
+        List<Predicate<Node>> stalls = new ArrayList<>();
+        Duration frozen = blocksSyncs ? pause : silence();
+        if (!frozen.isZero()) {
+            stalls.add(leader -> run.stall(leader, frozen));
+        }
+        if (blocksSyncs) {
+            stalls.add(leader -> run.blockSyncs(leader, slowSync));
+        }
         TrialRun.Ending ending = run.execute(() -> {
             TrialRun.Leader before = run.awaitHealthy();
-            if (!pause.isZero() && before.term() == 0) {
+            if (!stalls.isEmpty() && before.term() == 0) {
                 throw new EnvironmentException(
                         "cannot detect elections, because no term is logged; implement roles() or omit --pause");
             }
             do {
-                if (!pause.isZero()) {
+                for (Predicate<Node> stall : stalls) {
                     long from = run.now();
                     TrialRun.sleep(randomPhase(random));
-                    boolean onTime = run.stall(before.node(), pause);
+                    boolean onTime = stall.test(before.node());
                     TrialRun.Leader after = run.awaitHealthy();
                     if (!onTime && !after.equals(before)) {
                         throw new EnvironmentException("a pause lasted much longer than requested; use idle machines");
@@ -110,7 +122,7 @@ public record FailoverTrials(Conditions conditions, Timeouts timeouts, Way way, 
                                 conditions.program(),
                                 conditions.settings(timeouts),
                                 latencies,
-                                pause,
+                                silence(),
                                 maxFailovers,
                                 budget,
                                 seed));
@@ -124,6 +136,11 @@ public record FailoverTrials(Conditions conditions, Timeouts timeouts, Way way, 
                 0,
                 Optional.empty(),
                 new Measurement.Consistency(found.verdict(), found.reason() + " (on the virtual clock)", 0));
+    }
+
+    /** Returns the pause that stands in for both kinds of stall where fsyncs cannot be blocked. */
+    private Duration silence() {
+        return conditions.syncsInBackground() ? pause : Grid.max(pause, slowSync);
     }
 
     /** Returns a random part of the followers' election timer cycle, so that faults hit every phase of the cycle. */

@@ -8,6 +8,7 @@ import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.simulation.LeaderPauses;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -16,11 +17,22 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param timeouts the setting
  * @param median the p50 failover time
  * @param p90 the p90 failover time
+ * @param p90Interval the range of the real p90, given the errors of the sample and of the model
  * @param toleratedPause the longest leader pause that causes no election, even in an idle cluster
  * @param works whether elections converge
  */
-public record Forecast(Timeouts timeouts, Duration median, Duration p90, Duration toleratedPause, boolean works) {
-    private static final int FAILOVERS = 600;
+public record Forecast(
+        Timeouts timeouts,
+        Duration median,
+        Duration p90,
+        Distribution.Interval p90Interval,
+        Duration toleratedPause,
+        boolean works) {
+    static final int FAILOVERS = 600;
+
+    /** The half-width of the 99% confidence interval of the p90 of that many failovers, in percentiles. */
+    private static final double P90_ERROR = 3.2;
+
     private static final int PAUSES = 200;
 
     /** A forecast is small and takes thousands of trials, so each one is simulated once per process. */
@@ -47,9 +59,21 @@ public record Forecast(Timeouts timeouts, Duration median, Duration p90, Duratio
                 timeouts,
                 outages.served().median(),
                 outages.served().percentile(90),
+                p90Interval(outages),
                 // Simulate without clients: followers of an idle leader time out soonest during a pause, and the
                 // simulation is much faster.
                 LeaderPauses.longestToleratedPause(model.withClients(false), PAUSES, seed),
-                outages.givenUp() < 0.01);
+                converges(outages));
+    }
+
+    static Distribution.Interval p90Interval(FailoverStatistics outages) {
+        return new Distribution.Interval(
+                        Optional.of(outages.served().percentile(90 - P90_ERROR)),
+                        Optional.of(outages.served().percentile(90 + P90_ERROR)))
+                .withModelError();
+    }
+
+    static boolean converges(FailoverStatistics outages) {
+        return outages.givenUp() < 0.01;
     }
 }

@@ -89,14 +89,6 @@ public record Grid(List<Forecast> settings) {
         return new Grid(settings.stream().filter(condition).toList());
     }
 
-    /**
-     * Returns the best setting that tolerates 25% longer pauses than the baseline, as a fallback if the baseline fails
-     * on the real cluster.
-     */
-    public Optional<Forecast> safer(Forecast baseline) {
-        return best(baseline.toleratedPause().multipliedBy(5).dividedBy(4));
-    }
-
     /** Returns the Pareto front of failover time and tolerated pause, fastest first. */
     public List<Forecast> paretoFront() {
         List<Forecast> paretoFront = new ArrayList<>();
@@ -117,5 +109,9 @@ public record Grid(List<Forecast> settings) {
 
     static Duration max(Duration one, Duration other) {
         return one.compareTo(other) >= 0 ? one : other;
+    }
+
+    static Duration min(Duration one, Duration other) {
+        return one.compareTo(other) <= 0 ? one : other;
     }
 }

@@ -3,21 +3,16 @@ package io.schism.tune.internal;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
-import io.schism.simulation.FailoverStatistics.Way;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Compares settings of a plugin system by measurement alone, since there is no simulation model for it. Immutable.
- *
- * @param pause the longest leader pause that must not cause an election; zero for no requirement
- * @param maxOutage the highest acceptable p90 failover time; empty for no requirement
  */
-public record MeasuredComparison(Way way, Duration pause, Optional<Duration> maxOutage, long seed) {
+public record MeasuredComparison(Evaluator evaluator) {
 
     /**
      * A placeholder for the plugin system's unknown timeouts, from which the harness derives its own waits. With these
@@ -26,11 +21,18 @@ public record MeasuredComparison(Way way, Duration pause, Optional<Duration> max
     private static final Timeouts PLACEHOLDER_TIMEOUTS = new Timeouts(Duration.ofMillis(800), Duration.ofSeconds(2));
 
     /** The result for one setting, labelled as on the command line. */
-    public record Row(String setting, Measurement measured, Check.Result result) {}
+    public record Row(String setting, Measurement measured, Evaluation result) {}
 
     /** Measures failovers of a new cluster. The verdict is unknown if the cluster does not start. */
     public Row measure(String setting, Conditions conditions, Duration budget, Path directory) {
-        FailoverTrials trials = new FailoverTrials(conditions, PLACEHOLDER_TIMEOUTS, way, pause, seed);
+        TunedDeployment deployment = evaluator.deployment();
+        FailoverTrials trials = new FailoverTrials(
+                conditions,
+                PLACEHOLDER_TIMEOUTS,
+                deployment.way(),
+                deployment.mandatoryPause(),
+                Duration.ZERO,
+                evaluator.seed());
         try {
             return evaluate(setting, trials.measure(directory, FailoverTrials.MAX_FAILOVERS, budget, lost -> {}));
         } catch (EnvironmentException e) {
@@ -40,10 +42,8 @@ public record MeasuredComparison(Way way, Duration pause, Optional<Duration> max
     }
 
     Row evaluate(String setting, Measurement measured) {
-        List<String> unmet = new ArrayList<>();
-        measured.pauseElections(pause).ifPresent(unmet::add);
-        maxOutage.flatMap(limit -> Check.longOutage(measured, limit)).ifPresent(unmet::add);
-        return new Row(setting, measured, Check.verdictOf(measured, unmet));
+        return new Row(
+                setting, measured, evaluator.evaluate(measured.timeouts(), Optional.of(measured), Optional.empty()));
     }
 
     /** Returns the valid setting with the lowest median failover time; empty if any setting violated consistency. */

@@ -98,10 +98,15 @@ public record Measurement(
                 .orElse(this);
     }
 
-    /** Returns whether no pause caused an election, on either clock. */
-    public boolean toleratedPauses() {
-        return pausesWithElection == 0
-                && virtual.map(Measurement::toleratedPauses).orElse(true);
+    /** Returns whether the interval of the median lies wholly below that of a baseline, and the p90 is no higher. */
+    boolean isSignificantlyFasterThan(Measurement baseline) {
+        if (isEmpty() || baseline.isEmpty()) {
+            return false;
+        }
+        Distribution own = sample().outages();
+        Distribution other = baseline.sample().outages();
+        return own.interval(50).high().map(other.interval(50)::atMost).equals(Optional.of(Verdict.INVALID))
+                && own.percentile(90).compareTo(other.percentile(90)) <= 0;
     }
 
     /**
@@ -162,21 +167,6 @@ public record Measurement(
         List<Duration> samples =
                 lost.stream().flatMap(each -> time.apply(each).stream()).toList();
         return samples.isEmpty() ? Optional.empty() : Optional.of(new Distribution(samples).median());
-    }
-
-    /**
-     * Returns the median time from the first node becoming a candidate to the first successful write. This part of a
-     * failover does not depend on the timeouts.
-     */
-    Optional<Duration> recovery() {
-        return median(each -> each.detection().map(detection -> each.outage().minus(detection)));
-    }
-
-    /** Describes the elections that leader pauses of this length caused; empty if there were none. */
-    public Optional<String> pauseElections(Duration pause) {
-        return Optional.of("A leader pause of " + Timeouts.format(pause) + " caused an election in "
-                        + pausesWithElection + " of " + pauses + " trials.")
-                .filter(text -> pausesWithElection > 0);
     }
 
     /** Merges this measurement with a later one of the same setting. */

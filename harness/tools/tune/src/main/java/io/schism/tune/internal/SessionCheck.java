@@ -3,12 +3,13 @@ package io.schism.tune.internal;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
-import io.schism.tune.internal.Check.Result;
 import io.schism.tune.internal.KeepAliveClients.Disruption;
 import io.schism.tune.internal.KeepAliveClients.Expirations;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -58,7 +59,14 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
      * Checks that no lease expired, either in the measurement or in a simulation of client pauses, which covers timings
      * that the measurement missed.
      */
-    public Result evaluate(KeepAliveClients.Result measurement, long seed) {
+    Requirement evaluate(Optional<KeepAliveClients.Result> measured, long seed) {
+        if (!staticProblems().isEmpty()) {
+            return row("", Requirement.CALCULATED).and(Verdict.INVALID, String.join(" ", staticProblems()));
+        }
+        if (measured.isEmpty()) {
+            return row("", "not measured").and(Verdict.UNKNOWN, "No lease was tested.");
+        }
+        KeepAliveClients.Result measurement = measured.get();
         List<String> problems = new ArrayList<>();
         for (Disruption disruption : Disruption.values()) {
             Expirations expirations = measurement.expired(disruption);
@@ -78,10 +86,29 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
                     hint(seed)));
         }
         Optional<String> tooFew = Disruption.of(pause).stream()
-                .filter(disruption -> measurement.expired(disruption).of() < Check.MIN_FAILOVERS)
+                .filter(disruption -> measurement.expired(disruption).of() < Evaluator.MIN_FAILOVERS)
                 .map(disruption -> disruption.describe(pause) + " was tested on too few leases; increase --budget.")
                 .findFirst();
-        return Result.of(problems, measurement.problem(), tooFew, measurement.consistency());
+        Collection<Expirations> all = measurement.byDisruption().values();
+        Requirement row = row(
+                Formats.count(all.stream().mapToInt(Expirations::leases).sum()),
+                Formats.count(all.stream().mapToInt(Expirations::of).sum(), "lease") + " in real time");
+        if (!problems.isEmpty()) {
+            row = row.and(Verdict.INVALID, String.join(" ", problems));
+        } else if (tooFew.isPresent()) {
+            row = row.and(Verdict.UNKNOWN, tooFew.get());
+        }
+        return measurement.grantedTtl().compareTo(session) > 0
+                ? row.and(
+                        Verdict.VALID,
+                        "The servers granted their minimum TTL of " + Timeouts.format(measurement.grantedTtl())
+                                + " instead.")
+                : row;
+    }
+
+    private Requirement row(String value, String source) {
+        return new Requirement(
+                "expired leases", "0 at a TTL of " + Timeouts.format(session), value, "", source, Verdict.VALID, "");
     }
 
     /** Returns the simulated fraction of leases that expire during a client pause, at the granted TTL. */

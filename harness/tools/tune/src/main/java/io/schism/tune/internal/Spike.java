@@ -2,11 +2,11 @@ package io.schism.tune.internal;
 
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Durations;
-import io.schism.simulation.Delay;
+import io.schism.simulation.StallTimeline;
 import java.time.Duration;
-import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Hypothetical slow fsyncs, which hit each node independently and at random.
@@ -40,15 +40,10 @@ public record Spike(Duration shortest, Duration longest, Duration interval) {
         return new Spike(shortest, longest, interval);
     }
 
-    /** Samples the length of one spike. */
-    Duration length(SplittableRandom random) {
-        double ratio = (double) longest.toNanos() / shortest.toNanos();
-        return Duration.ofNanos(Math.round(shortest.toNanos() * Math.pow(ratio, random.nextDouble())));
-    }
-
-    /** Samples the time until the next spike. */
-    Duration gap(SplittableRandom random) {
-        return Duration.ofNanos(Delay.atLeast(Duration.ZERO, interval).sample(random));
+    /** Returns these spikes on every node of a cluster. */
+    StallTimeline.Undated on(int nodes) {
+        return new StallTimeline.Undated(
+                IntStream.range(0, nodes).boxed().toList(), shortest, longest, 1e9 / interval.toNanos());
     }
 
     private static Duration duration(String part, String text) {

@@ -85,24 +85,27 @@ public record StallProfile(
         lengths = lengths.stream().distinct().sorted(Comparator.reverseOrder()).toList();
     }
 
-    /** Returns the profile of a leader pause whose frequency is unknown. */
-    public static StallProfile ofPause(Duration pause) {
-        return new StallProfile(Optional.empty(), List.of(pause), false, Optional.empty(), Observations.NONE);
-    }
-
-    /** Returns the profile of hypothetical fsync spikes. */
-    public static StallProfile ofSpikes(List<Spike> spikes, int nodes) {
-        List<Undated> rates = spikes.stream()
-                .map(spike ->
-                        new Undated(range(0, nodes), spike.shortest(), spike.longest(), 1 / seconds(spike.interval())))
-                .toList();
+    /** Adds hypothetical fsync spikes. If the frequency of observed stalls is unknown, that of the sum is too. */
+    StallProfile withSpikes(List<Spike> spikes, int nodes) {
+        if (spikes.isEmpty()) {
+            return this;
+        }
+        Optional<StallTimeline> known = observed.isEmpty()
+                ? Optional.of(new StallTimeline(List.of(), Duration.ZERO, List.of(), false))
+                : timeline;
+        boolean dominate = spikes.stream().anyMatch(spike -> spike.longest().compareTo(longest()) > 0);
         return new StallProfile(
-                Optional.of(new StallTimeline(List.of(), Duration.ZERO, rates, false))
-                        .filter(any -> !rates.isEmpty()),
-                spikes.stream().map(Spike::longest).toList(),
-                true,
-                Optional.empty(),
-                Observations.NONE);
+                known.map(others -> new StallTimeline(
+                        others.dated(),
+                        others.span(),
+                        Stream.concat(others.undated().stream(), spikes.stream().map(spike -> spike.on(nodes)))
+                                .toList(),
+                        others.together())),
+                Stream.concat(lengths.stream(), spikes.stream().map(Spike::longest))
+                        .toList(),
+                disk || dominate,
+                slowNode.filter(node -> !dominate),
+                observed);
     }
 
     /**
@@ -158,15 +161,11 @@ public record StallProfile(
                 observed.hasSharedStalls());
         boolean disk = seen.stream()
                 .max(Comparator.comparing(Seen::longest))
+                .filter(longest -> longest.longest.compareTo(pause.orElse(Duration.ZERO)) >= 0)
                 .map(Seen::disk)
                 .orElse(false);
         return new StallProfile(
-                Optional.of(timeline)
-                        .filter(any -> observed.span().compareTo(MIN_SPAN) >= 0)
-                        // Without such an election, it is unknown how often the pause occurs.
-                        .filter(any -> pause.isEmpty()
-                                || !observed.elections(ClusterLogs.Cause.UNEXPLAINED)
-                                        .isEmpty()),
+                Optional.of(timeline).filter(any -> observed.span().compareTo(MIN_SPAN) >= 0),
                 Stream.concat(seen.stream().map(Seen::longest), pause.stream()).toList(),
                 disk,
                 slow.filter(node -> seen.stream().anyMatch(each -> each.node.equals(node) && each.disk == disk)),
@@ -348,15 +347,12 @@ public record StallProfile(
                         .allMatch(member -> member.lateHeartbeats().isPresent())
                 ? observed
                 : new Observations(observed.logs(), Optional.empty());
-        return observed.isEmpty()
-                || (complete.membersCovering(DAY.minusHours(1)) >= nodes
-                        && late <= explained
-                        && !observed.shows(Finding.Kind.MISSED_HEARTBEATS)
-                        && !observed.shows(Finding.Kind.UNEXPLAINED_ELECTIONS)
-                        && !observed.shows(Finding.Kind.FLAPPING_LINK)
-                        && observed.logs()
-                                .filter(logs -> logs.reconnections() > 0)
-                                .isEmpty());
+        return complete.membersCovering(DAY.minusHours(1)) >= nodes
+                && late <= explained
+                && !observed.shows(Finding.Kind.MISSED_HEARTBEATS)
+                && !observed.shows(Finding.Kind.UNEXPLAINED_ELECTIONS)
+                && !observed.shows(Finding.Kind.FLAPPING_LINK)
+                && observed.logs().filter(logs -> logs.reconnections() > 0).isEmpty();
     }
 
     /** Returns the longest stall, or zero if there is none. */

@@ -61,7 +61,8 @@ public record Topology(List<String> zones, Map<Set<String>, Duration> roundTrips
 
     /**
      * Parses the values of {@code --rtt} and {@code --zones}. The first plain duration is the round trip within a zone,
-     * the second that between any two zones, and {@code A:B=TIME} that between two named zones.
+     * the second that between any two zones, and {@code A:B=TIME} that between two named zones. A duration on its own
+     * applies to every link.
      *
      * @param zones the zone of each node. If empty, nodes are spread over the named zones in turn or, given only two
      *     durations, the largest minority is in a second zone.
@@ -95,7 +96,7 @@ public record Topology(List<String> zones, Map<Set<String>, Duration> roundTrips
                         .toList();
         for (String one : placement) {
             for (String other : placement) {
-                int index = one.equals(other) ? 0 : 1;
+                int index = one.equals(other) || (plain.size() == 1 && named.isEmpty()) ? 0 : 1;
                 if (index < plain.size()) {
                     times.putIfAbsent(pair(one, other), plain.get(index));
                 }

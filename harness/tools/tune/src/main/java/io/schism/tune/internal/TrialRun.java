@@ -53,6 +53,7 @@ final class TrialRun {
     private final TestRun test;
     private final Map<Integer, Queue<FaultEvent>> faults = new ConcurrentHashMap<>();
     private final Map<Node, Session> sessions = new ConcurrentHashMap<>();
+    private Optional<Injected> slowDisks = Optional.empty();
 
     /** The leader and its term; the term is 0 if the system does not report it. */
     record Leader(Node node, long term) {}
@@ -60,8 +61,8 @@ final class TrialRun {
     /** A fault whose injection began at {@code from} and was complete at {@code active}. */
     record Injected(int id, long from, long active) {}
 
-    /** How long the script ran, the role changes meanwhile, why it was aborted, and the verdict of the run. */
-    record Ending(Duration duration, List<RoleChange> roles, Optional<String> problem, Consistency consistency) {}
+    /** The role changes while the script ran, why it was aborted, and the verdict of the run. */
+    record Ending(List<RoleChange> roles, Optional<String> problem, Consistency consistency) {}
 
     /** Prepares a run below the directory. Throws {@link UsageException} if the timeouts are rejected. */
     TrialRun(Conditions conditions, Timeouts timeouts, Path directory, long seed) {
@@ -112,6 +113,7 @@ final class TrialRun {
             start = now();
             script.run();
             impairments.forEach(this::heal);
+            slowDisks.ifPresent(this::heal);
         } catch (EnvironmentException | IllegalStateException e) {
             problem = Optional.of(String.valueOf(e.getMessage()));
         } finally {
@@ -122,7 +124,7 @@ final class TrialRun {
         List<RoleChange> roles = outcome.record().roles().stream()
                 .filter(change -> change.time() > from && change.time() < end)
                 .toList();
-        return new Ending(Duration.ofNanos(end - from), roles, problem, Consistency.of(outcome));
+        return new Ending(roles, problem, Consistency.of(outcome));
     }
 
     private RunOutcome conclude(CompletableFuture<RunOutcome> run) {
@@ -157,9 +159,7 @@ final class TrialRun {
         if (conditions.loss() > 0) {
             impairments.add(inject("packet", "loss", nodes, Map.of("probability", "" + conditions.loss())));
         }
-        if (!conditions.diskDelay().isZero()) {
-            impairments.add(delaySyncs(nodes, conditions.diskDelay()));
-        }
+        slowDownDisks();
         return impairments;
     }
 
@@ -184,16 +184,27 @@ final class TrialRun {
         return conditions.meanRoundTrip().multipliedBy(4).plusSeconds(1);
     }
 
-    /** Stalls a node until it is healed, by blocking its fsyncs if the conditions ask for that. */
-    Injected stall(Node node) {
-        return conditions.fsyncStalls()
-                ? delaySyncs(List.of(node), Duration.ofHours(1))
-                : inject("pause", "one", List.of(node), Map.of());
+    /** Pauses a node, and returns whether the pause ended on time. */
+    boolean stall(Node node, Duration time) {
+        return hold(inject("pause", "one", List.of(node), Map.of()), time);
+    }
+
+    /** Blocks the fsyncs of a node, and returns whether that ended on time. A disk takes one delay at a time. */
+    boolean blockSyncs(Node node, Duration time) {
+        slowDisks.ifPresent(this::heal);
+        boolean onTime = hold(delaySyncs(List.of(node), Duration.ofHours(1)), time);
+        slowDownDisks();
+        return onTime;
+    }
+
+    private void slowDownDisks() {
+        if (!conditions.diskDelay().isZero()) {
+            slowDisks = Optional.of(delaySyncs(nodes(), conditions.diskDelay()));
+        }
     }
 
     /** Returns whether the stall ended on time: late by at most a quarter of its length plus one heartbeat. */
-    boolean stall(Node node, Duration time) {
-        Injected stall = stall(node);
+    private boolean hold(Injected stall, Duration time) {
         sleep(time.minusNanos(now() - stall.from));
         heal(stall);
         return now() - stall.active
@@ -243,7 +254,7 @@ final class TrialRun {
     }
 
     /** Heals a fault, and returns whether it had an effect. */
-    boolean healAndVerify(Injected fault) {
+    private boolean healAndVerify(Injected fault) {
         cluster().heal(fault.id);
         awaitEvent(fault.id, FaultEvent.Planned.class); // the last event of a fault on request
         return eventsOf(fault.id).stream()
@@ -299,7 +310,7 @@ final class TrialRun {
     }
 
     /** Returns the leader of the highest term in the logs. Does not wait for a stalled node. */
-    Optional<Leader> lastElected() {
+    private Optional<Leader> lastElected() {
         return cluster().roles().stream()
                 .filter(change -> change.role() == RoleChange.Role.LEADER)
                 .max(Comparator.comparingLong(RoleChange::term))

@@ -4,40 +4,38 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
-import io.schism.simulation.FailoverStatistics;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Advice.Decision;
-import io.schism.tune.internal.Advice.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Tests the {@link Advisor}'s decision on a real cluster: measures the current setting, calibrates the simulator with
- * it, decides, and measures the proposed setting, if any, and its rollout. Not thread-safe.
+ * Measures real servers for the {@link Evaluator}: one given setting, or those that the {@link Advisor} chooses. Not
+ * thread-safe.
  * An interrupt stops the cluster, and the next search in the same directory resumes.
  */
 public final class Tuning {
-    private static final int MAX_FAILOVERS = 40;
-    private static final int MAX_VIRTUAL_FAILOVERS = 500;
-    private static final Duration MAX_VIRTUAL_TIME = Duration.ofSeconds(30);
+
+    private static final int MAX_VIRTUAL_FAILOVERS = 2_000;
+
+    /** Without a limit on their p90, more failovers than this would not affect the verdict. */
+    private static final int FEW_VIRTUAL_FAILOVERS = 200;
 
     /** The fewest failovers that give their median a confidence interval. */
     private static final int REAL_CHECKS = 6;
 
-    private static final int CALIBRATION_TRIALS = 300;
     private static final Duration MIN_ROLLOUT_TIME = Duration.ofSeconds(10);
-    private static final Duration MAX_DISK_LATENCY = Duration.ofMillis(100);
 
     private final Conditions conditions;
-    private final Goals goals;
+    private final Evaluator evaluator;
     private final Way way;
     private final Path outputDirectory;
     private final long seed;
@@ -45,7 +43,7 @@ public final class Tuning {
     private long end;
     private boolean virtualClock = true;
     private final Duration budget;
-    private final List<Measurement> measured = new ArrayList<>();
+    private final Map<Timeouts, Measurement> measured = new LinkedHashMap<>();
 
     /**
      * Creates a search and starts its time budget.
@@ -53,70 +51,81 @@ public final class Tuning {
      * @param outputDirectory the directory for node logs; results of an interrupted search in it are reused
      * @param progress receives progress messages
      */
-    public Tuning(
-            Conditions conditions,
-            Goals goals,
-            Way way,
-            Duration budget,
-            Path outputDirectory,
-            long seed,
-            Consumer<String> progress) {
-        this.conditions = conditions;
-        this.goals = goals;
-        this.way = way;
+    public Tuning(Evaluator evaluator, Duration budget, Path outputDirectory, Consumer<String> progress) {
+        this.evaluator = evaluator;
+        this.conditions = evaluator.deployment().conditions();
+        this.way = evaluator.deployment().way();
         this.outputDirectory = outputDirectory;
-        this.seed = seed;
+        this.seed = evaluator.seed();
         this.progress = progress;
         this.budget = budget;
         this.end = System.nanoTime() + budget.toNanos();
     }
 
     /**
-     * Runs the search.
+     * Measures and evaluates one setting. It must be {@linkplain Evaluator#isWorthMeasuring worth measuring}.
      *
-     * @throws EnvironmentException if a cluster does not start, calibration fails, or the thread is interrupted
+     * @throws EnvironmentException if a cluster does not start, or the thread is interrupted
      */
-    public Recommendation run() {
-        Timeouts first = first();
-        // Decide once without calibration, to learn which stall to inject and whether a second setting needs time.
-        Advice expected = new Advisor(conditions, goals, way, conditions.sync(), seed).advise();
-        if (expected.decision() == Decision.FIX_STALLS) {
-            return Recommendation.simulated(conditions, new Advisor(conditions, goals, way, conditions.sync(), seed));
+    public Recommendation check(Timeouts setting) {
+        Optional<SessionCheck> session = evaluator.deployment().leases(setting);
+        TunedDeployment.Limits limits = evaluator.deployment().limits();
+        if (limits.failover().isPresent() || limits.elections().isPresent()) {
+            measure("measuring", setting, session.isPresent() ? 0.5 : 1);
         }
-        Duration stall =
-                List.of(Reason.RARE_ELECTIONS, Reason.NO_ELECTIONS_SEEN).contains(expected.reason())
-                        ? Duration.ZERO
-                        : expected.stall();
-        Measurement calibration = measure("measuring", first, stall, expected.decision() == Decision.KEEP ? 0.8 : 0.4);
-        if (calibration.isEmpty()) {
-            throw new EnvironmentException("no failover could be measured at " + first + ": "
-                    + calibration.problem().orElse("the time ran out; increase --budget"));
-        }
-        if (calibration.sample().lost().size() < Check.MIN_FAILOVERS) {
-            progress.accept("measured only " + calibration.lost().size() + " of the required " + Check.MIN_FAILOVERS
-                    + " failovers, so the simulation is poorly calibrated; increase --budget");
-        }
-        Duration disk = calibration
-                .recovery()
-                .filter(recovery -> way != Way.TERMINATE)
-                .map(recovery -> disk(first, recovery))
-                .orElse(conditions.sync());
-        progress.accept("simulating other settings" + timeLeftSuffix());
-        // The fitted disk latency already includes any injected disk delay.
-        Conditions rest = conditions.diskIsSimulated() ? conditions : conditions.withDiskDelay(Duration.ZERO);
-        Advisor advisor = new Advisor(rest, goals, way, disk, seed);
+        Optional<KeepAliveClients.Result> leases = session.map(check -> {
+            progress.accept("renewing leases" + timeLeftSuffix());
+            return new KeepAliveClients(conditions, setting, outputDirectory.resolve("leases"), seed)
+                    .measure(way, check.session(), check.pause(), remaining());
+        });
+        return new Recommendation(
+                evaluator.evaluate(setting, Optional.ofNullable(measured.get(setting)), leases),
+                Optional.empty(),
+                List.copyOf(measured.values()));
+    }
+
+    /**
+     * Measures the current setting, and then the advised one, until the advice rests on a measured setting. A violation
+     * of consistency ends the search, because no timeout may cause one.
+     *
+     * @throws EnvironmentException if a cluster does not start, or the thread is interrupted
+     */
+    public Recommendation confirm(Advisor advisor) {
+        Timeouts current = evaluator.deployment().current();
         Advice advice = advisor.advise();
-        if (advice.decision() == Decision.CHANGE) {
-            advice = confirm(advice, advisor, calibration);
+        Timeouts next = advice.current().works() && evaluator.obstacle(current).isEmpty()
+                ? current
+                : advice.subject().timeouts();
+        while (!measured.containsKey(next) && evaluator.obstacle(next).isEmpty()) {
+            boolean advised = next.equals(advice.subject().timeouts());
+            measure(advised ? "confirming" : "measuring", next, advised ? 0.8 : 0.4);
+            Optional<Measurement> violation = measured.values().stream()
+                    .filter(Measurement::violatesConsistency)
+                    .findFirst();
+            if (violation.isPresent()) {
+                return new Recommendation(
+                        evaluator.evaluate(next, violation, Optional.empty()),
+                        Optional.empty(),
+                        List.copyOf(measured.values()));
+            }
+            advice = advisor.with(measured).advise();
+            next = advice.subject().timeouts();
         }
-        return new Recommendation(conditions, advisor, advice, measured, rollOut(first, advice));
+        Evaluation evaluation = advice.evaluation(advice.subject());
+        return new Recommendation(
+                rollOut(current, advice)
+                        .map(run -> evaluation.with(
+                                Evaluator.history(Requirement.ROLLOUT, run.consistency(), run.problem())))
+                        .orElse(evaluation),
+                Optional.of(advice),
+                List.copyOf(measured.values()));
     }
 
     /** Tests the change to the proposed setting, if there is one, the system supports that, and time is left. */
     private Optional<Measurement> rollOut(Timeouts from, Advice advice) {
         Timeouts to = advice.proposed().timeouts();
         if (advice.decision() != Decision.CHANGE
-                || to.equals(from)
+                || !measured.containsKey(from)
                 || !conditions.timeouts().supportsRollout()
                 || conditions.nodes() < 3
                 || remaining().compareTo(MIN_ROLLOUT_TIME) < 0) {
@@ -135,65 +144,21 @@ public final class Tuning {
         }
     }
 
-    /**
-     * Tests the proposed setting on a real cluster. A faster setting is withdrawn unless it proves significantly
-     * faster. A safer one is replaced by a still safer one if a stall causes an election, for example because this
-     * machine is overloaded, or if consistency is violated.
-     */
-    private Advice confirm(Advice advice, Advisor advisor, Measurement baseline) {
-        Forecast chosen = advice.proposed();
-        Measurement measurement = measure("confirming", chosen.timeouts(), advice.stall(), 0.7);
-        if (advice.reason() == Reason.FASTER_FAILOVER) {
-            return passed(measurement) && Recommendation.isSignificantlyFaster(measurement.sample(), baseline.sample())
-                    ? advice
-                    : advisor.advice(
-                            Reason.GAIN_NOT_CONFIRMED,
-                            advice.current(),
-                            advice.current(),
-                            advice.stall(),
-                            advice.grid());
-        }
-        while (!passed(measurement) && remaining().compareTo(budget.dividedBy(10)) > 0) {
-            Optional<Forecast> safer =
-                    advice.grid().safer(chosen).filter(each -> each.p90().compareTo(goals.maxOutage()) <= 0);
-            if (safer.isEmpty()) {
-                break;
-            }
-            chosen = safer.get();
-            progress.accept((measurement.violatesConsistency()
-                            ? "the run was invalid"
-                            : "a stall of " + Timeouts.format(advice.stall()) + " caused an election")
-                    + "; continuing with " + conditions.describe(chosen.timeouts()));
-            measurement = measure("confirming", chosen.timeouts(), advice.stall(), 0.6);
-        }
-        return advisor.advice(advice.reason(), advice.current(), chosen, advice.stall(), advice.grid());
-    }
-
-    private static boolean passed(Measurement measurement) {
-        return measurement.toleratedPauses() && !measurement.violatesConsistency();
-    }
-
-    /** Returns the timeouts with which the simulation is calibrated: the current ones, unless they cannot work. */
-    private Timeouts first() {
-        Duration election = conditions.meanRoundTrip().multipliedBy(10);
-        if (election.compareTo(goals.current().election().multipliedBy(3)) <= 0) {
-            return goals.current();
-        }
-        return new Timeouts(Duration.ofMillis(election.toMillis() / 10), election);
-    }
-
     /** Measures for this fraction of the remaining budget: on the virtual clock if possible, and in real time as a check. */
-    private Measurement measure(String activity, Timeouts timeouts, Duration pauses, double fraction) {
+    private void measure(String activity, Timeouts timeouts, double fraction) {
         Duration time = Duration.ofNanos((long) (remaining().toNanos() * fraction));
         long began = System.nanoTime();
-        FailoverTrials trials = new FailoverTrials(conditions, timeouts, way, pauses, seed + measured.size());
+        FailoverTrials trials = evaluator.trials(timeouts);
         UnaryOperator<Measurement> withVirtual = UnaryOperator.identity();
         try {
             if (virtualClock && !time.isZero()) {
                 progress.accept(
                         activity + " " + conditions.describe(timeouts) + " on a virtual clock" + timeLeftSuffix());
                 Measurement virtual = trials.measureVirtually(
-                        MAX_VIRTUAL_FAILOVERS, Collections.min(List.of(time.dividedBy(2), MAX_VIRTUAL_TIME)));
+                        evaluator.deployment().limits().failover().isPresent()
+                                ? MAX_VIRTUAL_FAILOVERS
+                                : FEW_VIRTUAL_FAILOVERS,
+                        time.dividedBy(3));
                 withVirtual = real ->
                         real.withVirtual(virtual, conditions.meanRoundTrip().plus(trials.extraLatency()));
             }
@@ -203,16 +168,12 @@ public final class Tuning {
             progress.accept("continuing without the virtual clock: " + e.getMessage());
         }
         Duration left = time.minusNanos(System.nanoTime() - began);
-        Measurement both = withVirtual.apply(measureInRealTime(activity, trials, withVirtual, left));
-        if (!both.isEmpty() || both.violatesConsistency()) {
-            measured.add(both);
-        }
-        return both;
+        measured.put(timeouts, withVirtual.apply(measureInRealTime(activity, trials, withVirtual, left)));
     }
 
     /** Returns whether to continue in real time. A few failovers suffice only while the virtual ones count. */
     static boolean needsMore(Measurement soFar) {
-        return soFar.lost().size() < (soFar.sample().equals(soFar) ? MAX_FAILOVERS : REAL_CHECKS);
+        return soFar.lost().size() < (soFar.sample().equals(soFar) ? FailoverTrials.MAX_FAILOVERS : REAL_CHECKS);
     }
 
     /** Resumes an interrupted measurement. Measures nothing if the budget is almost spent. */
@@ -244,7 +205,7 @@ public final class Tuning {
         }
         if (remaining().compareTo(budget.dividedBy(20)) < 0) {
             progress.accept("no time left for " + activity + " " + conditions.describe(timeouts));
-            return Measurement.none(timeouts, Optional.of("no time was left"));
+            return Measurement.none(timeouts, Optional.of("no time was left; increase --budget"));
         }
         progress.accept(activity + " " + conditions.describe(timeouts) + timeLeftSuffix());
         Measurement before = measurement;
@@ -274,25 +235,6 @@ public final class Tuning {
         return outputDirectory.resolve(
                 (measured.size() + 1) + "-" + timeouts.heartbeat().toMillis() + "-"
                         + timeouts.election().toMillis() + (part == 1 ? "" : "-" + part));
-    }
-
-    /** Finds by bisection the mean disk latency at which the simulated recovery time matches the measured one. */
-    private Duration disk(Timeouts timeouts, Duration recovery) {
-        Conditions localConditions = conditions.supportedLocally().withDiskDelay(Duration.ZERO);
-        long low = 0;
-        long high =
-                MAX_DISK_LATENCY.plus(conditions.diskDelay().multipliedBy(4)).toNanos();
-        while (high - low > 100_000) {
-            long middle = (low + high) / 2;
-            FailoverStatistics outages = FailoverStatistics.simulate(
-                    localConditions.model(timeouts, Duration.ofNanos(middle)), way, CALIBRATION_TRIALS, seed);
-            if (outages.recovery().median().compareTo(recovery) < 0) {
-                low = middle;
-            } else {
-                high = middle;
-            }
-        }
-        return Duration.ofNanos(low);
     }
 
     private Duration remaining() {

@@ -1,10 +1,14 @@
 package io.schism.tune.internal;
 
+import static io.schism.tune.internal.SampleDeployments.ETCD;
+import static io.schism.tune.internal.SampleDeployments.advisor;
+import static io.schism.tune.internal.SampleDeployments.evaluator;
+import static io.schism.tune.internal.SampleDeployments.measured;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.simulation.FailoverStatistics;
+import io.schism.checkers.Verdict;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.Observations;
 import io.schism.tune.internal.observation.Period;
@@ -14,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,8 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the decision for typical clusters with etcd's default timeouts. */
 class AdvisorTest {
-    private static final Conditions ETCD =
-            SampleConditions.of("etcd", 3, Duration.ofMillis(12), Duration.ZERO, 0, Duration.ZERO);
 
     @ParameterizedTest
     @CsvSource({
@@ -34,16 +37,13 @@ class AdvisorTest {
         "1200ms/1m 40s/240h, FEWER_ELECTIONS_BUT_OUTLIERS"
     })
     void decidesFromTheStalls(String spikes, Advice.Reason expected) {
-        StallProfile stalls =
-                ETCD.stallsOf(Stream.of(spikes.split(" ")).map(Spike::parse).toList());
-
-        Advice advice = advisor(ETCD.defaultTimeouts(), stalls, false).advise();
+        Advice advice = advisor(evaluator(ETCD, 0, 0, spikes.split(" "))).advise();
 
         assertThat(advice.reason()).isEqualTo(expected);
         if (advice.decision() == Advice.Decision.CHANGE) {
             assertThat(advice.proposed().toleratedPause())
                     .isGreaterThanOrEqualTo(advice.stall().multipliedBy(2));
-            assertThat(advice.proposed().p90()).isLessThanOrEqualTo(Goals.DEFAULT_MAX_OUTAGE);
+            assertThat(advice.proposed().p90()).isLessThanOrEqualTo(Duration.ofSeconds(15));
         } else if (expected != Advice.Reason.WAITING_COSTS_MORE) {
             assertThat(advice.proposed()).isEqualTo(advice.current());
         }
@@ -51,19 +51,47 @@ class AdvisorTest {
 
     @Test
     void shortensTheDefaultOnlyIfTheUserVouchesForTheLongestStall() {
-        StallProfile brief = StallProfile.ofPause(Duration.ofMillis(100));
 
-        assertThat(advisor(ETCD.defaultTimeouts(), brief, false).advise().decision())
+        assertThat(advisor(evaluator(ETCD, 0, 0, "100ms/1m")).advise().decision())
                 .isEqualTo(Advice.Decision.KEEP);
-        assertThat(advisor(ETCD.defaultTimeouts(), brief, true).advise().reason())
-                .isEqualTo(Advice.Reason.FASTER_FAILOVER);
+        assertThat(advisor(evaluator(ETCD, 100, 0)).advise().reason()).isEqualTo(Advice.Reason.FASTER_FAILOVER);
+    }
+
+    @Test
+    void choosesAnotherSettingIfTheMeasurementRefutesTheFirst() {
+        Advisor advisor = advisor(evaluator(ETCD, 1200, 0));
+        Timeouts first = advisor.advise().proposed().timeouts();
+
+        Advice second = advisor.with(Map.of(first, measured(first, IntStream.range(3000, 3010), 2, Verdict.VALID)))
+                .advise();
+
+        assertThat(second.decision()).isEqualTo(Advice.Decision.CHANGE);
+        assertThat(second.proposed().timeouts()).isNotEqualTo(first);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"300, FASTER_FAILOVER", "1300, GAIN_NOT_CONFIRMED"})
+    void shortensOnlyIfTheMeasurementShowsTheGain(int outage, Advice.Reason expected) {
+        Advisor advisor = advisor(evaluator(ETCD, 100, 0));
+        Timeouts current = ETCD.defaultTimeouts();
+        Timeouts faster = advisor.advise().proposed().timeouts();
+
+        Advice advice = advisor.with(Map.of(
+                        current,
+                        measured(current, IntStream.range(1300, 1320), 0, Verdict.VALID),
+                        faster,
+                        measured(faster, IntStream.range(outage, outage + 20), 0, Verdict.VALID)))
+                .advise();
+
+        assertThat(advice.reason()).isEqualTo(expected);
     }
 
     @Test
     void fsyncSpikesDoNotStallARatisLeader() {
         Conditions ratis = SampleConditions.of("ratis", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
 
-        assertThat(ratis.stallsOf(List.of(Spike.parse("3s/1m"))).longest()).isZero();
+        assertThat(evaluator(ratis, 0, 0, "3s/1m").deployment().stalls().longest())
+                .isZero();
     }
 
     @Test
@@ -107,11 +135,5 @@ class AdvisorTest {
                 List.of(),
                 0);
         return StallProfile.observed(new Observations(Optional.of(logs), Optional.empty()), 3, Optional.empty());
-    }
-
-    private static Advisor advisor(Timeouts current, StallProfile stalls, boolean complete) {
-        Goals goals = new Goals(
-                current, stalls, complete, Goals.DEFAULT_MARGIN, Goals.DEFAULT_MAX_OUTAGE, Goals.Objective.DOWNTIME);
-        return new Advisor(ETCD, goals, FailoverStatistics.Way.KILL, ETCD.sync(), 1);
     }
 }

@@ -28,7 +28,7 @@ class FailoverTrialsIT {
         List<Integer> progress = new ArrayList<>();
 
         // When
-        Measurement measured = new FailoverTrials(conditions, timeouts, Way.PAUSE, Duration.ZERO, 1)
+        Measurement measured = new FailoverTrials(conditions, timeouts, Way.PAUSE, Duration.ZERO, Duration.ZERO, 1)
                 .measure(directory, 1, Duration.ofMinutes(2), progress::add);
 
         // Then

@@ -1,5 +1,8 @@
 package io.schism.tune.internal;
 
+import static io.schism.tune.internal.SampleDeployments.ETCD;
+import static io.schism.tune.internal.SampleDeployments.evaluate;
+import static io.schism.tune.internal.SampleDeployments.evaluator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.timeouts.Timeouts;
@@ -24,16 +27,14 @@ class MeasurementTest {
             long realMillis, int elections, Verdict verdict, boolean confirms) {
         Measurement virtual = trials(100, 1000, elections, verdict);
 
-        assertThat(Recommendation.confirms(
-                        trials(3, realMillis, 0, Verdict.VALID).withVirtual(virtual, Duration.ZERO)))
+        assertThat(passes(trials(3, realMillis, 0, Verdict.VALID).withVirtual(virtual, Duration.ZERO)))
                 .isEqualTo(confirms);
-        assertThat(Recommendation.confirms(
-                        trials(2, realMillis, 0, Verdict.VALID).withVirtual(virtual, Duration.ZERO)))
+        assertThat(passes(trials(2, realMillis, 0, Verdict.VALID).withVirtual(virtual, Duration.ZERO)))
                 .isFalse();
     }
 
     @ParameterizedTest
-    @CsvSource({"5, 1100, true", "6, 1100, false", "6, 3000, true", "40, 3000, false"})
+    @CsvSource({"5, 1100, true", "6, 1100, false", "6, 3000, true", "100, 3000, false"})
     void continuesInRealTimeIfTheVirtualTrialsDoNotCount(int count, long millis, boolean continues) {
         Measurement both =
                 trials(count, millis, 0, Verdict.VALID).withVirtual(trials(100, 1000, 0, Verdict.VALID), Duration.ZERO);
@@ -68,5 +69,9 @@ class MeasurementTest {
                 0,
                 Optional.empty(),
                 new Measurement.Consistency(verdict, "a reason", 1));
+    }
+
+    private static boolean passes(Measurement trials) {
+        return evaluate(evaluator(ETCD, 500, 0), trials).verdict() == Verdict.VALID;
     }
 }

@@ -59,16 +59,16 @@ class SessionCheckTest {
 
     @Test
     void reportsInvalidOnlyWhenALeaseExpired() {
-        assertThat(check(5, 3).evaluate(result(1, 40), 1).verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(check(5, 3).evaluate(result(0, 40), 1).verdict()).isEqualTo(Verdict.VALID);
-        assertThat(check(5, 3).evaluate(result(0, 2), 1).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(check(5, 3).evaluate(Optional.of(result(1, 40)), 1).verdict())
+                .isEqualTo(Verdict.INVALID);
+        assertThat(check(5, 3).evaluate(Optional.of(result(0, 40)), 1).verdict())
+                .isEqualTo(Verdict.VALID);
+        assertThat(check(5, 3).evaluate(Optional.of(result(0, 2)), 1).verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 
     @Test
     void reportsInvalidWhenOnlySimulatedLeasesExpire() {
-        assertThat(check(4, 3).evaluate(result(0, 40), 1).findings())
-                .singleElement()
-                .asString()
+        assertThat(check(4, 3).evaluate(Optional.of(result(0, 40)), 1).finding())
                 .contains("(simulated)", "Use at least 5 s.");
     }
 

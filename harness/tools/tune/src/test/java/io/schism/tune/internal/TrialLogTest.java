@@ -1,12 +1,13 @@
 package io.schism.tune.internal;
 
+import static io.schism.tune.internal.SampleDeployments.evaluator;
+import static io.schism.tune.internal.SampleDeployments.measured;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
-import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Measurement.Consistency;
 import io.schism.tune.internal.TrialLog.Event;
 import java.io.IOException;
@@ -72,21 +73,8 @@ class TrialLogTest {
         List<String> messages = new ArrayList<>();
 
         // When
-        Recommendation recommendation = new Tuning(
-                        CONDITIONS,
-                        new Goals(
-                                CONDITIONS.defaultTimeouts(),
-                                StallProfile.ofPause(Duration.ofMillis(100)),
-                                true,
-                                1,
-                                Goals.DEFAULT_MAX_OUTAGE,
-                                Goals.Objective.DOWNTIME),
-                        Way.KILL,
-                        budget,
-                        directory,
-                        1,
-                        messages::add)
-                .run();
+        Recommendation recommendation =
+                new Tuning(evaluator(CONDITIONS, 100, 0), budget, directory, messages::add).check(FIRST);
 
         // Then no new measurement starts
         assertThat(recommendation.measured()).singleElement().satisfies(first -> {
@@ -94,6 +82,6 @@ class TrialLogTest {
             assertThat(first.lost()).hasSize(6);
         });
         assertThat(messages).anyMatch(line -> line.contains("6 failovers already measured"));
-        assertThat(recommendation.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(recommendation.evaluation().verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 }

@@ -5,6 +5,7 @@ import static io.schism.tune.internal.command.Diagnosis.number;
 
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.Verdict;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advice.Decision;
@@ -12,7 +13,7 @@ import io.schism.tune.internal.Advice.Reason;
 import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.Forecast;
-import io.schism.tune.internal.Recommendation;
+import io.schism.tune.internal.Requirement;
 import io.schism.tune.internal.StallProfile;
 import io.schism.tune.internal.Topology;
 import io.schism.tune.internal.observation.ClusterLogs;
@@ -43,12 +44,12 @@ final class AdviceText {
     /** Whether the current setting is only a guess. */
     private final boolean assumed;
 
-    AdviceText(Recommendation recommendation, boolean assumed) {
+    AdviceText(Advisor advisor, Advice advice, boolean assumed) {
         this.assumed = assumed;
-        conditions = recommendation.conditions();
-        advisor = recommendation.advisor();
-        advice = recommendation.advice();
-        stalls = advice.goals().stalls();
+        this.advisor = advisor;
+        this.advice = advice;
+        conditions = advisor.evaluator().deployment().conditions();
+        stalls = advisor.evaluator().deployment().stalls();
     }
 
     /** Returns the decision, and what it trades. */
@@ -59,12 +60,42 @@ final class AdviceText {
                 "Keep the " + (isDefault ? "default, " : "current setting, ") + name(advice.current())
                         + (assumed ? " (assumed)." : ".");
             case CHANGE -> "Change to " + name(advice.proposed()) + "." + tradeOff();
-            case FIX_STALLS ->
+            case FIX -> remedy();
+        };
+    }
+
+    private String remedy() {
+        String unmet = String.join(", ", advice.evaluation(advice.current()).unmet());
+        return switch (advice.reason()) {
+            case UNSAFE_TO_SHORTEN -> name(advice.current()) + " fails on " + unmet + ".";
+            case LIMITS_UNMET ->
+                "No setting meets every requirement" + (withoutMargin().isPresent() ? " with the margin. " : ". ")
+                        + name(advice.current()) + " fails on " + unmet + ".";
+            default ->
                 "No timeout fixes this: fix the " + (advice.reason() == Reason.SHARED_STALLS ? "shared " : "")
                         + (stalls.disk() ? "disk" : "pauses")
                         + stalls.slowNode().map(node -> " of " + node).orElse("") + "."
                         + (advice.reason() == Reason.STALLS_TOO_LONG ? "" : tradeOff());
         };
+    }
+
+    /** Asks for the fact that a shorter timeout would depend on. */
+    private String missingFact() {
+        if (advisor.evaluator().deployment().knowsLongestStall()) {
+            return "the round trip is unknown. State it with --rtt.";
+        }
+        return stalls.observed().isEmpty()
+                ? "the longest stall is unknown. State it with --pause."
+                : "the data could have missed stalls. To rule them out, pass a day of logs from every member with --from-logs.";
+    }
+
+    /** Names a setting that meets the requirements but not the margin, if there is one. */
+    private Optional<String> withoutMargin() {
+        return advice.grid()
+                .filter(each -> advice.evaluation(each).verdict() == Verdict.VALID
+                        && each.p90().compareTo(advisor.maxOutage()) <= 0)
+                .best(stalls.longest())
+                .map(tight -> name(tight) + " tolerates it with less to spare; to consider that, add --margin 1x.");
     }
 
     private String tradeOff() {
@@ -130,19 +161,30 @@ final class AdviceText {
         Forecast current = advice.current();
         Forecast proposed = advice.proposed();
         String tolerates = name(current) + " tolerates leader stalls of up to " + format(current.toleratedPause());
-        String longest =
-                stalls.longest().isZero() ? ", and none was measured." : ", and the longest is " + longestStall() + ".";
+        String longest = stalls.longest().isZero()
+                ? (stalls.observed().isEmpty() ? "." : ", and none was measured.")
+                : ", and the longest is " + longestStall() + ".";
         List<String> reasons = new ArrayList<>();
         reasons.add(current.works() ? tolerates + longest : "With " + name(current) + ", elections do not converge.");
-        String required = format(advice.required());
+        String required =
+                format(advisor.preferences().required(advisor.evaluator().deployment(), advice.stall()));
         switch (advice.reason()) {
             case TOLERATES_STALLS -> reasons.add("No setting that tolerates " + required + " fails over much faster.");
-            case RARE_ELECTIONS -> reasons.add("That triggers less than one election per week.");
-            case NO_ELECTIONS_SEEN ->
-                reasons.add("No stall triggered an election, and a longer timeout gains no time.");
-            case TOO_LITTLE_TO_SHORTEN ->
-                reasons.add("A shorter timeout would fail over faster, but the data could have missed stalls."
-                        + " To rule them out, pass a day of logs from every member with --from-logs.");
+            case RARE_ELECTIONS ->
+                reasons.add("The elections that this triggers are within the limit (--max-elections).");
+            case TOO_LITTLE_TO_SHORTEN, UNSAFE_TO_SHORTEN ->
+                reasons.add("A shorter timeout would fail over faster, but " + missingFact());
+            case LIMITS_UNMET -> {
+                if (advice.evaluation(current).unmet().contains(Requirement.FAILOVER)) {
+                    advice.grid()
+                            .best(advisor.preferences()
+                                    .required(advisor.evaluator().deployment(), advice.stall()))
+                            .ifPresent(fastest -> reasons.add(
+                                    "The fastest setting that tolerates " + required + " (--pause, --margin) is "
+                                            + name(fastest) + ", with a p90 of " + format(fastest.p90()) + "."));
+                }
+                withoutMargin().filter(any -> changeable).ifPresent(reasons::add);
+            }
             case WAITING_COSTS_MORE, SHARED_STALLS ->
                 reasons.add("Until then, keep " + name(current)
                         + (advice.reason() == Reason.SHARED_STALLS
@@ -182,16 +224,12 @@ final class AdviceText {
                 }
             }
             case STALLS_TOO_LONG -> {
-                reasons.add("No setting tolerates " + number(advice.goals().margin())
-                        + " times that and fails over within "
-                        + format(advice.goals().maxOutage())
-                        + " (--margin, --max-outage).");
-                advice.grid()
-                        .filter(each -> changeable
-                                && each.p90().compareTo(advice.goals().maxOutage()) <= 0)
-                        .best(stalls.longest())
-                        .ifPresent(tight -> reasons.add(
-                                name(tight) + " tolerates it with less to spare; to consider that, add --margin 1x."));
+                reasons.add(
+                        "No setting tolerates " + number(advisor.preferences().margin())
+                                + " times that and fails over within "
+                                + format(advisor.maxOutage())
+                                + " (--margin, --max-outage).");
+                withoutMargin().filter(any -> changeable).ifPresent(reasons::add);
                 if (advice.stall().compareTo(stalls.longest()) < 0) {
                     reasons.add("To accept an election for the longest stalls, tune for the next one: " + command
                             + " --pause " + advice.stall().plusNanos(999_999).toMillis() + "ms");
@@ -203,11 +241,9 @@ final class AdviceText {
         return reasons;
     }
 
-    /** Returns what the change costs; empty if nothing changes. */
+    /** Returns what the change costs. */
     List<String> costs() {
-        if (advice.decision() != Decision.CHANGE) {
-            return List.of();
-        }
+
         Forecast current = advice.current();
         Forecast proposed = advice.proposed();
         List<String> costs = new ArrayList<>();
@@ -271,7 +307,7 @@ final class AdviceText {
                         .sorted(Comparator.comparingInt((Integer i) ->
                                         i == current || i == proposed ? 0 : 1 + Math.abs(2 * i - current - proposed))
                                 .thenComparing(Comparator.reverseOrder()))
-                        .limit(advice.goals().choices().isEmpty() ? 3 : all.size())
+                        .limit(advisor.preferences().choices().isEmpty() ? 3 : all.size())
                         .sorted()
                         .map(all::get)
                         .toList());

@@ -80,13 +80,21 @@ final class ClusterOptions {
     }
 
     /** Returns the requested conditions, with observed values for the options that were omitted. */
-    Conditions conditions(Plugins plugins, String name, Optional<Duration> roundTrip, Optional<Integer> members) {
+    Conditions conditions(
+            Plugins plugins,
+            DeploymentFile file,
+            String name,
+            Optional<Duration> roundTrip,
+            Optional<Integer> members) {
         if (!List.of("local", "ssh").contains(environment)) {
             throw new UsageException("--env (" + environment + ") must be local or ssh");
         }
         Conditions requested = new Conditions(
                 name,
-                topology.resolve(nodes, members.orElse(Math.max(3, hosts.size())), roundTrip.orElse(Duration.ZERO)),
+                file.interpret(
+                        "rtt",
+                        () -> topology.resolve(
+                                nodes, members.orElse(Math.max(3, hosts.size())), roundTrip.orElse(Duration.ZERO))),
                 jitter,
                 SimulateCommand.parsePercent(loss),
                 diskDelay,
@@ -97,7 +105,8 @@ final class ClusterOptions {
                 plugins);
         RunConfiguration.checkHosts(plugins, plugins.environment(environment), hosts, requested.nodes());
         if (!settings.isEmpty()) {
-            var unused = requested.create(requested.defaultTimeouts()); // rejects unknown settings
+            // Creating the system rejects unknown settings.
+            var unused = file.interpret("set", () -> requested.create(requested.defaultTimeouts()));
         }
         return requested;
     }

@@ -72,6 +72,13 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
                 "the default of " + name + " was assumed; see --current");
     }
 
+    /** Returns this setting, which is no longer a guess if the user asks to check the same timeouts. */
+    CurrentSetting namedBy(Optional<Timeouts> checked) {
+        return assumed && checked.equals(Optional.of(timeouts))
+                ? new CurrentSetting(timeouts, deployment, false, "from --check")
+                : this;
+    }
+
     /** Returns the settings in the configuration files that came with the logs; none if one is ambiguous or malformed. */
     private static List<CurrentSetting> bundled(
             Observations observed, TimeoutModel model, Optional<DeploymentProfile> known) {

@@ -64,11 +64,7 @@ record HealthReport(Verdict verdict, String json, String text) {
         record Decision(
                 Health health, @Nullable String decision, List<String> diagnosis, String reason, Verdict verdict) {}
         Decision data = new Decision(
-                Health.of(diagnosis.observed()),
-                unknown ? null : stalled ? "fix-stalls" : "keep",
-                lines,
-                reason,
-                verdict);
+                Health.of(diagnosis.observed()), unknown ? null : stalled ? "fix" : "keep", lines, reason, verdict);
         String text =
                 (unknown ? "UNKNOWN  " : stalled ? "FIX  " : "KEEP  ") + reason + "\n  " + String.join("\n  ", lines);
         return new HealthReport(verdict, Json.line(data), text);

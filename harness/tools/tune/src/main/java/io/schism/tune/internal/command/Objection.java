@@ -2,11 +2,16 @@ package io.schism.tune.internal.command;
 
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advisor;
+import io.schism.tune.internal.Evaluation;
+import io.schism.tune.internal.Evaluator;
 import io.schism.tune.internal.Forecast;
+import io.schism.tune.internal.Requirement;
+import io.schism.tune.internal.TunedDeployment;
 import io.schism.tune.internal.command.simulate.TimeoutArguments;
 import io.schism.tune.internal.input.MetricsFile;
 import io.schism.tune.internal.observation.ClusterLogs;
@@ -50,19 +55,30 @@ record Objection(Reach reach, String text) {
         MODEL
     }
 
-    boolean rulesOut(Advice advice) {
+    /** Returns whether the setting that was evaluated may not be the one in use. */
+    boolean doubtsSetting() {
+        return reach == Reach.SETTING || reach == Reach.MODEL;
+    }
+
+    /** Returns whether this stands against the result of a check. */
+    boolean rulesOut(Evaluation checked) {
+        return reach != Reach.PRECISION && (reach != Reach.SETTING || checked.verdict() == Verdict.INVALID);
+    }
+
+    boolean rulesOut(Advice advice, Advisor advisor) {
         return switch (reach) {
             case PRECISION -> false;
             // No acceptable setting tolerates a stall that outlasts the limit on failover time.
             case SETTING ->
                 advice.decision() != Advice.Decision.KEEP
                         && (advice.reason() != Advice.Reason.STALLS_TOO_LONG
-                                || advice.goals()
+                                || advisor.evaluator()
+                                                .deployment()
                                                 .stalls()
                                                 .longest()
-                                                .compareTo(advice.goals().maxOutage())
+                                                .compareTo(advisor.maxOutage())
                                         <= 0);
-            case COMPLETENESS -> advice.decision() != Advice.Decision.FIX_STALLS;
+            case COMPLETENESS -> advice.decision() != Advice.Decision.FIX;
             case CAUSE -> advice.reason() != Advice.Reason.STALLS_TOO_LONG;
             case MODEL -> true;
         };
@@ -121,7 +137,7 @@ record Objection(Reach reach, String text) {
         return toInput(observed, false);
     }
 
-    private static List<Objection> toInput(Observations observed, boolean pauseStated) {
+    static List<Objection> toInput(Observations observed, boolean pauseStated) {
         List<Objection> found = new ArrayList<>(
                 observed.logs().map(logs -> toLogs(observed, logs, pauseStated)).orElse(List.of()));
         observed.logs()
@@ -157,14 +173,13 @@ record Objection(Reach reach, String text) {
      *
      * @param predicted the elections that the stalls should have caused in the observed time
      */
-    static List<Objection> toAdvice(
-            Observations observed,
-            Advice advice,
-            CurrentSetting setting,
-            TimeoutModel model,
-            Optional<StallForecast> predicted) {
-        List<Objection> found = new ArrayList<>(toInput(observed, advice.goals().complete()));
-        Timeouts current = advice.current().timeouts();
+    static List<Objection> toAdvice(Evaluator evaluator, CurrentSetting setting, Optional<StallForecast> predicted) {
+        TunedDeployment deployment = evaluator.deployment();
+        Observations observed = deployment.stalls().observed();
+        TimeoutModel model = deployment.conditions().timeouts();
+        List<Objection> found =
+                new ArrayList<>(toInput(observed, deployment.pause().isPresent()));
+        Timeouts current = setting.timeouts();
         for (Setting logged : observed.settings()) {
             if (logged.complete()
                     ? !logged.timeouts().equals(current)
@@ -176,7 +191,7 @@ record Objection(Reach reach, String text) {
                 found.add(incomplete("a member runs without pre-vote, which the simulation assumes. Enable it."));
             }
         }
-        Duration tolerated = advice.current().toleratedPause();
+        Duration tolerated = evaluator.forecast(current).toleratedPause();
         Instant lastDay = observed.logs()
                 .flatMap(ClusterLogs::period)
                 .map(Period::to)
@@ -187,7 +202,7 @@ record Objection(Reach reach, String text) {
                 .filter(stall -> stall.end().isAfter(lastDay))
                 .filter(stall -> stall.length().compareTo(tolerated) > 0)
                 .count();
-        if (advice.reason() == Advice.Reason.RARE_ELECTIONS
+        if (!evaluator.evaluate(current).unmet().contains(Requirement.ELECTIONS)
                 && recent > 1
                 && observed.span().toDays() > 1) {
             found.add(incomplete("stalls that can trigger an election are rare on average, but the last day has "
@@ -215,7 +230,7 @@ record Objection(Reach reach, String text) {
         predicted.flatMap(forecast -> toReplay(observed, tolerated, forecast)).ifPresent(found::add);
         observed.metrics()
                 .filter(metrics -> !metrics.witness().isExcerpt())
-                .flatMap(metrics -> toCounters(observed, metrics, advice.current(), predicted))
+                .flatMap(metrics -> toCounters(observed, metrics, evaluator.forecast(current), predicted))
                 .ifPresent(found::add);
         if (assumed && found.stream().noneMatch(objection -> objection.reach == Reach.MODEL)) {
             found.add(new Objection(

@@ -13,24 +13,21 @@ import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.store.Json;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Advisor;
-import io.schism.tune.internal.Check;
 import io.schism.tune.internal.Conditions;
-import io.schism.tune.internal.Goals;
+import io.schism.tune.internal.Evaluator;
 import io.schism.tune.internal.MeasuredComparison;
-import io.schism.tune.internal.Recommendation;
-import io.schism.tune.internal.SessionCheck;
+import io.schism.tune.internal.SearchPreferences;
 import io.schism.tune.internal.Spike;
-import io.schism.tune.internal.StallProfile;
-import io.schism.tune.internal.Tuning;
+import io.schism.tune.internal.TunedDeployment;
 import io.schism.tune.internal.command.simulate.TimeoutArguments;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.ClusterMetrics;
 import io.schism.tune.internal.observation.Observations;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -46,6 +43,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code schism tune}: decides whether the heartbeat interval and election timeout should change. */
 @Command(
@@ -54,12 +52,13 @@ import picocli.CommandLine.Option;
         abbreviateSynopsis = true,
         description = {
             "Diagnose a cluster, and decide whether to change its heartbeat interval and election timeout.",
-            "Advice from your logs, metrics or --fsync-spikes is simulated and takes seconds; --confirm tests it on a"
+            "Advice from a FILE, logs, metrics or --fsync-spikes is simulated and takes seconds; --confirm tests it on a"
                     + " real cluster. Without such input, tune always measures; run the same command again to resume."
-                    + " --check tests a single setting."
+                    + " --check tests a single setting against the same requirements."
         },
         footer = {
             "",
+            "  ${sys:schism.launcher:-./schism} tune examples/three-regions.yaml --check",
             "  ${sys:schism.launcher:-./schism} tune --from-logs logs/ --from-metrics metrics/",
             "  ${sys:schism.launcher:-./schism} tune --from-prometheus http://prometheus:9090 --since 7d",
             "  ${sys:schism.launcher:-./schism} tune --rtt 12ms --fsync-spikes 300ms/10s",
@@ -81,6 +80,14 @@ public final class TuneCommand extends Subcommand {
     private static final Pattern OF_STALLS =
             Pattern.compile("--(?:from-.*|group|since|selector|fsync-spikes|pause|confirm|current|deployment|system)");
 
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "A YAML file with the deployment and its requirements. Options override its keys.")
+    private @Nullable Path file;
+
+    private DeploymentFile keys = DeploymentFile.NONE;
+
     @Mixin
     private InputOptions input = new InputOptions();
 
@@ -94,9 +101,8 @@ public final class TuneCommand extends Subcommand {
     @Option(
             names = "--pause",
             paramLabel = "TIME",
-            description =
-                    "Longest leader pause, such as a garbage collection, that must not trigger an election "
-                            + "(default: 500ms; none with --check or a plugin). With logs, it accounts for unexplained elections.")
+            description = "Longest leader pause, such as a garbage collection, that must not trigger an election "
+                    + "(default: none). With logs, it accounts for unexplained elections.")
     private @Nullable Duration pause;
 
     @Option(
@@ -117,12 +123,12 @@ public final class TuneCommand extends Subcommand {
             names = "--minimize",
             paramLabel = "GOAL",
             description = "downtime (default), or elections even if writes are then blocked for longer.")
-    private Goals.Objective objective = Goals.Objective.DOWNTIME;
+    private SearchPreferences.Objective objective = SearchPreferences.Objective.DOWNTIME;
 
     @Option(
             names = "--confirm",
             negatable = true,
-            description = "Test the advice on a real cluster (default: only without logs, metrics or spikes).")
+            description = "Test the advice on a real cluster (default: only without a FILE, logs, metrics or spikes).")
     private @Nullable Boolean confirm;
 
     @Option(
@@ -151,10 +157,11 @@ public final class TuneCommand extends Subcommand {
 
     @Option(
             names = "--check",
+            arity = "0..1",
             paramLabel = "SETTING",
             description =
-                    "Test this setting: heartbeat=100ms,election-timeout=1s, or spelled as for --current. For etcd, session-timeout=5s tests "
-                            + "the TTL of client leases; --pause then also applies to clients.")
+                    "Test the current setting, or this one, spelled as for --current. For etcd, session-timeout=5s"
+                            + " tests the TTL of client leases; --pause then also applies to clients.")
     private @Nullable String check;
 
     @Option(
@@ -165,11 +172,8 @@ public final class TuneCommand extends Subcommand {
                             + " the values of one setting, such as election-ms=500,1000,2000.")
     private @Nullable String candidates;
 
-    @Option(
-            names = "--max-outage",
-            paramLabel = "TIME",
-            description = "The highest acceptable p90 failover time (default: 15s; none with --check or a plugin).")
-    private @Nullable Duration maxOutage;
+    @Mixin
+    private LimitOptions limits = new LimitOptions();
 
     @Option(names = "--budget", paramLabel = "TIME", description = "Time limit for measurements (default: 10m).")
     private Duration budget = Duration.ofMinutes(10);
@@ -196,9 +200,12 @@ public final class TuneCommand extends Subcommand {
         if (budget.isZero()) {
             throw new UsageException("--budget (0s) must be longer than zero, such as 4m");
         }
-        if (!spikes.isEmpty() && (input.isGiven() || pause != null)) {
-            throw new UsageException("--fsync-spikes and --pause, --from-logs or --from-metrics are mutually exclusive;"
-                    + " describe the stalls in one way");
+        if (file == null && check != null && DeploymentFile.isNamedBy(check)) {
+            file = Path.of(check);
+            check = "";
+        }
+        if (file != null) {
+            keys = DeploymentFile.apply(file, spec);
         }
         return execute(progress());
     }
@@ -226,7 +233,8 @@ public final class TuneCommand extends Subcommand {
                     "--loss",
                     "--disk-delay");
         }
-        TimeoutModel model = systems.get(plugins().system(name).name());
+        TimeoutModel model = systems.get(
+                keys.interpret("system", () -> plugins().system(name)).name());
         if (model == null && input.hasMetrics()) {
             throw new UsageException("metrics of " + name + " are not supported; use --from-logs or --pause");
         }
@@ -241,169 +249,154 @@ public final class TuneCommand extends Subcommand {
             progress.println();
             progress.flush();
         }
-        if (check == null
+        if ((check == null || check.isEmpty())
                 && !observed.isEmpty()
                 && cluster.nodes()
                         .or(observed::clusterSize)
                         .filter(List.of(1, 2)::contains)
                         .isPresent()) {
+            rejectOptions(
+                    "needs a cluster of at least three members; omit it, or plan one with --nodes 3",
+                    "--check",
+                    "--max-outage",
+                    "--max-elections",
+                    "--max-write-latency",
+                    "--survive-zone-loss",
+                    "--fsync-spikes");
             return print(HealthReport.withoutFailover(diagnosis));
         }
         Conditions conditions = cluster.measured(cluster.conditions(
                 plugins(),
+                keys,
                 name,
                 observed.metrics().flatMap(ClusterMetrics::roundTrip),
                 observed.clusterSize().filter(size -> size >= 3 && size <= 9)));
-        StallProfile stalls = !observed.isEmpty()
-                ? StallProfile.observed(observed, conditions.nodes(), Optional.ofNullable(pause))
-                : !spikes.isEmpty()
-                        ? conditions.stallsOf(spikes())
-                        : StallProfile.ofPause(Objects.requireNonNullElse(
-                                pause, check == null && !conditions.isPlugin() ? Goals.ASSUMED_STALL : Duration.ZERO));
+
         Path directory = runs.resolve("tune")
                 .resolve(LocalDateTime.now(ZoneId.systemDefault()).format(DIRECTORY_NAME));
-        if (check == null && !conditions.isPlugin()) {
-
-            return advise(conditions, diagnosis, stalls, directory, progress);
+        if (conditions.isPlugin()) {
+            return compare(conditions, diagnosis, directory);
         }
+        Instant started = Instant.now();
+        TuneRequest.Response response = request(conditions, observed).run(directory, progress);
+        TuneReport report = response.report();
+        var unused =
+                Thread.interrupted(); // an interrupt has ended the lease trials early; their result is still written
+        report.write(response.directory(), started);
+        return print(
+                report.verdict(),
+                json
+                        ? report.json()
+                        : report.text(verbose) + "\npage    "
+                                + response.directory().resolve(TuneReport.PAGE));
+    }
+
+    private int compare(Conditions conditions, Diagnosis diagnosis, Path directory) {
         rejectOptions(
-                "applies only to advice, not to --check or --try; omit it",
+                "needs a system that implements Tunable; use --set or --try for " + conditions.system(),
+                "--check",
                 "--current",
                 "--margin",
                 "--minimize",
                 "--confirm",
-                "--format");
-        diagnosis.input().forEach(progress::println);
-        diagnosis.sentences().forEach(progress::println);
-        Optional<String> objection = log.stream()
+                "--deployment",
+                "--fsync-spikes",
+                "--max-elections",
+                "--max-write-latency",
+                "--survive-zone-loss");
+        diagnosis.input().forEach(progress()::println);
+        diagnosis.sentences().forEach(progress()::println);
+        Observations observed = diagnosis.observed();
+        Optional<String> objection = observed.logs().stream()
                 .flatMap(logs -> Objection.toLogs(observed, logs, pause != null).stream())
                 .map(found -> "No setting can be approved: " + found.text())
                 .findFirst();
-        // Logs round stalls, so require slightly more.
-        Duration longest = observed.isEmpty() || stalls.longest().isZero()
-                ? stalls.longest()
-                : Duration.ofMillis(stalls.longest().toMillis() + 1);
-
-        TuneCheck checks = new TuneCheck(
-                leaderFault(conditions), budget, seed, directory, ClusterOptions.machineNote(conditions), progress);
-        try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
-            return conditions.isPlugin()
-                    ? compare(conditions, longest, objection, directory)
-                    : print(check(checks, conditions, longest, objection));
-        }
-    }
-
-    private int compare(Conditions conditions, Duration stall, Optional<String> objection, Path directory) {
-        rejectOptions(
-                "needs a system that implements Tunable; use --set or --try for " + conditions.system(), "--check");
         if (objection.isPresent()) {
-            return print(unmeasured(Verdict.UNKNOWN, objection.get()));
+            record Refusal(Verdict verdict, String reason) {}
+            return print(
+                    Verdict.UNKNOWN,
+                    json ? Json.line(new Refusal(Verdict.UNKNOWN, objection.get())) : "\nUNKNOWN  " + objection.get());
         }
+        Evaluator evaluator =
+                evaluator(conditions, conditions.defaultTimeouts(), observed, limits.limits(Optional.empty(), false));
         TuneComparison comparison = new TuneComparison(
-                new MeasuredComparison(leaderFault(conditions), stall, Optional.ofNullable(maxOutage), seed),
+                new MeasuredComparison(evaluator),
                 TuneComparison.settings(conditions, candidates),
                 budget,
                 directory,
                 ClusterOptions.machineNote(conditions));
-        List<MeasuredComparison.Row> rows = comparison.run(progress());
-        return print(MeasuredComparison.verdict(rows), json ? TuneComparison.json(rows) : comparison.text(rows));
+        try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
+            List<MeasuredComparison.Row> rows = comparison.run(progress());
+            return print(MeasuredComparison.verdict(rows), json ? TuneComparison.json(rows) : comparison.text(rows));
+        }
     }
 
-    private TuneCheck.Report check(
-            TuneCheck checks, Conditions conditions, Duration stall, Optional<String> objection) {
-        rejectOptions("cannot be used with --check; omit one", "--try");
-        TimeoutArguments.Checked argument =
-                TimeoutArguments.check(Objects.requireNonNull(check), conditions.timeouts());
-        Timeouts timeouts = argument.timeouts().orElse(conditions.defaultTimeouts());
-        if (argument.session().isPresent()) {
-            rejectOptions(
-                    "cannot be used with session-timeout; run two separate checks", "--max-outage", "--fsync-spikes");
-            SessionCheck leases =
-                    new SessionCheck(conditions, timeouts, argument.session().get(), stall);
-            if (objection.isPresent() && leases.staticProblems().isEmpty()) {
-                return unmeasured(Verdict.UNKNOWN, objection.get());
-            }
-            return checks.sessions(leases);
-        }
-        if (!spikes.isEmpty()) {
-            rejectOptions(
-                    "cannot be checked together with --fsync-spikes; run two separate checks",
-                    "--max-outage",
-                    "--leader-fault",
-                    "--disk-delay");
-            return checks.spikes(conditions, timeouts, spikes());
-        }
-        Check outages = new Check(conditions, timeouts, stall, Optional.ofNullable(maxOutage));
-        if (objection.isPresent() && outages.staticProblems().isEmpty()) {
-            // The logs from --from-logs rule out a valid verdict, so skip the measurement. The simulation can still
-            // show that the timeouts are invalid.
-            return outages.simulatedPauseProblem(checks.way(), seed)
-                    .map(problem -> unmeasured(Verdict.INVALID, problem))
-                    .orElseGet(() -> unmeasured(Verdict.UNKNOWN, objection.get()));
-        }
-        return checks.failovers(outages);
-    }
-
-    private int advise(
-            Conditions conditions, Diagnosis diagnosis, StallProfile stalls, Path newDirectory, PrintWriter progress)
-            throws IOException {
+    /** Merges the options, the file, the servers' configuration and the observations. */
+    private TuneRequest request(Conditions conditions, Observations observed) {
         TimeoutModel model = conditions.timeouts();
-
-        if (diagnosis
-                .observed()
-                .logs()
+        TimeoutArguments.Checked argument = TimeoutArguments.check(Objects.requireNonNullElse(check, ""), model);
+        boolean foreignLogs = observed.logs()
                 .filter(logs -> !logs.system().equals(conditions.system()))
-                .isPresent()) {
+                .isPresent();
+        if (foreignLogs && argument.session().isEmpty()) {
             throw new UsageException("--from-logs names no logs of " + conditions.system() + "; omit --system");
         }
-        CurrentSetting setting = CurrentSetting.find(
-                Optional.ofNullable(current), deployment(model), diagnosis.observed(), model, progress);
-        Goals goals = new Goals(
+        Optional<DeploymentProfile> profile = keys.interpret("deployment", () -> deployment(model));
+        Optional<TimeoutArguments.Configured> named =
+                argument.setting().map(text -> TimeoutArguments.checked(text, model, profile));
+        Optional<Timeouts> other =
+                named.map(found -> found.timeouts().orElse(found.deployment().defaults()));
+        CurrentSetting setting = keys.interpret(
+                        "current",
+                        () -> CurrentSetting.find(
+                                Optional.ofNullable(current),
+                                profile,
+                                foreignLogs ? Observations.NONE : observed,
+                                model,
+                                progress()))
+                .namedBy(other);
+        List<String> configurations = new ArrayList<>();
+        Optional.ofNullable(current).ifPresent(text -> configurations.add(TimeoutArguments.content("--current", text)));
+        argument.setting().ifPresent(text -> configurations.add(TimeoutArguments.content("--check", text)));
+        ServerConfiguration servers = ServerConfiguration.read(
+                configurations,
+                conditions,
+                named.filter(any -> current == null)
+                        .map(TimeoutArguments.Configured::deployment)
+                        .orElse(setting.deployment()));
+        boolean onlySession = argument.session().isPresent() && other.isEmpty() && file == null && spikes.isEmpty();
+        Evaluator evaluator = evaluator(
+                servers.conditions(),
                 setting.timeouts(),
-                stalls,
-                pause != null,
-                margin(),
-                Objects.requireNonNullElse(maxOutage, Goals.DEFAULT_MAX_OUTAGE),
-                objective,
-                TimeoutArguments.choices(candidates, model, setting.deployment()),
-                Optional.of(setting.deployment()));
-        Way leaderFault = leaderFault(conditions);
-        Path directory = newDirectory;
-        String command = commandWithoutStalls(conditions, setting);
-        TuneReport report;
-        if (Objects.requireNonNullElse(confirm, !input.isGiven() && spikes.isEmpty())) {
-            Conditions real =
-                    stalls.disk() && conditions.diskDelay().isZero() ? conditions.withFsyncStalls() : conditions;
-            TunePlan plan = new TunePlan(real, real.software(goals.current()), goals, leaderFault, budget, seed);
-            Optional<Path> interrupted = plan.unfinished(runs.resolve("tune"));
-            interrupted.ifPresent(before -> progress.println("resuming " + before + "; delete it to start again"));
-            directory = interrupted.orElse(newDirectory);
-            String machine = ClusterOptions.machineNote(real);
-            plan.save(directory);
-            Tuning tuning = new Tuning(real, goals, leaderFault, budget, directory, seed, line -> {
-                progress.println(line);
-                progress.flush();
-            });
-            try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
-                report = new TuneReport(
-                        tuning.run(), diagnosis, setting, leaderFault, plan.software(), machine, command);
-            }
-            progress.println();
-        } else {
-            Advisor advisor = new Advisor(conditions, goals, leaderFault, conditions.sync(), seed);
-            report = new TuneReport(
-                    Recommendation.simulated(conditions, advisor),
-                    diagnosis,
-                    setting,
-                    leaderFault,
-                    model.displayName(),
-                    "",
-                    command);
-        }
-        Path page = Files.createDirectories(directory).resolve("tune.html");
-        Files.writeString(page, report.page());
-        Files.writeString(directory.resolve(RESULT), report.json());
-        return print(report.verdict(), json ? report.json() : report.text(verbose) + "\npage    " + page);
+                observed,
+                keys.interpret("max-elections", () -> limits.limits(argument.session(), onlySession)));
+        List<Timeouts> choices = TimeoutArguments.choices(candidates, model, setting.deployment());
+        SearchPreferences preferences = keys.interpret(
+                "margin", () -> new SearchPreferences(margin(), objective, choices, setting.deployment()));
+        return new TuneRequest(
+                new Advisor(evaluator, preferences),
+                setting,
+                Optional.ofNullable(check).map(any -> other.orElse(setting.timeouts())),
+                Objects.requireNonNullElse(confirm, file == null && !input.isGiven() && spikes.isEmpty()),
+                budget,
+                seed,
+                this::isGiven,
+                servers.ignored(),
+                commandWithoutStalls(conditions, setting));
+    }
+
+    private Evaluator evaluator(
+            Conditions conditions, Timeouts setting, Observations observed, TunedDeployment.Limits required) {
+        return new Evaluator(
+                TunedDeployment.of(
+                        conditions,
+                        setting,
+                        observed,
+                        Optional.ofNullable(pause),
+                        spikes(),
+                        leaderFault(conditions),
+                        required),
+                seed);
     }
 
     /** Returns a command line for the same cluster that needs no logs or metrics. The caller adds {@code --pause}. */
@@ -421,6 +414,7 @@ public final class TuneCommand extends Subcommand {
                                         : List.of(option.longestName(), value)));
             }
         }
+        words.addAll(keys.arguments(spec, OF_STALLS.asMatchPredicate().negate()));
         if (Collections.disjoint(words, List.of("--nodes", "--zones", "--topology")) && conditions.nodes() != 3) {
             words.addAll(List.of("--nodes", String.valueOf(conditions.nodes())));
         }
@@ -451,28 +445,24 @@ public final class TuneCommand extends Subcommand {
         if (margin != null && !margin.matches("\\d{1,3}(\\.\\d+)?x?")) {
             throw new UsageException("--margin (" + margin + ") must be a factor, such as 1.5x");
         }
-        return margin == null ? Goals.DEFAULT_MARGIN : Double.parseDouble(margin.replace("x", ""));
+        return margin == null ? SearchPreferences.DEFAULT_MARGIN : Double.parseDouble(margin.replace("x", ""));
     }
 
     /** Throws a usage error, which consists of the option and the reason, if any of the options was given. */
     private void rejectOptions(String reason, String... options) {
         for (String option : options) {
-            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+            if (isGiven(option)) {
                 throw new UsageException(option + " " + reason);
             }
         }
     }
 
-    private static TuneCheck.Report unmeasured(Verdict verdict, String reason) {
-        return TuneCheck.Report.unmeasured(verdict, List.of(reason), null);
+    private boolean isGiven(String option) {
+        return spec.commandLine().getParseResult().hasMatchedOption(option) || keys.sets(option);
     }
 
     private int print(HealthReport report) {
         return print(report.verdict(), json ? report.json() : report.text());
-    }
-
-    private int print(TuneCheck.Report report) {
-        return print(report.result().verdict(), json ? Json.line(report) : "\n" + report.text());
     }
 
     /** Prints the result and returns its exit code. */

@@ -7,7 +7,6 @@ import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.store.Json;
-import io.schism.tune.internal.Check;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.MeasuredComparison;
 import io.schism.tune.internal.MeasuredComparison.Row;
@@ -125,12 +124,19 @@ record TuneComparison(
 
     private record Setting(
             String setting,
-            @JsonUnwrapped Check.Result result,
+            Verdict verdict,
+            List<String> findings,
+            List<TuneJson.Row> requirements,
             @JsonUnwrapped TuneJson.Metrics metrics) {}
 
     static String json(List<Row> rows) {
         List<Setting> settings = rows.stream()
-                .map(row -> new Setting(row.setting(), row.result(), TuneJson.metrics(row.measured())))
+                .map(row -> new Setting(
+                        row.setting(),
+                        row.result().verdict(),
+                        row.result().findings(),
+                        row.result().rows().stream().map(TuneJson::of).toList(),
+                        TuneJson.metrics(row.measured())))
                 .toList();
         String best = MeasuredComparison.best(rows).map(Row::setting).orElse(null);
         return Json.line(new Result(MeasuredComparison.verdict(rows), best, settings));

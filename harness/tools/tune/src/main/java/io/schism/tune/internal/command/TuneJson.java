@@ -2,12 +2,16 @@ package io.schism.tune.internal.command;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.Verdict;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
+import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.Distribution;
 import io.schism.tune.internal.Forecast;
 import io.schism.tune.internal.Measurement;
+import io.schism.tune.internal.Requirement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +21,7 @@ final class TuneJson {
     private TuneJson() {}
 
     record Measured(
+            String setting,
             double heartbeatMs,
             double electionTimeoutMs,
             @JsonUnwrapped Metrics metrics,
@@ -39,6 +44,7 @@ final class TuneJson {
             double failoverP90Ms,
             Interval failoverP90IntervalMs,
             double failoverMaxMs,
+            List<Double> failoversMs,
             @Nullable Double detectionP50Ms,
             @Nullable Double electionP50Ms) {}
 
@@ -59,9 +65,19 @@ final class TuneJson {
             StallForecast.@Nullable Estimate unavailableSeconds,
             @Nullable StallForecast ifCoinciding) {}
 
-    static Measured of(Measurement measured) {
+    record Candidate(@JsonUnwrapped Simulated setting, Verdict verdict, List<String> unmet) {}
+
+    record Row(
+            String name, String result, String limit, String value, String interval, String source, String finding) {}
+
+    static Row of(Requirement row) {
+        return new Row(row.name(), row.result(), row.limit(), row.value(), row.interval(), row.source(), row.finding());
+    }
+
+    static Measured of(Measurement measured, Conditions conditions) {
         Timeouts timeouts = measured.timeouts();
         return new Measured(
+                conditions.describe(timeouts),
                 millis(timeouts.heartbeat()),
                 millis(timeouts.election()),
                 metrics(measured),
@@ -108,8 +124,9 @@ final class TuneJson {
                 millis(outages.median()),
                 interval(outages.interval(50)),
                 millis(outages.percentile(90)),
-                interval(outages.interval(90)),
+                interval(outages.strictInterval(90)),
                 millis(outages.max()),
+                measured.lost().stream().map(each -> millis(each.outage())).toList(),
                 millis(measured.median(Measurement.Failover::detection)),
                 millis(measured.median(Measurement.Failover::elected)));
     }

@@ -1,13 +1,10 @@
 package io.schism.tune.internal.command;
 
 import io.schism.results.spi.file.DirectoryTree;
-import io.schism.simulation.FailoverStatistics.Way;
-import io.schism.tune.internal.Conditions;
-import io.schism.tune.internal.Goals;
+import io.schism.tune.internal.TunedDeployment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +13,7 @@ import java.util.Optional;
  * The inputs of a {@code schism tune} search. They are stored in the search's directory, so that the same command can
  * resume the search.
  */
-record TunePlan(Conditions conditions, String software, Goals goals, Way way, Duration budget, long seed) {
+record TunePlan(TuneRequest request, String software) {
     private static final String NAME = "plan.txt";
 
     /** Returns the newest subdirectory that holds an unfinished search with the same inputs. */
@@ -41,7 +38,20 @@ record TunePlan(Conditions conditions, String software, Goals goals, Way way, Du
     }
 
     private String text() {
-        return List.of(conditions.describeRequest(), software, goals, way, budget, seed)
+        TunedDeployment deployment = request.deployment();
+        return List.of(
+                        deployment.conditions().describeRequest(),
+                        software,
+                        deployment.current(),
+                        deployment.stalls().lengths(),
+                        deployment.pause(),
+                        deployment.spikes(),
+                        deployment.way(),
+                        deployment.limits(),
+                        request.advisor().preferences(),
+                        request.checked(),
+                        request.budget(),
+                        request.seed())
                 .toString();
     }
 }

@@ -2,21 +2,22 @@ package io.schism.tune.internal.command;
 
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.page.Page;
+import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
-import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
-import io.schism.tune.internal.Advice.Decision;
-import io.schism.tune.internal.Check;
+import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.Conditions;
-import io.schism.tune.internal.Distribution;
-import io.schism.tune.internal.Forecast;
-import io.schism.tune.internal.Measurement;
+import io.schism.tune.internal.Evaluation;
 import io.schism.tune.internal.Recommendation;
+import io.schism.tune.internal.Requirement;
+import io.schism.tune.internal.TunedDeployment;
 import io.schism.tune.internal.observation.Observations;
-import java.time.Duration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,10 +29,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Renders the result of {@code schism tune} as text, HTML or JSON: a decision, then its evidence. */
+/** Renders advice or a check: the verdict, one row per requirement, and then the evidence. */
 final class TuneReport {
-    /** The minimum sample size for p90 failover time. With fewer failovers, p90 is just the maximum. */
-    private static final int MIN_SAMPLES_FOR_P90 = 10;
+    static final String PAGE = "tune.html";
 
     private static final String BASIS = "Basis";
 
@@ -41,267 +41,203 @@ final class TuneReport {
     /** A titled list of sentences. */
     record Section(String title, List<String> items) {}
 
-    private final Recommendation recommendation;
-    private final Advice advice;
-    private final Conditions conditions;
-    private final Way way;
-    private final CurrentSetting current;
-    private final Table tradeOffs;
-    private final String software;
-    private final Verdict verdict;
-    private final Optional<String> withheld;
-    private final String headline;
-    private final Optional<Health> health;
-    private final List<String> reasons = new ArrayList<>();
-    private final List<String> input;
-    /** The number of lines at the start of the input that each describe one member. */
-    private final int members;
-
-    private final List<String> diagnosis;
-    private final Optional<StallForecast> predicted;
-    private final List<Table> tables = new ArrayList<>();
-    private final List<Section> notes;
-
     /**
-     * Prepares the report, which takes some further simulations.
+     * How a result came about.
      *
-     * @param software the name of the system, with its version if it was measured
-     * @param machine a note about the test machine, or empty
+     * @param software the name and version of the servers; empty if none ran
+     * @param ignored the options and configuration keys that had no effect, by the reason
+     * @param remarks sentences on what was assumed, and on the test machine
      * @param command the command that tunes the same cluster if {@code --pause} is added
      */
-    TuneReport(
-            Recommendation recommendation,
-            Diagnosis observed,
+    record Provenance(
             CurrentSetting current,
-            Way way,
-            String software,
-            String machine,
-            String command) {
-        this.recommendation = recommendation;
-        this.way = way;
-        this.software = software;
-        advice = recommendation.advice();
-        conditions = recommendation.conditions();
-        AdviceText text = new AdviceText(recommendation, current.assumed());
-        this.current = current;
-        Observations data = observed.observed();
-        predicted = data.isEmpty()
-                ? Optional.empty()
-                : recommendation.advisor().forecast(advice.current().timeouts(), data.span());
-        List<Objection> objections = data.isEmpty()
-                ? List.of()
-                : Objection.toAdvice(data, advice, current, conditions.timeouts(), predicted);
-        Optional<Objection> decisive = objections.stream()
-                .filter(objection -> objection.rulesOut(advice))
-                .findFirst();
-        Optional<Measurement> violation = recommendation.violation();
-        withheld = violation
-                .map(measured -> describeConsistency(List.of(measured)))
-                .or(() -> decisive.map(objection -> "No setting can be approved: " + objection.text()));
-        verdict = decisive.isPresent() && violation.isEmpty() ? Verdict.UNKNOWN : recommendation.verdict();
-        headline = withheld.orElseGet(text::decision);
-        health = data.isEmpty() ? Optional.empty() : Optional.of(Health.of(data));
-        boolean complete = data.hasAllLogs()
-                && data.span().compareTo(Objection.MIN_SPAN) >= 0
-                && data.logs().orElseThrow().verbose();
-        if (withheld.isEmpty()) {
-            reasons.addAll(text.reasons(
-                    objections.stream().allMatch(objection -> objection.reach() == Objection.Reach.PRECISION),
-                    command));
-            health.flatMap(Health::worst)
-                    .filter(any -> advice.decision() == Decision.KEEP)
-                    .ifPresent(problem -> reasons.add("The cluster is unhealthy nonetheless. " + problem.message()));
-            reasons.addAll(confirmation());
-        }
-        objections.stream()
-                .filter(objection -> !decisive.equals(Optional.of(objection)))
-                .forEach(objection -> reasons.add("Also, " + objection.text()));
-        input = new ArrayList<>(observed.input());
-        members = data.logged().size() + data.measured().size();
-        if (!data.isEmpty()) {
-            input.add(observed.assumptions(
-                    conditions.nodes(), conditions.describe(advice.current().timeouts()), current.source()));
-        }
-        diagnosis = new ArrayList<>(observed.sentences());
-        predicted
-                .filter(any -> !advice.goals().stalls().longest().isZero())
-                .ifPresent(forecast -> diagnosis.add("Elections that the stalls cause in the simulation: "
-                        + AdviceText.estimate(forecast.elections(), Diagnosis::number) + " in "
-                        + Diagnosis.span(data.span()) + "."));
-        tradeOffs = text.tradeOffs(!snippets().isEmpty());
-        tables.addAll(text.tables(!snippets().isEmpty()));
-        if (!measurements().isEmpty()) {
-            tables.add(measuredTable());
-        }
-        List<String> caveats = new ArrayList<>(text.caveats());
-        caveats.add(conditions() + (machine.isEmpty() ? "" : " " + machine));
-        notes = Stream.of(
-                        new Section(
-                                "To collect more data",
-                                complete
-                                                || objections.stream()
-                                                        .allMatch(objection ->
-                                                                objection.reach() == Objection.Reach.SETTING)
-                                        ? List.of()
-                                        : commands()),
-                        new Section("What it costs", withheld.isEmpty() ? text.costs() : List.of()),
-                        new Section(BASIS, caveats))
-                .filter(section -> !section.items().isEmpty())
-                .toList();
-    }
+            Optional<String> software,
+            Map<String, List<String>> ignored,
+            List<String> remarks,
+            String command) {}
 
-    private List<String> commands() {
-        List<String> commands = new ArrayList<>(current.deployment().logCommands());
-        commands.add("schism tune --from-logs logs"
-                + (conditions.timeouts().metrics().isPresent() ? " --from-prometheus URL --since 7d" : ""));
-        return commands;
+    private final Recommendation result;
+    private final Advisor advisor;
+    private final TunedDeployment deployment;
+    private final Conditions conditions;
+    private final Observations observed;
+    private final List<Objection> objections;
+    private final Provenance provenance;
+    private final Conclusion conclusion;
+    private final Optional<AdviceText> adviceText;
+    private final MeasurementText measured;
+    private final Optional<Health> health;
+    private final Optional<StallForecast> predicted;
+
+    /**
+     * Prepares the report.
+     *
+     * @param predicted what the observed stalls cause in the simulation of the current setting
+     */
+    TuneReport(
+            Recommendation result,
+            Advisor advisor,
+            List<Objection> objections,
+            Optional<StallForecast> predicted,
+            Provenance provenance) {
+        this.result = result;
+        this.advisor = advisor;
+        this.objections = objections;
+        this.predicted = predicted;
+        this.provenance = provenance;
+        deployment = advisor.evaluator().deployment();
+        conditions = deployment.conditions();
+        observed = deployment.stalls().observed();
+        conclusion = Conclusion.of(result, objections, advisor);
+        adviceText = result.advice()
+                .map(advice ->
+                        new AdviceText(advisor, advice, provenance.current().assumed()));
+        measured = new MeasurementText(deployment, result);
+        health = observed.isEmpty() ? Optional.empty() : Optional.of(Health.of(observed));
     }
 
     Verdict verdict() {
-        return verdict;
+        return conclusion.verdict();
     }
 
-    /**
-     * Summarizes the measurement of one setting.
-     *
-     * @param setting the description of its timeouts
-     * @param software the name and version of the measured system
-     */
-    static String summarize(Measurement measured, String setting, String software) {
-        Distribution outages = measured.outages();
-        int lost = outages.count();
-        String text = "With " + setting + " and pre-vote, failover takes about "
-                + Timeouts.format(outages.median())
-                + (lost < MIN_SAMPLES_FOR_P90
-                        ? " (max " + Timeouts.format(outages.max()) + ")"
-                        : " (p90 " + Timeouts.format(outages.percentile(90)) + ")")
-                + ". Measured on " + (lost < MIN_SAMPLES_FOR_P90 ? "only " : "") + Formats.count(lost, "failover")
-                + " of " + software
-                + ".";
-        if (measured.spuriousElections() > 0) {
-            text += " " + Formats.count(measured.spuriousElections(), "spurious election")
-                    + " occurred without a fault: a machine was overloaded, or a node rejoined late.";
-        }
-        return text;
+    /** Writes the page, the JUnit XML, the job summary, and last the JSON, which marks a search as finished. */
+    void write(Path directory, Instant started) throws IOException {
+        Files.createDirectories(directory);
+        Files.writeString(directory.resolve(PAGE), page());
+        Files.writeString(directory.resolve("junit.xml"), conclusion.junitXml(conditions.system(), started));
+        Files.writeString(
+                directory.resolve("summary.md"),
+                "## Timeouts: " + conclusion.label() + "\n\n" + text(false).indent(4) + "\n- Report: [" + PAGE + "](./"
+                        + PAGE + ")\n");
+        AtomicFile.write(directory.resolve(TuneCommand.RESULT), json());
     }
 
-    /**
-     * Summarizes the effect of leader pauses; empty if none was tested.
-     *
-     * @param simulated the simulated results for the same setting
-     */
-    static Optional<String> pauses(Measurement measured, Duration pause, Forecast simulated) {
-        String none = "A leader pause of " + Timeouts.format(pause) + " caused no election in "
-                + Formats.count(measured.pauses(), "trial") + "; in the simulation, pauses up to "
-                + Timeouts.format(simulated.toleratedPause()) + " cause none.";
-        return measured.pauses() == 0
-                ? Optional.empty()
-                : measured.pauseElections(pause).or(() -> Optional.of(none));
+    private String setting() {
+        return conditions.describe(conclusion.evaluation().setting());
     }
 
-    /** Describes the consistency verdict and the number of operations checked. */
-    static String describeConsistency(List<Measurement> all) {
-        List<String> rejections = all.stream()
-                .filter(Measurement::violatesConsistency)
-                .map(each -> each.timeouts() + " is rejected: the run is invalid: "
-                        + each.consistency().reason() + ".")
-                .toList();
-        if (!rejections.isEmpty()) {
-            return String.join(" ", rejections);
+    private String headline() {
+        if (conclusion.decided().isPresent()) {
+            return adviceText.orElseThrow().decision();
         }
-        int operations =
-                all.stream().mapToInt(each -> each.consistency().operations()).sum();
-        String text = "Checked " + Formats.count(operations, "client operation") + ": ";
-        return all.stream()
-                .filter(each -> each.consistency().verdict() != Verdict.VALID)
-                .findFirst()
-                .map(each -> text + "unknown, " + each.consistency().reason() + ".")
-                .orElse(text + "linearizable.");
+        return verdict() == Verdict.VALID
+                ? setting() + " meets the requirements."
+                : conclusion.evaluation().findings().get(0);
     }
 
-    /** Returns the sentences on what a real cluster showed of the recommended setting. */
-    private List<String> confirmation() {
-        if (recommendation.measured().isEmpty()) {
-            return List.of("This advice is simulated."
-                    + (advice.decision() == Decision.FIX_STALLS ? "" : " Add --confirm to test it on a real cluster."));
+    private List<String> reasons() {
+        List<String> reasons = new ArrayList<>();
+        result.advice()
+                .filter(advice -> !advice.current()
+                        .timeouts()
+                        .equals(conclusion.evaluation().setting()))
+                .map(advice -> advice.evaluation(advice.current()))
+                .filter(current -> current.verdict() == Verdict.INVALID)
+                .ifPresent(current -> reasons.add(
+                        "The current setting fails. " + current.findings().get(0)));
+        reasons.addAll(conclusion.evaluation().findings());
+        reasons.remove(headline());
+        if (conclusion.decided().isPresent()) {
+            boolean changeable =
+                    objections.stream().allMatch(objection -> objection.reach() == Objection.Reach.PRECISION);
+            reasons.addAll(adviceText.orElseThrow().reasons(changeable, provenance.command()));
         }
-        Optional<Measurement> confirmation = recommendation.confirmation();
-        if (confirmation.isEmpty()) {
-            return List.of("This is only simulated, because the time ran out; increase --budget.");
+        health.flatMap(Health::worst)
+                .filter(any -> verdict() == Verdict.VALID && !changes())
+                .ifPresent(problem -> reasons.add("The cluster is unhealthy nonetheless. " + problem.message()));
+        reasons.addAll(measured.sentences());
+        if (provenance.software().isEmpty()
+                && result.advice().isPresent()
+                && conclusion.decisive().isEmpty()) {
+            reasons.add("This advice is simulated. Add --confirm to test it on a real cluster.");
+        } else if (changes()
+                && conclusion.evaluation().rows().stream()
+                        .noneMatch(row -> row.name().equals(Requirement.ROLLOUT))) {
+            reasons.add("The rollout was not tested.");
         }
-        Measurement measured = confirmation.get();
-        List<String> sentences = new ArrayList<>();
-        Measurement sample = measured.sample();
-        boolean virtual = !sample.equals(measured);
-        sentences.add(summarize(
-                sample, conditions.describe(measured.timeouts()), software + (virtual ? " on a virtual clock" : "")));
-        measured.virtual().ifPresent(trials -> {
-            sentences.add(compareClocks(measured));
-            trials.pauseElections(advice.stall())
-                    .ifPresent(elections -> sentences.add("On the virtual clock: " + elections));
-        });
-        pauses(measured, advice.stall(), advice.proposed()).ifPresent(sentences::add);
-        if (measured.pausesWithElection() > 0) {
-            sentences.add("The simulation predicts none, so this machine probably adds its own pauses.");
+        objections.stream()
+                .filter(objection -> !conclusion.decisive().equals(Optional.of(objection)))
+                .forEach(objection -> reasons.add("Also, " + objection.text()));
+        return reasons;
+    }
+
+    private boolean changes() {
+        return conclusion.decides(Advice.Decision.CHANGE);
+    }
+
+    /** Returns what was read, assumed and ignored. */
+    private List<String> input(boolean verbose) {
+        Diagnosis diagnosis = new Diagnosis(observed);
+        int members = observed.logged().size() + observed.measured().size();
+        List<String> lines = new ArrayList<>(
+                diagnosis.input().stream().skip(verbose ? 0 : members).toList());
+        if (!observed.isEmpty()) {
+            lines.add(diagnosis.assumptions(
+                    conditions.nodes(),
+                    conditions.describe(deployment.current()),
+                    provenance.current().source()));
         }
-        measured.problem()
-                .ifPresent(problem ->
-                        sentences.add("This is not confirmed, because the measurement was aborted: " + problem + "."));
-        if (sample.lost().size() < Check.MIN_FAILOVERS) {
-            sentences.add("The sample is too small to confirm the setting; increase --budget.");
-        }
-        if (advice.decision() == Decision.CHANGE) {
-            sentences.add(
-                    recommendation.rollout().map(TuneReport::describeRollout).orElse("The rollout was not tested."));
-        }
+        provenance
+                .ignored()
+                .forEach((reason, names) -> lines.add("Ignored " + reason + ": "
+                        + (verbose ? String.join(", ", names) : Diagnosis.abbreviated(names)) + "."));
+        lines.addAll(provenance.remarks());
+        return lines;
+    }
+
+    private List<String> diagnosis() {
+        List<String> sentences = new ArrayList<>(new Diagnosis(observed).sentences());
+        predicted
+                .filter(any -> !deployment.stalls().longest().isZero())
+                .ifPresent(forecast -> sentences.add("Elections that the stalls cause in the simulation: "
+                        + AdviceText.estimate(forecast.elections(), Diagnosis::number) + " in "
+                        + Diagnosis.span(observed.span()) + "."));
         return sentences;
     }
 
-    /** Says whether the failovers on the virtual clock count, and how far those in real time support them. */
-    private static String compareClocks(Measurement measured) {
-        int real = measured.lost().size();
-        if (real < Measurement.MIN_REAL_FAILOVERS) {
-            return "The failovers on the virtual clock do not count, because only " + real + " of the required "
-                    + Measurement.MIN_REAL_FAILOVERS + " ran in real time.";
+    private List<Section> notes() {
+        boolean complete = observed.hasAllLogs()
+                && observed.span().compareTo(Objection.MIN_SPAN) >= 0
+                && observed.logs().orElseThrow().verbose();
+        List<Section> notes = new ArrayList<>();
+        if (!complete && objections.stream().anyMatch(objection -> objection.reach() != Objection.Reach.SETTING)) {
+            List<String> commands =
+                    new ArrayList<>(provenance.current().deployment().logCommands());
+            commands.add("schism tune --from-logs logs"
+                    + (conditions.timeouts().metrics().isPresent() ? " --from-prometheus URL --since 7d" : ""));
+            notes.add(new Section("To collect more data", commands));
         }
-        if (measured.sample().equals(measured)) {
-            return "The failovers on the virtual clock are fewer or disagree, so they do not count.";
+        if (changes()) {
+            notes.add(new Section("What it costs", adviceText.orElseThrow().costs()));
         }
-        return "They include the processing time of a new leader in real time, where " + Formats.count(real, "failover")
-                + " took about " + Timeouts.format(measured.outages().median())
-                + ". So few trials rule out only a gross difference between the clocks.";
-    }
-
-    private static String describeRollout(Measurement rollout) {
-        return rollout.problem()
-                .map(problem -> "The rollout was aborted: " + problem + ".")
-                .orElseGet(() -> "Rolled out member by member, with a failover of "
-                        + Timeouts.format(rollout.outages().median()) + " half-way, the run was "
-                        + rollout.consistency().verdict().id()
-                        + (rollout.consistency().verdict() == Verdict.VALID
-                                ? ""
-                                : ": " + rollout.consistency().reason())
-                        + ".");
+        List<String> basis = new ArrayList<>(adviceText.map(AdviceText::caveats).orElse(List.of()));
+        basis.add(conditions());
+        notes.add(new Section(BASIS, basis));
+        return notes;
     }
 
     /** Returns the ways to configure the recommended setting; empty if nothing is to change. */
     private List<Snippet> snippets() {
-        Timeouts proposed = advice.proposed().timeouts();
-        return withheld.isEmpty() && advice.decision() == Decision.CHANGE
-                ? Stream.concat(Stream.of(current.deployment()), conditions.timeouts().deployments().stream())
-                        .distinct()
-                        .filter(each -> each.nearest(proposed).equals(proposed))
-                        .map(each -> new Snippet(each.id(), each.title(), each.configuration(proposed)))
-                        .toList()
-                : List.of();
+        Timeouts proposed = conclusion.evaluation().setting();
+        return Stream.concat(Stream.of(provenance.current().deployment()), conditions.timeouts().deployments().stream())
+                .distinct()
+                .filter(each -> changes() && each.nearest(proposed).equals(proposed))
+                .map(each -> new Snippet(each.id(), each.title(), withoutOwnKeys(each.configuration(proposed))))
+                .toList();
     }
 
-    private String label() {
-        return withheld.isPresent()
-                ? verdict.name()
-                : advice.decision() == Decision.FIX_STALLS
-                        ? "FIX"
-                        : advice.decision().name();
+    /** Omits the keys for which the user has a value, because the servers are tested with that one. */
+    private String withoutOwnKeys(String configuration) {
+        return configuration
+                .lines()
+                .filter(line -> conditions.settings().keySet().stream().noneMatch(key -> line.startsWith(key + "=")))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private List<Table> simulatedTables(boolean all) {
+        return adviceText
+                .map(text -> all ? text.tables(changes()) : List.of(text.tradeOffs(changes())))
+                .orElse(List.of());
     }
 
     /**
@@ -311,41 +247,40 @@ final class TuneReport {
      */
     String text(boolean verbose) {
         List<String> blocks = new ArrayList<>();
-        blocks.add(label() + "  " + headline + "\n" + String.join("\n", reasons).indent(2));
-        if (!diagnosis.isEmpty()) {
-            Stream<String> read = input.stream().skip(verbose ? 0 : members);
-            blocks.add("Input\n"
-                    + Stream.concat(read, diagnosis.stream())
-                            .collect(Collectors.joining("\n"))
-                            .indent(2));
+        blocks.add(block(conclusion.label() + "  " + headline(), reasons()));
+        blocks.add(conclusion.table(setting()).text());
+        measured.table().ifPresent(table -> blocks.add(table.text()));
+        List<String> input =
+                Stream.concat(input(verbose).stream(), diagnosis().stream()).toList();
+        if (!input.isEmpty()) {
+            blocks.add(block("Input", input));
         }
-        if (verbose) {
-            tables.forEach(table -> blocks.add(table.text()));
-        } else {
-            blocks.add(tradeOffs.text());
-            if (!measurements().isEmpty()) {
-                blocks.add(measuredTable().text());
-            }
-        }
+        simulatedTables(verbose).forEach(table -> blocks.add(table.text()));
         String others = snippets().stream().map(Snippet::id).collect(Collectors.joining("|"));
         snippets().stream()
                 .findFirst()
-                .ifPresent(snippet ->
-                        blocks.add(snippet.title() + (others.contains("|") ? " (--deployment " + others + ")" : "")
-                                + "\n" + snippet.text().indent(2)));
-        // The basis of a measurement has its consistency verdict.
-        notes.stream()
+                .ifPresent(snippet -> blocks.add(block(
+                        snippet.title() + (others.contains("|") ? " (--deployment " + others + ")" : ""),
+                        List.of(snippet.text()))));
+        notes().stream()
                 .filter(section -> verbose
                         || !section.title().equals(BASIS)
-                        || !measurements().isEmpty())
-                .forEach(section -> blocks.add(section.title() + "\n"
-                        + String.join("\n", section.items()).indent(2)));
+                        || provenance.software().isPresent())
+                .forEach(section -> blocks.add(block(section.title(), section.items())));
         return String.join("\n", blocks);
     }
 
+    private static String block(String title, List<String> lines) {
+        return title + "\n" + String.join("\n", lines).indent(2);
+    }
+
+    private String software() {
+        return provenance.software().orElse(conditions.timeouts().displayName());
+    }
+
     private String conditions() {
-        boolean real = !recommendation.measured().isEmpty();
-        return software + ", " + conditions.nodes() + " nodes"
+        boolean real = provenance.software().isPresent();
+        return software() + ", " + conditions.nodes() + " nodes"
                 + (!real ? "" : " on " + (conditions.machines().isEmpty() ? "one machine" : conditions.location()))
                 + ", " + conditions.topology()
                 + (conditions.jitter().isZero() ? "" : " and " + Timeouts.format(conditions.jitter()) + " of jitter")
@@ -357,54 +292,8 @@ final class TuneReport {
                         ? ""
                         : ", extra fsync latency " + Timeouts.format(conditions.diskDelay())
                                 + (real && conditions.diskIsSimulated() ? " (only simulated)" : ""))
-                + ". " + Formats.count(advice.grid().settings().size(), "setting") + " simulated with pre-vote"
-                + (!real
-                        ? "."
-                        : ", calibrated with "
-                                + Formats.count(
-                                        recommendation.measured().get(0).lost().size(), "failover") + ". "
-                                + describeConsistency(measurements()));
-    }
-
-    private List<Measurement> measurements() {
-        return recommendation.measured().stream()
-                .filter(each -> !each.isEmpty())
-                .toList();
-    }
-
-    private Table measuredTable() {
-        String fault =
-                switch (way) {
-                    case KILL -> "killed";
-                    case PARTITION -> "isolated";
-                    case PAUSE -> "paused";
-                    case TERMINATE -> "stopped gracefully";
-                };
-        return Table.of(
-                "Measured (leader " + fault + ", with 95% confidence intervals)",
-                List.of("setting", "clock", "failovers", "failover p50", "p90", "stalls with an election", ""),
-                measurements().stream()
-                        .flatMap(real -> Stream.concat(
-                                real.virtual().stream()
-                                        .filter(trials -> !trials.isEmpty())
-                                        .map(trials -> measuredRow(trials, "virtual")),
-                                Stream.of(measuredRow(real, "real")))));
-    }
-
-    private List<String> measuredRow(Measurement measured, String clock) {
-        return List.of(
-                conditions.describe(measured.timeouts()),
-                clock,
-                Formats.count(measured.lost().size()),
-                percentile(measured, 50),
-                percentile(measured, 90),
-                measured.pauses() == 0 ? "not tested" : measured.pausesWithElection() + " of " + measured.pauses(),
-                measured.violatesConsistency() ? "REJECTED" : "");
-    }
-
-    private static String percentile(Measurement measured, int percent) {
-        Distribution outages = measured.outages();
-        return Timeouts.format(outages.percentile(percent)) + " (" + outages.interval(percent) + ")";
+                + ", with pre-vote" + (real && !conditions.settings().isEmpty() ? " and " + conditions.settings() : "")
+                + ".";
     }
 
     String json() {
@@ -412,34 +301,53 @@ final class TuneReport {
     }
 
     private Map<String, @Nullable Object> data() {
-        boolean recommends = withheld.isEmpty() && advice.decision() != Decision.FIX_STALLS;
         Map<String, @Nullable Object> data = new LinkedHashMap<>();
-        data.put("verdict", verdict.id());
-        data.put("decision", withheld.isPresent() ? null : TuneJson.id(advice.decision()));
-        data.put("decisionReason", withheld.isPresent() ? null : TuneJson.id(advice.reason()));
-        data.put("reason", (headline + " " + String.join(" ", reasons)).strip());
-        data.put("simulatedOnly", recommendation.measured().isEmpty());
-        data.put("health", health.orElse(null));
-        data.put("input", input);
+        data.put("verdict", verdict().id());
         data.put(
-                "skipped",
-                advice.goals()
-                        .stalls()
-                        .observed()
-                        .logs()
-                        .map(logs -> logs.others().skipped())
-                        .orElse(List.of()));
-        data.put("deployment", current.deployment().id());
-        data.put("currentAssumed", current.assumed());
-        data.put("diagnosis", diagnosis);
+                "decision",
+                conclusion.decided().map(Advice::decision).map(TuneJson::id).orElse(null));
+        data.put(
+                "decisionReason",
+                conclusion.decided().map(Advice::reason).map(TuneJson::id).orElse(null));
+        data.put("reason", (headline() + " " + String.join(" ", reasons())).strip());
+        data.put(
+                "heartbeatMs", TuneJson.millis(conclusion.evaluation().setting().heartbeat()));
+        data.put(
+                "electionTimeoutMs",
+                TuneJson.millis(conclusion.evaluation().setting().election()));
+        data.put(
+                "requirements",
+                conclusion.evaluation().rows().stream().map(TuneJson::of).toList());
+        data.put(
+                "maxOutageMs",
+                deployment.limits().failover().map(TuneJson::millis).orElse(null));
+        data.put("simulatedOnly", provenance.software().isEmpty());
+        data.put("health", health.orElse(null));
+        data.put("input", input(true));
+        data.put(
+                "ignored",
+                provenance.ignored().values().stream().flatMap(List::stream).toList());
+        data.put("skipped", observed.logs().map(logs -> logs.others().skipped()).orElse(List.of()));
+        data.put("deployment", provenance.current().deployment().id());
+        data.put("currentAssumed", provenance.current().assumed());
+        data.put("diagnosis", diagnosis());
         data.put("predictedElections", predicted.map(StallForecast::elections).orElse(null));
-        data.put("software", software);
+        data.put("software", software());
         data.put("conditions", conditions());
+        data.put(
+                "measured",
+                measured.measurements().stream()
+                        .map(each -> TuneJson.of(each, conditions))
+                        .toList());
+        result.advice().ifPresent(advice -> addSearch(data, advice));
+        return data;
+    }
+
+    private void addSearch(Map<String, @Nullable Object> data, Advice advice) {
         data.put("pauseMs", TuneJson.millis(advice.stall()));
-        data.put("requiredPauseMs", TuneJson.millis(advice.required()));
         data.put("current", TuneJson.of(advice.current()));
-        data.put("chosen", recommends ? TuneJson.of(advice.proposed()) : null);
-        data.put("horizonSeconds", advice.goals().stalls().horizon().toSeconds());
+        data.put("chosen", verdict() == Verdict.VALID ? TuneJson.of(advice.subject()) : null);
+        data.put("horizonSeconds", deployment.stalls().horizon().toSeconds());
         data.put("options", advice.options().stream().map(TuneJson::of).toList());
         data.put(
                 "flags",
@@ -447,10 +355,18 @@ final class TuneReport {
                         .map(each ->
                                 new TreeMap<>(Map.of("format", each.id(), "for", each.title(), "text", each.text())))
                         .toList());
-        data.put("measured", measurements().stream().map(TuneJson::of).toList());
         data.put("front", advice.grid().paretoFront().stream().map(TuneJson::of).toList());
-        data.put("settings", advice.grid().settings().stream().map(TuneJson::of).toList());
-        return data;
+        data.put(
+                "settings",
+                advice.grid().settings().stream()
+                        .map(each -> {
+                            Evaluation own = each.timeouts()
+                                            .equals(conclusion.evaluation().setting())
+                                    ? conclusion.evaluation()
+                                    : advice.evaluation(each);
+                            return new TuneJson.Candidate(TuneJson.of(each), own.verdict(), own.unmet());
+                        })
+                        .toList());
     }
 
     /** The template's view model. */
@@ -459,27 +375,36 @@ final class TuneReport {
             String label,
             String title,
             String summary,
+            String setting,
+            List<Requirement> requirements,
+            List<Table> measured,
+            List<String> reasons,
             List<String> input,
             List<String> diagnosis,
             List<Table> tables,
             List<Snippet> snippets,
             List<Section> notes,
-            String pause) {}
+            boolean searched) {}
 
     /** Renders {@code tune.html}, a self-contained page. */
     String page() {
+        String[] sentences = headline().split("(?<=\\.) ", 2);
         Model model = new Model(
-                verdict.id(),
-                label().toLowerCase(Locale.ROOT),
-                headline,
-                String.join(" ", reasons),
-                input,
-                Stream.concat(health.stream().flatMap(found -> found.lines().stream()), diagnosis.stream())
+                verdict().id(),
+                conclusion.label().toLowerCase(Locale.ROOT),
+                sentences[0],
+                sentences.length > 1 ? sentences[1] : conditions(),
+                setting(),
+                conclusion.evaluation().rows(),
+                measured.table().stream().toList(),
+                reasons(),
+                input(true),
+                Stream.concat(health.stream().flatMap(found -> found.lines().stream()), diagnosis().stream())
                         .toList(),
-                tables,
+                simulatedTables(true),
                 snippets(),
-                notes,
-                Timeouts.format(advice.required()));
-        return Page.withTimeouts("Timeouts: " + headline, "tune", model, data());
+                notes(),
+                result.advice().isPresent());
+        return Page.withTimeouts("Timeouts: " + sentences[0], "tune", model, data());
     }
 }

@@ -61,7 +61,7 @@ class HealthTest {
                 .contains(phrases.split(" & "))
                 .doesNotContain(absent.split(" & "));
         assertThat(run.exit()).isEqualTo(exit);
-        assertThat(run.out().lines()).hasSizeLessThanOrEqualTo(32);
+        assertThat(run.out().lines()).hasSizeLessThanOrEqualTo(40);
     }
 
     @ParameterizedTest

@@ -7,6 +7,7 @@ import io.schism.cli.spi.console.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,9 +15,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the problems that {@code schism tune} reports without starting a cluster. */
 class TuneCommandTest {
+    @TempDir
+    Path runs;
+
     @Test
     void reportsInvalidWhenElectionTimeoutIsBelowRoundTrip() {
-        CommandRun run = CommandRun.of("tune", "--check", "heartbeat=10ms,election-timeout=60ms", "--rtt", "80ms");
+        CommandRun run = tune("--check", "heartbeat=10ms,election-timeout=60ms", "--rtt", "80ms");
 
         assertThat(run.exit()).isEqualTo(ExitCode.INVALID.number());
         assertThat(run.out()).contains("INVALID  The election timeout (60 ms) is not above the round trip (80 ms)");
@@ -24,7 +28,7 @@ class TuneCommandTest {
 
     @Test
     void reportsInvalidWhenSessionTimeoutIsBelowPause() {
-        CommandRun run = CommandRun.of("tune", "--check", "session-timeout=2s", "--pause", "3s");
+        CommandRun run = tune("--check", "session-timeout=2s", "--pause", "3s");
 
         assertThat(run.exit()).isEqualTo(ExitCode.INVALID.number());
         assertThat(run.out()).contains("INVALID  The session timeout (2 s) is not above the pause (3 s)");
@@ -46,7 +50,7 @@ class TuneCommandTest {
                 directory.resolve("n1.log"),
                 "WARN JvmPauseMonitor - Detected pause in JVM or host machine (eg GC): pause of approximately 4321ms\n");
 
-        CommandRun run = CommandRun.of("tune", "--from-logs", log.toString(), "--check", "session-timeout=2s");
+        CommandRun run = tune("--from-logs", log.toString(), "--check", "session-timeout=2s");
 
         assertThat(run.out()).contains("4.32 s", "is not above the pause (4.32 s)");
     }
@@ -58,14 +62,13 @@ class TuneCommandTest {
                 {"ts":"2026-02-03T08:12:03.011Z","msg":"raft.node: 3c changed leader from 3c to 1a at term 8"}
                 """);
 
-        CommandRun run =
-                CommandRun.of("tune", "--from-logs", log.toString(), "--check", "heartbeat=100ms,election-timeout=1s");
+        CommandRun run = tune("--from-logs", log.toString(), "--check", "heartbeat=100ms,election-timeout=1s");
 
         assertThat(run.exit()).isEqualTo(ExitCode.INVALID.number());
         assertThat(run.out())
                 .contains(
                         "1 election in the logs; 1 followed an fsync above 1 s on n1.",
-                        "INVALID  A leader pause of 2.4 s always");
+                        "INVALID  A leader pause of 2.4 s can cause");
     }
 
     @ParameterizedTest
@@ -76,7 +79,7 @@ class TuneCommandTest {
                 "--json | 2 | \"verdict\":\"unknown\"",
                 "--check=session-timeout=20s | 2 | term 8 (",
                 "--check=heartbeat=500ms,election-timeout=5s | 2 | 1 election that no logged pause explains",
-                "--check=heartbeat=100ms,election-timeout=1s | 1 | INVALID  A leader pause of 1.2 s can cause"
+                "--check=heartbeat=100ms,election-timeout=1s | 1 | INVALID  Stalls cause"
             })
     void approvesNothingWhileAnElectionIsUnexplained(String option, int exit, String text, @TempDir Path directory)
             throws IOException {
@@ -120,7 +123,6 @@ class TuneCommandTest {
                 "--env ssh --hosts a,b,c --rtt 5ms | --rtt has no effect with --env ssh",
                 "--margin 0.5x | must be a factor from 1x",
                 "--fsync-spikes 2s | must be a length and a mean interval",
-                "--fsync-spikes 2s/1m --pause 1s | mutually exclusive",
                 "--fsync-spikes 2s/1m --format helm | must be one of flags, env, kubeadm, k3s, rke2",
                 "--fsync-spikes 2s/1m --current election-timeout=200 | at least five heartbeats",
                 "--zones a,a,b --rtt 1ms,9ms --nodes 5 | contradicts the 3 nodes",
@@ -140,7 +142,7 @@ class TuneCommandTest {
     }
 
     @Test
-    void keepsTheDefaultIfItToleratesTheSpikes(@TempDir Path runs) {
+    void keepsTheDefaultIfItToleratesTheSpikes() {
         CommandRun run =
                 CommandRun.of("tune", "--rtt", "12ms", "--fsync-spikes", "300ms/10s", "--runs", runs.toString());
 
@@ -153,9 +155,14 @@ class TuneCommandTest {
 
     @Test
     void rejectsSessionTimeoutForRatis() {
-        CommandRun run = CommandRun.of("tune", "--check", "session-timeout=2s", "--system", "ratis");
+        CommandRun run = tune("--check", "session-timeout=2s", "--system", "ratis");
 
         assertThat(run.exit()).isEqualTo(ExitCode.USAGE.number());
         assertThat(run.err()).contains("session-timeout needs --system etcd");
+    }
+
+    private CommandRun tune(String... arguments) {
+        return CommandRun.of(Stream.concat(Stream.of("tune", "--runs=" + runs), Stream.of(arguments))
+                .toArray(String[]::new));
     }
 }

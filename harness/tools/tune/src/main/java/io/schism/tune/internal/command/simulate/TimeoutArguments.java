@@ -36,21 +36,20 @@ public final class TimeoutArguments {
     /**
      * The parsed value of {@code --check}.
      *
-     * @param timeouts empty if only a session timeout is given
-     * @param session the session timeout; if present, it is checked instead of the heartbeat and election timeout
+     * @param setting the timeouts or the configuration file; empty to check the current setting
+     * @param session the session timeout; empty if leases are not checked
      */
-    public record Checked(Optional<Timeouts> timeouts, Optional<Duration> session) {}
+    public record Checked(Optional<String> setting, Optional<Duration> session) {}
 
-    /** Parses the value of {@code --check}: timeouts, {@code session-timeout=5s}, or both. */
+    /** Parses the value of {@code --check}: timeouts, {@code session-timeout=5s}, both or neither. */
     public static Checked check(String text, TimeoutModel system) {
         Matcher session = SESSION.matcher(text);
         if (!session.find()) {
-            return new Checked(Optional.of(timeouts("--check", text, system)), Optional.empty());
+            return new Checked(Optional.of(text).filter(any -> !text.isBlank()), Optional.empty());
         }
         Duration ttl = duration("--check", text, "session-timeout", session.group(1), system);
         String rest = session.replaceFirst("").replaceFirst("^,", "");
-        return new Checked(
-                rest.isBlank() ? Optional.empty() : Optional.of(timeouts("--check", rest, system)), Optional.of(ttl));
+        return new Checked(rest.isBlank() ? Optional.empty() : Optional.of(rest), Optional.of(ttl));
     }
 
     /**
@@ -118,6 +117,20 @@ public final class TimeoutArguments {
         return found.isEmpty()
                 ? new Configured(named.isEmpty() ? plain : named.get(0), plain.parse(text), recognized)
                 : found.get(0);
+    }
+
+    /** Returns the content of the file that an argument names, or else the argument. */
+    public static String content(String option, String argument) {
+        return read(option, argument).orElse(argument);
+    }
+
+    /** Parses the setting of {@code --check}. A file that evidently configures the system may rely on its defaults. */
+    public static Configured checked(String text, TimeoutModel system, Optional<DeploymentProfile> known) {
+        Configured found = parse("--check", text, system, known);
+        if (found.timeouts.isEmpty() && !found.recognized) {
+            throw malformed("--check", text, system);
+        }
+        return found;
     }
 
     private static Configured parse(

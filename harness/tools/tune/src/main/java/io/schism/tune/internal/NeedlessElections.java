@@ -1,0 +1,207 @@
+package io.schism.tune.internal;
+
+import static io.schism.api.system.timeouts.Timeouts.format;
+
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
+import io.schism.simulation.ClusterModel;
+import io.schism.simulation.StallForecast;
+import io.schism.simulation.StallTimeline;
+import io.schism.tune.internal.observation.ClusterLogs;
+import io.schism.tune.internal.observation.Observations;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/**
+ * Evaluates the elections that stalls cause. A stall of unknown frequency must cause none, and the others must stay
+ * within the weekly limit. Thread-safe.
+ */
+final class NeedlessElections {
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final int DAYS_PER_WEEK = 7;
+
+    /** No follower waits for this many election timeouts, so a longer stall would show nothing more. */
+    private static final int MAX_INJECTED_TIMEOUTS = 3;
+
+    private final TunedDeployment deployment;
+    private final Conditions conditions;
+    private final StallProfile stalls;
+    private final long seed;
+    private final Map<Forecast, Requirement> predictions = new ConcurrentHashMap<>();
+
+    NeedlessElections(TunedDeployment deployment, long seed) {
+        this.deployment = deployment;
+        this.seed = seed;
+        conditions = deployment.conditions();
+        stalls = deployment.stalls();
+    }
+
+    /** Trials can refute the prediction. They are too few to meet every timing, so they cannot improve on it. */
+    Requirement evaluate(Forecast setting, Optional<Measurement> measured) {
+        Requirement predicted = predictions.computeIfAbsent(setting, this::predict);
+        if (measured.isEmpty() || predicted.onlyReports()) {
+            return predicted;
+        }
+        FailoverTrials trials = trials(setting);
+        return withTrials(predicted, measured.get(), Grid.max(trials.pause(), trials.slowSync()));
+    }
+
+    /** Evaluates a system that cannot be simulated. */
+    Requirement measuredOnly(Measurement measured) {
+        Duration pause = deployment.mandatoryPause();
+        return pause.isZero()
+                ? unchecked("no stall is known")
+                : withTrials(afterPause("", "real time"), measured, pause);
+    }
+
+    /** Aims the longest stalls at the leader, except those for which the limit allows an election. */
+    FailoverTrials trials(Forecast setting) {
+        Requirement predicted = predictions.computeIfAbsent(setting, this::predict);
+        Duration cap = setting.timeouts().election().multipliedBy(MAX_INJECTED_TIMEOUTS);
+        Predicate<Duration> injected =
+                length -> predicted.verdict() == Verdict.INVALID || length.compareTo(setting.toleratedPause()) <= 0;
+        Duration longest =
+                stalls.lengths().stream().filter(injected).findFirst().orElse(Duration.ZERO);
+        Duration spike = deployment.spikes().stream()
+                .map(Spike::longest)
+                .filter(length -> conditions.syncsInBackground() || injected.test(length))
+                .reduce(Duration.ZERO, Grid::max);
+        Duration pause = stalls.disk() ? deployment.pause().orElse(Duration.ZERO) : longest;
+        Duration slowSync = stalls.disk() && !longest.equals(pause) ? Grid.max(longest, spike) : spike;
+        return new FailoverTrials(
+                conditions, setting.timeouts(), deployment.way(), Grid.min(pause, cap), Grid.min(slowSync, cap), seed);
+    }
+
+    private Requirement withTrials(Requirement predicted, Measurement real, Duration stall) {
+        Optional<Measurement> virtual = real.virtual().filter(trials -> trials.pauses() > 0);
+        int trials = real.pauses() + virtual.map(Measurement::pauses).orElse(0);
+        int elections = real.pausesWithElection()
+                + virtual.map(Measurement::pausesWithElection).orElse(0);
+        if (trials == 0) {
+            return predicted;
+        }
+        Requirement row = new Requirement(
+                predicted.name(),
+                predicted.limit(),
+                predicted.value(),
+                predicted.interval(),
+                predicted.source() + "; " + elections + " in " + Formats.count(trials, "injected stall"),
+                predicted.verdict(),
+                predicted.finding());
+        if (elections == 0) {
+            return row;
+        }
+        String finding = "A leader stall of up to " + format(stall) + " caused an election in " + elections + " of "
+                + trials + " trials.";
+        if (virtual.filter(other -> other.pausesWithElection() == 0).isPresent()) {
+            return row.and(Verdict.UNKNOWN, finding + " None was on the virtual clock; repeat on an idle machine.");
+        }
+        // For a stall with a known frequency, the trials refute the predicted rate, but give no other.
+        return row.and(stall.compareTo(deployment.mandatoryPause()) <= 0 ? Verdict.INVALID : Verdict.UNKNOWN, finding);
+    }
+
+    private Requirement predict(Forecast setting) {
+        String tolerates = "tolerates " + format(setting.toleratedPause());
+        if (deployment.limits().elections().isEmpty()) {
+            return unchecked(tolerates);
+        }
+        if (stalls.observed().isEmpty()
+                && deployment.pause().isEmpty()
+                && deployment.spikes().isEmpty()) {
+            return unchecked(tolerates).and(Verdict.VALID, "No stall was stated; add your longest with --pause.");
+        }
+        Duration pause = deployment.mandatoryPause();
+        Requirement afterPause = afterPause(tolerates, Requirement.SIMULATED);
+        if (pause.compareTo(setting.toleratedPause()) > 0) {
+            return afterPause.and(
+                    Verdict.INVALID,
+                    "A leader pause of " + format(pause) + " can cause an election; pauses up to "
+                            + format(setting.toleratedPause()) + " cause none (simulated).");
+        }
+        if (stalls.longest().compareTo(setting.toleratedPause()) <= 0) {
+            return stalls.hasRates() || pause.isZero() ? weekly(0, 0, 0, Requirement.SIMULATED) : afterPause;
+        }
+        ClusterModel model =
+                conditions.model(setting.timeouts(), conditions.sync()).withClients(stalls.disk());
+        StallTimeline timeline = stalls.timeline().orElseThrow().longerThan(setting.toleratedPause());
+        if (survivedEveryStall(setting, model, timeline)) {
+            return weekly(0, 0, 0, "observed");
+        }
+        StallForecast.Estimate daily = StallForecast.meanElections(model, timeline.withAnyLeader(), DAY, seed);
+        Requirement simulated = weekly(daily.mean(), daily.low(), daily.high(), Requirement.SIMULATED);
+        int seen = stalls.observed().elections(ClusterLogs.Cause.STALL).size();
+        if (seen == 0
+                || setting.timeouts().election().compareTo(deployment.current().election()) > 0) {
+            return simulated;
+        }
+        double observed =
+                (double) seen * DAY.toSeconds() / stalls.observed().span().toSeconds();
+        return simulated.orWorse(weekly(observed, observed, observed, "observed"));
+    }
+
+    /**
+     * Returns whether the cluster had all these stalls with this very setting, no member saw an election, and the
+     * simulation agrees that this can happen. That is too weak for a limit below the default.
+     */
+    private boolean survivedEveryStall(Forecast setting, ClusterModel model, StallTimeline timeline) {
+        Observations observed = stalls.observed();
+        return setting.timeouts().equals(deployment.current())
+                && deployment.limits().elections().orElseThrow() >= TunedDeployment.Limits.DEFAULT_ELECTIONS
+                && observed.showsStableLeader(conditions.nodes())
+                && !observed.hasSharedStalls()
+                // Metrics do not show whether the slow member ever led.
+                && (stalls.slowNode().isEmpty() || timeline.undated().isEmpty())
+                && (conditions.syncsInBackground()
+                        || deployment.spikes().stream()
+                                .allMatch(spike -> spike.longest().compareTo(setting.toleratedPause()) <= 0))
+                && StallForecast.of(model, timeline.withObservedLeaders(), Duration.ZERO, observed.span(), seed)
+                                .elections()
+                                .low()
+                        == 0;
+    }
+
+    /** Compares a daily rate and its bounds with the weekly limit. */
+    private Requirement weekly(double daily, double low, double high, String source) {
+        double limit = deployment.limits().elections().orElseThrow();
+        String most = number(limit) + " per week";
+        String value = number(daily * DAYS_PER_WEEK);
+        String interval = low == high ? "" : number(low * DAYS_PER_WEEK) + " to " + number(high * DAYS_PER_WEEK);
+        Requirement row = new Requirement(Requirement.ELECTIONS, most, value, interval, source, Verdict.VALID, "");
+        if (low * DAYS_PER_WEEK > limit) {
+            return row.and(
+                    Verdict.INVALID,
+                    "Stalls cause " + value + " elections per week; the limit is " + number(limit) + ".");
+        }
+        return high * DAYS_PER_WEEK <= limit
+                ? row
+                : row.and(
+                        Verdict.UNKNOWN,
+                        "Stalls cause " + interval + " elections per week, so they may exceed the limit of "
+                                + number(limit) + ".");
+    }
+
+    private Requirement afterPause(String value, String source) {
+        String limit = "0 after " + format(deployment.mandatoryPause());
+        return new Requirement(Requirement.ELECTIONS, limit, value, "", source, Verdict.VALID, "");
+    }
+
+    private Requirement unchecked(String value) {
+        return new Requirement(
+                Requirement.ELECTIONS,
+                "",
+                value,
+                "",
+                conditions.isPlugin() ? "" : Requirement.SIMULATED,
+                Verdict.VALID,
+                "");
+    }
+
+    private static String number(double value) {
+        return new BigDecimal(value, new MathContext(3)).stripTrailingZeros().toPlainString();
+    }
+}

@@ -1,0 +1,56 @@
+package io.schism.tune.internal;
+
+import io.schism.api.system.timeouts.DeploymentProfile;
+import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * How the {@link Advisor} chooses among the settings that meet the requirements. Immutable.
+ *
+ * @param margin the factor by which a new setting must exceed the longest stall; at least 1
+ * @param choices the only settings to consider besides the current one; empty for any
+ * @param profile the product whose configuration must be able to express a new setting
+ */
+public record SearchPreferences(double margin, Objective objective, List<Timeouts> choices, DeploymentProfile profile) {
+    /** What a change must reduce. */
+    public enum Objective {
+        /** The time in which writes are blocked. Elections are avoided only if that costs no time. */
+        DOWNTIME,
+        ELECTIONS
+    }
+
+    public static final double DEFAULT_MARGIN = 2;
+
+    /** A new setting allows for this stall unless the user states the longest. It is never a reason for a change. */
+    static final Duration UNSEEN_STALL = Duration.ofMillis(500);
+
+    public SearchPreferences {
+        if (!(margin >= 1 && margin <= 100)) {
+            throw new UsageException("--margin must be a factor from 1x to 100x, such as 2x");
+        }
+        choices = List.copyOf(choices);
+    }
+
+    /** Returns the settings to evaluate, including the current one. They do not depend on the limits. */
+    List<Timeouts> candidates(TunedDeployment deployment) {
+        Duration pause = required(deployment, deployment.stalls().longest());
+        Stream<Timeouts> others = choices.isEmpty()
+                ? Grid.candidates(deployment.conditions(), pause, deployment.current()).stream()
+                        .map(profile::nearest)
+                : choices.stream();
+        return Stream.concat(others, Stream.of(deployment.current())).distinct().toList();
+    }
+
+    /** Returns the leader stall that a new setting must tolerate, given the longest that it provides for. */
+    public Duration required(TunedDeployment deployment, Duration stall) {
+        // A leader does not report stalls that are shorter than its heartbeat interval.
+        Duration unseen = deployment.stalls().observed().isEmpty()
+                ? UNSEEN_STALL
+                : Grid.max(UNSEEN_STALL, deployment.current().heartbeat());
+        return Duration.ofNanos(
+                Math.round(Grid.max(stall, deployment.pause().orElse(unseen)).toNanos() * margin));
+    }
+}

@@ -1,0 +1,78 @@
+package io.schism.tune.internal;
+
+import io.schism.api.system.timeouts.Timeouts;
+import io.schism.simulation.FailoverStatistics.Way;
+import io.schism.tune.internal.observation.Observations;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A cluster and what its operator requires of it: the one input of advice, confirmation and checks. Immutable.
+ *
+ * @param current the setting in use
+ * @param stalls every observed or stated stall that can silence a leader
+ * @param pause the longest leader pause, if the user states it
+ * @param spikes the stated slow fsyncs, even if they silence no leader of this system
+ * @param way the leader failure for which failover is timed
+ */
+public record TunedDeployment(
+        Conditions conditions,
+        Timeouts current,
+        StallProfile stalls,
+        Optional<Duration> pause,
+        List<Spike> spikes,
+        Way way,
+        Limits limits) {
+
+    /**
+     * The requirements. A quantity without a limit is only reported.
+     *
+     * @param failover the highest p90 failover time
+     * @param elections the most elections per week that stalls may cause
+     * @param writeLatency the highest p99 commit latency, whichever member leads
+     * @param zoneLoss whether the cluster must fail over after the loss of any one zone
+     * @param session a lease TTL with which no live client may lose its lease
+     */
+    public record Limits(
+            Optional<Duration> failover,
+            Optional<Double> elections,
+            Optional<Duration> writeLatency,
+            boolean zoneLoss,
+            Optional<Duration> session) {
+        public static final double DEFAULT_ELECTIONS = 1;
+    }
+
+    public TunedDeployment {
+        spikes = List.copyOf(spikes);
+    }
+
+    /** Combines the observed stalls with the stated ones. */
+    public static TunedDeployment of(
+            Conditions conditions,
+            Timeouts current,
+            Observations observed,
+            Optional<Duration> pause,
+            List<Spike> spikes,
+            Way way,
+            Limits limits) {
+        StallProfile stalls = StallProfile.observed(observed, conditions.nodes(), pause)
+                .withSpikes(conditions.syncsInBackground() ? List.of() : spikes, conditions.nodes());
+        return new TunedDeployment(conditions, current, stalls, pause, spikes, way, limits);
+    }
+
+    /** Returns the longest stall whose frequency is unknown, and which therefore must never cause an election. */
+    Duration mandatoryPause() {
+        return stalls.hasRates() && !conditions.isPlugin() ? pause.orElse(Duration.ZERO) : stalls.longest();
+    }
+
+    /** Returns whether a stall longer than the known ones is ruled out, by the user or by enough data. */
+    public boolean knowsLongestStall() {
+        return stalls.observed().isEmpty() ? pause.isPresent() : stalls.isExhaustive(conditions.nodes());
+    }
+
+    /** Returns the check of the lease TTL, if one is required. */
+    Optional<SessionCheck> leases(Timeouts setting) {
+        return limits.session.map(ttl -> new SessionCheck(conditions, setting, ttl, stalls.longest()));
+    }
+}

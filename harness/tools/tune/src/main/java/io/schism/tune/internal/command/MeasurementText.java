@@ -1,0 +1,85 @@
+package io.schism.tune.internal.command;
+
+import static io.schism.api.system.timeouts.Timeouts.format;
+
+import io.schism.checkers.spi.Formats;
+import io.schism.tune.internal.Distribution;
+import io.schism.tune.internal.Measurement;
+import io.schism.tune.internal.Recommendation;
+import io.schism.tune.internal.TunedDeployment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Describes the trials with real servers. */
+record MeasurementText(TunedDeployment deployment, Recommendation result) {
+    /** Returns the measurements that have any failover. */
+    List<Measurement> measurements() {
+        return result.measured().stream().filter(each -> !each.isEmpty()).toList();
+    }
+
+    /** Returns what the rows of the evaluated setting leave out. */
+    List<String> sentences() {
+        List<String> sentences = new ArrayList<>();
+        result.confirmation().ifPresent(measured -> {
+            if (measured.virtual().isPresent()) {
+                sentences.add(compareClocks(measured));
+            }
+            if (measured.spuriousElections() > 0) {
+                sentences.add(Formats.count(measured.spuriousElections(), "spurious election")
+                        + " occurred without a fault: a machine was overloaded, or a node rejoined late.");
+            }
+        });
+        return sentences;
+    }
+
+    private static String compareClocks(Measurement measured) {
+        int real = measured.lost().size();
+        if (real < Measurement.MIN_REAL_FAILOVERS) {
+            return "The failovers on the virtual clock do not count, because only " + real + " of the required "
+                    + Measurement.MIN_REAL_FAILOVERS + " ran in real time.";
+        }
+        return measured.sample().equals(measured)
+                ? "The failovers on the virtual clock are fewer or disagree, so they do not count."
+                : "The " + real + " failovers in real time rule out only a gross difference between the clocks.";
+    }
+
+    /** Returns a row for each setting and clock; empty if no failover was measured. */
+    Optional<Table> table() {
+        String fault =
+                switch (deployment.way()) {
+                    case KILL -> "killed";
+                    case PARTITION -> "isolated";
+                    case PAUSE -> "paused";
+                    case TERMINATE -> "stopped gracefully";
+                };
+        return Optional.of(Table.of(
+                        "Measured failovers (leader " + fault + ")",
+                        List.of(
+                                "setting",
+                                "clock",
+                                "failovers",
+                                "p50 (95% interval)",
+                                "p90",
+                                "stalls with an election"),
+                        measurements().stream()
+                                .flatMap(real -> Stream.concat(
+                                        real.virtual().stream()
+                                                .filter(trials -> !trials.isEmpty())
+                                                .map(trials -> row(trials, "virtual")),
+                                        Stream.of(row(real, "real"))))))
+                .filter(table -> !table.rows().isEmpty());
+    }
+
+    private List<String> row(Measurement measured, String clock) {
+        Distribution outages = measured.outages();
+        return List.of(
+                deployment.conditions().describe(measured.timeouts()),
+                clock,
+                Formats.count(outages.count()),
+                format(outages.median()) + " (" + outages.interval(50) + ")",
+                format(outages.percentile(90)),
+                measured.pauses() == 0 ? "not tested" : measured.pausesWithElection() + " of " + measured.pauses());
+    }
+}

@@ -1,0 +1,170 @@
+package io.schism.tune.internal.command;
+
+import io.schism.api.system.timeouts.Timeouts;
+import io.schism.cli.spi.console.Interrupts;
+import io.schism.simulation.StallForecast;
+import io.schism.tune.internal.Advisor;
+import io.schism.tune.internal.Conditions;
+import io.schism.tune.internal.Evaluator;
+import io.schism.tune.internal.Recommendation;
+import io.schism.tune.internal.TunedDeployment;
+import io.schism.tune.internal.Tuning;
+import io.schism.tune.internal.observation.Observations;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * What the user asks about a deployment: advice, confirmed advice, or the check of one setting.
+ *
+ * @param checked the setting to check; empty for advice
+ * @param confirm whether advice is tested with real servers
+ * @param given returns whether the command line or the file has an option
+ * @param ignoredKeys the keys of the servers' configuration that cannot be applied
+ * @param command the command that tunes the same cluster if {@code --pause} is added
+ */
+record TuneRequest(
+        Advisor advisor,
+        CurrentSetting current,
+        Optional<Timeouts> checked,
+        boolean confirm,
+        Duration budget,
+        long seed,
+        Predicate<String> given,
+        List<String> ignoredKeys,
+        String command) {
+
+    /** A report, and the directory for its files. */
+    record Response(TuneReport report, Path directory) {}
+
+    /** Simulates, and measures if that is asked for. An interrupted measurement resumes in its own directory. */
+    Response run(Path newDirectory, PrintWriter progress) throws IOException {
+        Evaluator evaluator = advisor.evaluator();
+        Optional<StallForecast> predicted = concernsObservedSetting() ? advisor.replayObserved() : Optional.empty();
+        List<Objection> objections = objections(predicted);
+        Recommendation result = checked.map(
+                        setting -> new Recommendation(evaluator.evaluate(setting), Optional.empty(), List.of()))
+                .orElseGet(() -> Recommendation.simulated(advisor));
+        List<String> remarks = assumptions();
+        Optional<String> software = Optional.empty();
+        Path directory = newDirectory;
+        if (checked.isPresent() || confirm) {
+            Timeouts setting = result.evaluation().setting();
+            if (!evaluator.isWorthMeasuring(setting)) {
+                remarks.add("No cluster was started, because the setting cannot work.");
+            } else if (checked.isPresent()
+                    && Conclusion.of(result, objections, advisor).decisive().isPresent()) {
+                remarks.add("No cluster was started, because the logs and metrics rule out an approval.");
+            } else {
+                software = Optional.of(deployment().conditions().software(setting));
+                remarks.addAll(testConditions());
+                TunePlan plan = new TunePlan(this, software.get());
+                Optional<Path> interrupted = plan.unfinished(newDirectory.resolveSibling(""));
+                interrupted.ifPresent(before -> progress.println("resuming " + before + "; delete it to start again"));
+                directory = interrupted.orElse(newDirectory);
+                plan.save(directory);
+                result = measure(directory, progress);
+            }
+        }
+        TuneReport.Provenance provenance =
+                new TuneReport.Provenance(current, software, ignored(software.isPresent()), remarks, command);
+        return new Response(new TuneReport(result, advisor, objections, predicted, provenance), directory);
+    }
+
+    TunedDeployment deployment() {
+        return advisor.evaluator().deployment();
+    }
+
+    private Recommendation measure(Path directory, PrintWriter progress) {
+        Tuning tuning = new Tuning(advisor.evaluator(), budget, directory, line -> {
+            progress.println(line);
+            progress.flush();
+        });
+        try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
+            Recommendation result = checked.map(tuning::check).orElseGet(() -> tuning.confirm(advisor));
+            progress.println();
+            return result;
+        }
+    }
+
+    /** Returns whether the result is about the setting with which the logs and metrics were recorded. */
+    private boolean concernsObservedSetting() {
+        return !deployment().stalls().observed().isEmpty()
+                && deployment().limits().session().isEmpty()
+                && checked.map(setting -> setting.equals(current.timeouts())
+                                && advisor.evaluator().obstacle(setting).isEmpty())
+                        .orElse(true);
+    }
+
+    private List<Objection> objections(Optional<StallForecast> predicted) {
+        Observations observed = deployment().stalls().observed();
+        boolean pauseStated = deployment().pause().isPresent();
+        if (concernsObservedSetting()) {
+            return Objection.toAdvice(advisor.evaluator(), current, predicted);
+        }
+        // For a lease TTL, the logs may be those of clients, which show no elections.
+        return observed.isEmpty() || deployment().limits().session().isPresent()
+                ? observed.logs()
+                        .map(logs -> Objection.toLogs(observed, logs, pauseStated))
+                        .orElse(List.of())
+                : Objection.toInput(observed, pauseStated);
+    }
+
+    private List<String> assumptions() {
+        List<String> remarks = new ArrayList<>();
+        Conditions conditions = deployment().conditions();
+        if (deployment().stalls().observed().isEmpty() && !given.test("--current") && checked.isEmpty()) {
+            remarks.add("Setting: " + conditions.describe(current.timeouts()) + " (" + current.source() + ").");
+        }
+        if (conditions.roundTrip().isZero() && !given.test("--rtt")) {
+            remarks.add("The round trip is taken to be zero; see --rtt.");
+        }
+        return remarks;
+    }
+
+    private List<String> testConditions() {
+        Conditions conditions = deployment().conditions();
+        List<String> remarks = new ArrayList<>();
+        conditions
+                .timeouts()
+                .departures(conditions.settings())
+                .forEach(text -> remarks.add("On the tested servers: " + text));
+        if ((deployment().stalls().disk() || !deployment().spikes().isEmpty()) && !conditions.canBlockSyncs()) {
+            remarks.add("Slow fsyncs need --env local and FUSE, so they were "
+                    + (conditions.syncsInBackground() ? "only simulated." : "injected as pauses."));
+        }
+        remarks.add(ClusterOptions.machineNote(conditions));
+        remarks.remove("");
+        return remarks;
+    }
+
+    private Map<String, List<String>> ignored(boolean measured) {
+        Map<String, List<String>> ignored = new LinkedHashMap<>();
+        ignored.put("in the configuration", ignoredKeys);
+        if (!measured) {
+            ignored.put(
+                    "without real servers",
+                    Stream.concat(
+                                    Stream.of("--binary", "--budget").filter(given),
+                                    deployment().conditions().settings().keySet().stream())
+                            .toList());
+        }
+        if (checked.isPresent()) {
+            ignored.put(
+                    "by --check",
+                    Stream.of("--margin", "--minimize", "--try", "--confirm")
+                            .filter(given)
+                            .toList());
+        }
+        ignored.values().removeIf(List::isEmpty);
+        return ignored;
+    }
+}

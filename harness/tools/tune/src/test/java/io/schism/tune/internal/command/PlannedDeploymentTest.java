@@ -1,0 +1,158 @@
+package io.schism.tune.internal.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.cli.CommandRun;
+import io.schism.tune.internal.Conditions;
+import io.schism.tune.internal.SampleConditions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs {@code schism tune} on deployments that a file and options describe. Starts no cluster. */
+class PlannedDeploymentTest {
+    private static final String INPUTS =
+            Path.of("src/test/resources/tuning/inputs").toAbsolutePath() + "/";
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            --rtt 70ms --disk-delay 5ms --fsync-spikes 1s-3s/1h --current 100ms/1s | 1 | FIX & keep 100 ms/1 s
+            --rtt 70ms --disk-delay 5ms --fsync-spikes 300ms/10s,1s-3s/1h --current 100ms/1s | 1 | FIX & keep 100 ms/1 s
+            --rtt 70ms --current 500ms/5s --pause 2s --max-outage 3s | 1 | No setting meets & the limit is 3 s
+            --rtt 70ms --current 500ms/5s --pause 300ms --max-outage 3s | 0 | CHANGE & The current setting fails
+            --rtt 70ms --current 500ms/5s --max-outage 3s | 1 | FIX & State it with --pause
+            --rtt 70ms --current 100ms/1s --pause 500ms --max-outage 2s | 2 | UNKNOWN & may exceed the limit & --confirm
+            --rtt 70ms --pause 500ms --max-write-latency 20ms | 1 | fails on write latency p99
+            --system ratis --rtt 70ms --fsync-spikes 20s/1m --current 1s/2s | 0 | KEEP & Slow fsyncs block writes
+            --system ratis --rtt 70ms --fsync-spikes 20s/1m --current 1s/2s --max-write-latency 1s | 1 | write latency
+            --rtt 70ms --deployment k3s --current 500ms/5s | 0 | KEEP & State it with --pause
+            --current 100ms/1s --pause 100ms | 0 | KEEP & State it with --rtt
+            --zones a,a,a,b,b --rtt 1ms,20ms --pause 500ms | 0 | zone a leaves no quorum & slower under a leader in zone b
+            --zones a,a,a,b,b --rtt 1ms,20ms --pause 500ms --survive-zone-loss | 1 | fails on loss of zone a.
+            --from-logs @entrypoint-banner --rtt 70ms --current 100ms/1s --fsync-spikes 1s-3s/1h | 1 | FIX
+            --from-logs @eight-seconds-of-log.log --check 500ms/5s --margin 3x | 2 | covers only 8 s & by --check: --margin
+            --from-logs @single-member-log.log --max-outage 1s | 64 | at least three members
+            ../../../examples/three-regions.yaml | 0 | KEEP & loss of zone west
+            ../../../examples/three-regions.yaml --max-outage 500ms | 1 | the limit is 500 ms
+            """)
+    void decides(String arguments, int exit, String phrases) {
+        CommandRun run = tune(Stream.of(arguments.split(" "))
+                .map(word -> word.replace("@", INPUTS))
+                .toArray(String[]::new));
+
+        assertThat(run.out() + run.err()).contains(phrases.split(" & "));
+        assertThat(run.exit()).isEqualTo(exit);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            max-outtage: 3s       | did you mean max-outage
+            pause: 500            | must be a duration
+            fsync-spikes: [2s]    | must be a length and a mean interval
+            leader-fault: explode | must be one of kill
+            current: missing.yaml | must look like
+            deployment: helm      | must be one of
+            max-elections: -1     | must be a number per week
+            rtt: {a: {b: 1ms, c: 2ms}} | between zones b and c is missing
+            """)
+    void namesTheLineOfAMistake(String line, String hint) throws IOException {
+        CommandRun run = tune("--check", file("system: etcd\n" + line));
+
+        assertThat(run.exit()).isEqualTo(64);
+        assertThat(run.err()).contains("deployment.yaml: line 2: ", hint);
+    }
+
+    @Test
+    void everyKeyChangesTheResultOrIsNamedAsIgnored() throws IOException {
+        String base = "rtt: 70ms\nfsync-spikes: 2s/6h\n";
+        List<String> lines = List.of(
+                "system: ratis",
+                "binary: etcd",
+                "deployment: k3s",
+                "current: 200ms/2s",
+                "set: {read: serializable}",
+                "nodes: 5",
+                "zones: [a, b, c]",
+                "rtt: 9ms",
+                "jitter: 9ms",
+                "loss: 2%",
+                "disk-delay: 9ms",
+                "fsync-spikes: 1s/1h",
+                "pause: 1s",
+                "from-logs: " + INPUTS + "quiet.log",
+                "from-metrics: " + INPUTS + "churn.prom",
+                "group: other",
+                "leader-fault: terminate",
+                "max-outage: 9s",
+                "max-elections: 99",
+                "max-write-latency: 1s",
+                "survive-zone-loss: true",
+                "margin: 1x",
+                "minimize: elections");
+        String choices = "--try=250ms/2500ms,500ms/5s";
+        String before = tune(file(base), "--json", choices).out();
+
+        assertThat(lines).map(line -> line.substring(0, line.indexOf(':'))).isEqualTo(DeploymentFile.KEYS);
+        for (String line : lines) {
+            String others = base.replaceAll(line.substring(0, line.indexOf(':')) + ":.*\n", "");
+            CommandRun run = tune(file(others + line), "--json", choices);
+
+            assertThat(run.out()).as(line).isNotEqualTo(before);
+            assertThat(run.exit() <= 2 || run.err().contains("--group (other) is not in the logs"))
+                    .as(run.err())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void passesTheConfigurationToTheServersAndNamesTheRest() {
+        Conditions ratis = SampleConditions.of("ratis", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
+        ServerConfiguration read = ServerConfiguration.read(
+                List.of("""
+                raft.server.rpc.timeout.min=1s
+                raft.server.rpc.timeout.max = 2s
+                raft.server.leaderelection.leader.step-down.wait-time=30s
+                # raft.server.log.force.sync.num=1
+                raft.server.storage.dir=/data
+                <name>ozone.om.ha.raft.server.rpc.request.timeout</name> <value>9s</value>
+                --colour blue
+                """), ratis, ratis.timeouts().deployments().get(0));
+
+        assertThat(read.conditions().settings())
+                .isEqualTo(Map.of(
+                        "raft.server.leaderelection.leader.step-down.wait-time",
+                        "30s",
+                        "raft.server.rpc.request.timeout",
+                        "9s"));
+        assertThat(read.ignored()).containsExactly("raft.server.storage.dir", "colour");
+    }
+
+    @Test
+    void readsTheConfigurationNextToTheFile() throws IOException {
+        Files.writeString(directory.resolve("etcd.yaml"), "name: n1\nheartbeat-interval: 200\nelection-timeout: 2000");
+
+        assertThat(tune(file("current: etcd.yaml\nrtt: 70ms")).out())
+                .contains("Keep the current setting, 200 ms/2 s", "Ignored in the configuration: name.");
+    }
+
+    private String file(String yaml) throws IOException {
+        return Files.writeString(directory.resolve("deployment.yaml"), yaml).toString();
+    }
+
+    private CommandRun tune(String... arguments) {
+        return CommandRun.of(
+                Stream.concat(Stream.of("tune", "--no-confirm", "--runs=" + directory), Stream.of(arguments))
+                        .toArray(String[]::new));
+    }
+}
