@@ -1,8 +1,8 @@
 name: Schism
-description: Gate CI on a nightly campaign or on the search of a pull request, write the job summary, and upload the report.
+description: Gate CI on a nightly campaign, the search of a pull request or a check of timeouts, write the job summary, and upload the report.
 inputs:
   command:
-    description: nightly runs a campaign, and keeps its history between runs. explore compares two builds in lock-step.
+    description: nightly runs a campaign, and keeps its history between runs. explore compares two builds in lock-step. tune checks the timeouts of a deployment.
     default: nightly
   version:
     description: The release of Schism to install.
@@ -28,6 +28,9 @@ inputs:
   matrix:
     description: For nightly, the path of a nightly.yaml. By default, everything that is installed is tested.
     default: ""
+  file:
+    description: For tune, the path of the deployment file.
+    default: ""
   baseline:
     description: Baselines, one per line. Each is a file or builtin:known-bugs. Without a file, nightly uses schism-baseline.yaml if it exists.
     default: ""
@@ -35,7 +38,7 @@ inputs:
     description: The jar or class directory of your own system, as for --plugin.
     default: ""
   budget:
-    description: The time limit of the campaign (by default, 1h) or of the search (5m). Leave 30 minutes to the job's timeout.
+    description: The time limit of the campaign (by default, 1h), of the search (5m) or of the check (10m). Leave 30 minutes to the job's timeout.
     default: ""
   args:
     description: Further arguments of the command, separated by spaces.
@@ -48,7 +51,7 @@ outputs:
     description: valid, accepted (only old failures), invalid or unknown; error if Schism could not run.
     value: ${{ steps.schism.outputs.verdict }}
   directory:
-    description: The campaign's directory, with campaign.html, junit.xml and summary.json; for explore, the run directory.
+    description: The campaign's directory, with campaign.html, junit.xml and summary.json; for explore, the run directory; for tune, the one with tune.html and junit.xml.
     value: ${{ steps.results.outputs.directory }}
 
 # Inputs reach the scripts only through the environment, so that they are never interpreted as code.
@@ -109,6 +112,7 @@ runs:
         AGAINST: ${{ inputs.against }}
         DIFF: ${{ inputs.diff }}
         MATRIX: ${{ inputs.matrix }}
+        FILE: ${{ inputs.file }}
         BASELINE: ${{ inputs.baseline }}
         PLUGIN: ${{ inputs.plugin }}
         BUDGET: ${{ inputs.budget }}
@@ -138,8 +142,17 @@ runs:
             rm -f -- "$directory"
             command+=(--runs "$runs" --time-limit "${BUDGET:-5m}")
             ;;
+          tune)
+            if [ -z "$FILE" ]; then
+              echo "::error::tune needs a deployment; set the input file"
+              exit 64
+            fi
+            directory=$runs/tune
+            rm -rf -- "$directory"
+            command+=("$FILE" --check --runs "$runs" --budget "${BUDGET:-10m}")
+            ;;
           *)
-            echo "::error::the input command must be nightly or explore"
+            echo "::error::the input command must be nightly, explore or tune"
             exit 64
             ;;
         esac
@@ -154,6 +167,11 @@ runs:
         echo "directory=$directory" >>"$GITHUB_OUTPUT"
         status=0
         GITHUB_STEP_SUMMARY='' "${command[@]}" "${extra[@]}" || status=$?
+        for result in "$runs"/tune/*/tune.json; do
+          if [ "$SUBCOMMAND" = tune ] && [ -f "$result" ]; then
+            echo "directory=${result%/*}" >>"$GITHUB_OUTPUT"
+          fi
+        done
         case $status in
           0) grep -qs -E '^  "(verdict|status)" : "accepted"' "$directory"/{summary,verdict}.json && verdict=accepted || verdict=valid ;;
           1) verdict=invalid ;;

@@ -33,6 +33,7 @@ class GitHubActionIT {
             #!/bin/bash
             printf '[%s]' "$@" >>calls; echo >>calls
             [ "$1" = fetch ] && exit
+            command=$1
             while [ $# -gt 0 ]; do case $1 in --name) name=$2;; --runs) runs=$2;; esac; shift; done
             status=$(cat status)
             [ "$status" -gt 2 ] && exit "$status"
@@ -40,6 +41,7 @@ class GitHubActionIT {
             [ -n "$name" ] || directory=$runs/explore/1
             mkdir -p "$directory"
             [ -n "$name" ] || ln -s 1 "$runs/explore/latest"
+            [ "$command" != tune ] || { directory=$runs/tune/1; install -D /dev/null "$directory/tune.json"; }
             printf '%s\\n' "- Report: [r](./r.html)" "replay $directory/r" >"$directory/summary.md"
             exit "$status"
             """;
@@ -155,8 +157,19 @@ class GitHubActionIT {
         assertThat(context).containsKey("uploaded").doesNotContainKey("cached");
     }
 
+    @Test
+    void checksTheTimeoutsOfADeployment() throws Exception {
+        context.putAll(Map.of("inputs.command", "tune", "inputs.file", "my cluster.yaml"));
+
+        assertThat(runSteps()).as(log()).isZero();
+
+        assertThat(Files.readString(workspace.resolve("calls"))).startsWith("[tune][my cluster.yaml][--check][--runs]");
+        assertThat(Files.readString(workspace.resolve("summary"))).contains("[r](https://example.com/7)");
+        assertThat(context.get("uploaded")).isNotNull();
+    }
+
     @ParameterizedTest
-    @CsvSource({"explore, needs a reference", "clean, must be nightly or explore"})
+    @CsvSource({"explore, needs a reference", "tune, needs a deployment", "clean, must be nightly"})
     void rejectsACommandThatCannotGate(String command, String error) throws Exception {
         context.put("inputs.command", command);
 
