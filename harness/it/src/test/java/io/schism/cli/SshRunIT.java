@@ -36,7 +36,7 @@ class SshRunIT {
         Requires.etcd();
         try (TestMachines machines = new TestMachines(directory, 3)) {
             assertThat(schism(machines, "tune --check heartbeat=50ms,election-timeout=500ms --budget 10s"))
-                    .contains("failover takes about", "Measured on m1, m2, m3 before the nodes started");
+                    .contains("Measured failovers (leader killed)", "Measured on m1, m2, m3 before the nodes started");
         }
     }
 

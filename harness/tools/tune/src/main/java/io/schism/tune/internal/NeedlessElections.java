@@ -48,7 +48,10 @@ final class NeedlessElections {
             return predicted;
         }
         FailoverTrials trials = trials(setting);
-        return withTrials(predicted, measured.get(), Grid.max(trials.pause(), trials.slowSync()));
+        Duration stall = conditions.syncsInBackground() && !trials.pause().isZero()
+                ? trials.pause()
+                : Grid.max(trials.pause(), trials.slowSync());
+        return withTrials(predicted, measured.get(), stall);
     }
 
     /** Evaluates a system that cannot be simulated. */
@@ -130,7 +133,11 @@ final class NeedlessElections {
                 conditions.model(setting.timeouts(), conditions.sync()).withClients(stalls.disk());
         StallTimeline timeline = stalls.timeline().orElseThrow().longerThan(setting.toleratedPause());
         if (survivedEveryStall(setting, model, timeline)) {
-            return weekly(0, 0, 0, "observed");
+            return weekly(
+                    0,
+                    0,
+                    0,
+                    "observed for " + Formats.count(stalls.observed().span().toMinutes(), "minute"));
         }
         StallForecast.Estimate daily = StallForecast.meanElections(model, timeline.withAnyLeader(), DAY, seed);
         Requirement simulated = weekly(daily.mean(), daily.low(), daily.high(), Requirement.SIMULATED);
@@ -139,8 +146,9 @@ final class NeedlessElections {
                 || setting.timeouts().election().compareTo(deployment.current().election()) > 0) {
             return simulated;
         }
-        double observed =
-                (double) seen * DAY.toSeconds() / stalls.observed().span().toSeconds();
+        // The elections come from the logs, which may cover far less time than the metrics.
+        long seconds = Math.max(1, stalls.observed().logs().orElseThrow().span().toSeconds());
+        double observed = (double) seen * DAY.toSeconds() / seconds;
         return simulated.orWorse(weekly(observed, observed, observed, "observed"));
     }
 

@@ -144,7 +144,9 @@ final class WriteLatency {
     }
 
     private Delay sync(int node) {
-        List<ClusterMetrics.Member> members = deployment.stalls().observed().measuredInFull();
+        List<ClusterMetrics.Member> members = deployment.stalls().observed().measuredInFull().stream()
+                .filter(member -> member.logSyncs().count() > 0)
+                .toList();
         if (members.isEmpty()) {
             return Delay.of(conditions.sync());
         }

@@ -33,7 +33,7 @@ record Conclusion(Evaluation evaluation, Optional<Advice> decided, Optional<Obje
         Optional<Objection> decisive = objections.stream()
                 .filter(objection -> result.advice()
                         .map(advice -> objection.rulesOut(advice, advisor))
-                        .orElseGet(() -> objection.rulesOut(evaluation)))
+                        .orElseGet(objection::rulesOutCheck))
                 .findFirst();
         if (decisive.isEmpty()) {
             return new Conclusion(
@@ -115,7 +115,7 @@ record Conclusion(Evaluation evaluation, Optional<Advice> decided, Optional<Obje
                                 started,
                                 Duration.ZERO,
                                 outcome(row),
-                                row.onlyReports() ? "no limit is set" : row.finding(),
+                                row.onlyReports() && row.finding().isEmpty() ? "no limit is set" : row.finding(),
                                 Json.indented(TuneJson.of(row)),
                                 List.of(TuneReport.PAGE)))
                         .toList());

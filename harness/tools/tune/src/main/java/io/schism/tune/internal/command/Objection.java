@@ -2,12 +2,10 @@ package io.schism.tune.internal.command;
 
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advisor;
-import io.schism.tune.internal.Evaluation;
 import io.schism.tune.internal.Evaluator;
 import io.schism.tune.internal.Forecast;
 import io.schism.tune.internal.Requirement;
@@ -45,7 +43,7 @@ record Objection(Reach reach, String text) {
     enum Reach {
         /** The forecasts are less certain, but the decision stands. */
         PRECISION,
-        /** The current setting is a guess, which is enough only to leave it alone. */
+        /** The current setting is a guess, which is enough to leave it alone, but not to meet a limit. */
         SETTING,
         /** There may be more trouble than was seen. What was seen still has to be fixed. */
         COMPLETENESS,
@@ -61,23 +59,20 @@ record Objection(Reach reach, String text) {
     }
 
     /** Returns whether this stands against the result of a check. */
-    boolean rulesOut(Evaluation checked) {
-        return reach != Reach.PRECISION && (reach != Reach.SETTING || checked.verdict() == Verdict.INVALID);
+    boolean rulesOutCheck() {
+        return reach != Reach.PRECISION;
     }
 
     boolean rulesOut(Advice advice, Advisor advisor) {
+        TunedDeployment deployment = advisor.evaluator().deployment();
         return switch (reach) {
             case PRECISION -> false;
             // No acceptable setting tolerates a stall that outlasts the limit on failover time.
             case SETTING ->
-                advice.decision() != Advice.Decision.KEEP
-                        && (advice.reason() != Advice.Reason.STALLS_TOO_LONG
-                                || advisor.evaluator()
-                                                .deployment()
-                                                .stalls()
-                                                .longest()
-                                                .compareTo(advisor.maxOutage())
-                                        <= 0);
+                advice.decision() == Advice.Decision.KEEP
+                        ? deployment.limits().failover().isPresent()
+                        : advice.reason() != Advice.Reason.STALLS_TOO_LONG
+                                || deployment.stalls().longest().compareTo(advisor.maxOutage()) <= 0;
             case COMPLETENESS -> advice.decision() != Advice.Decision.FIX;
             case CAUSE -> advice.reason() != Advice.Reason.STALLS_TOO_LONG;
             case MODEL -> true;

@@ -214,6 +214,7 @@ public final class TuneCommand extends Subcommand {
         Map<String, TimeoutModel> systems = Conditions.tunableSystems(plugins());
         List<ClusterLogs> groups = input.readLogs(systems);
         if (groups.size() > 1) {
+            rejectOptions("needs one Raft group; add --group", "--check");
             return print(HealthReport.ofGroups(groups, verbose));
         }
         Optional<ClusterLogs> log = groups.stream().findFirst();

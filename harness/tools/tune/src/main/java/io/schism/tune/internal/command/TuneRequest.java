@@ -98,10 +98,14 @@ record TuneRequest(
     /** Returns whether the result is about the setting with which the logs and metrics were recorded. */
     private boolean concernsObservedSetting() {
         return !deployment().stalls().observed().isEmpty()
-                && deployment().limits().session().isEmpty()
+                && !checksOnlySessions()
                 && checked.map(setting -> setting.equals(current.timeouts())
                                 && advisor.evaluator().obstacle(setting).isEmpty())
                         .orElse(true);
+    }
+
+    private boolean checksOnlySessions() {
+        return deployment().limits().elections().isEmpty();
     }
 
     private List<Objection> objections(Optional<StallForecast> predicted) {
@@ -111,7 +115,7 @@ record TuneRequest(
             return Objection.toAdvice(advisor.evaluator(), current, predicted);
         }
         // For a lease TTL, the logs may be those of clients, which show no elections.
-        return observed.isEmpty() || deployment().limits().session().isPresent()
+        return observed.isEmpty() || checksOnlySessions()
                 ? observed.logs()
                         .map(logs -> Objection.toLogs(observed, logs, pauseStated))
                         .orElse(List.of())
@@ -121,7 +125,9 @@ record TuneRequest(
     private List<String> assumptions() {
         List<String> remarks = new ArrayList<>();
         Conditions conditions = deployment().conditions();
-        if (deployment().stalls().observed().isEmpty() && !given.test("--current") && checked.isEmpty()) {
+        if (deployment().stalls().observed().isEmpty()
+                && !given.test("--current")
+                && checked.map(current.timeouts()::equals).orElse(true)) {
             remarks.add("Setting: " + conditions.describe(current.timeouts()) + " (" + current.source() + ").");
         }
         if (conditions.roundTrip().isZero() && !given.test("--rtt")) {
@@ -163,6 +169,12 @@ record TuneRequest(
                     Stream.of("--margin", "--minimize", "--try", "--confirm")
                             .filter(given)
                             .toList());
+        }
+        if (deployment().stalls().observed().isEmpty()
+                && deployment().pause().isEmpty()
+                && deployment().spikes().isEmpty()) {
+            ignored.put(
+                    "without stalls", Stream.of("--max-elections").filter(given).toList());
         }
         ignored.values().removeIf(List::isEmpty);
         return ignored;

@@ -42,6 +42,10 @@ class PlannedDeploymentTest {
             --zones a,a,a,b,b --rtt 1ms,20ms --pause 500ms --survive-zone-loss | 1 | fails on loss of zone a.
             --from-logs @entrypoint-banner --rtt 70ms --current 100ms/1s --fsync-spikes 1s-3s/1h | 1 | FIX
             --from-logs @eight-seconds-of-log.log --check 500ms/5s --margin 3x | 2 | covers only 8 s & by --check: --margin
+            --from-logs @managers-and-datanodes --check 5s/6s | 64 | needs one Raft group
+            --from-metrics @wal-fsync-p99-of-227ms --max-outage 3s | 2 | does not state your setting
+            --from-metrics @wal-fsync-p99-of-227ms --check | 2 | does not state your setting
+            --rtt 70ms --current 100ms/1s --max-elections 0 | 0 | without stalls: --max-elections
             --from-logs @single-member-log.log --max-outage 1s | 64 | at least three members
             ../../../examples/three-regions.yaml | 0 | KEEP & loss of zone west
             ../../../examples/three-regions.yaml --max-outage 500ms | 1 | the limit is 500 ms
