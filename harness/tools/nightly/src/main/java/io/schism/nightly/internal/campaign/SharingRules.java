@@ -41,8 +41,6 @@ final class SharingRules {
     static CampaignRun afterDisturbance(CampaignRun run) {
         return run.exploration()
                 ? run
-                : run.withDoubtAbout(
-                        failure -> isMissedDeadline(failure.anomaly()),
-                        "other runs of the campaign may have starved this one");
+                : run.withDoubtAbout(failure -> isMissedDeadline(failure.anomaly()), CampaignRun.STARVED);
     }
 }

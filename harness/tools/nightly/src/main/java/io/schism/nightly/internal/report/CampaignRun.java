@@ -79,6 +79,9 @@ public record CampaignRun(
         @JsonProperty("metrics") Map<String, Double> metrics,
         @JsonProperty("verifiedFaults") List<String> verifiedFaults,
         Explanation explanation) {
+    /** Why a missed deadline of a run that shared an overloaded machine needs a retry. */
+    public static final String STARVED = "other runs of the campaign may have starved this one";
+
     /**
      * What a run says about its build and its violations.
      *

@@ -46,6 +46,9 @@ final class Completeness {
         List<String> clauses = new ArrayList<>();
         shortfall().ifPresent(clauses::add);
         canaryProblem().ifPresent(clauses::add);
+        if (hasUnresolvedStall()) {
+            clauses.add("a run stalled beside others, and has no conclusive retry; lower --jobs");
+        }
         boolean complete = clauses.isEmpty() && tolerated();
         if (complete || !groups().isEmpty()) {
             clauses.add(describeRuns());
@@ -96,7 +99,16 @@ final class Completeness {
         double maxInTotal = maxUnknown == 0 ? 0 : Math.max(maxUnknown, MAX_UNKNOWN_ON_BOTH);
         return (unknown().size() - unknownOnBoth()) * 100.0 <= maxUnknown * lastAttempts.size()
                 && (unknown().size() + intermittent()) * 100.0 <= maxInTotal * lastAttempts.size()
-                && undecidedTargets().isEmpty();
+                && undecidedTargets().isEmpty()
+                && !hasUnresolvedStall();
+    }
+
+    /** Returns whether a stall was set aside for a retry that did not reach a verdict. */
+    private boolean hasUnresolvedStall() {
+        List<Purpose> open = unknown().stream().map(CampaignRun::purpose).toList();
+        return runs.stream()
+                .anyMatch(
+                        run -> open.contains(run.purpose()) && run.incomplete().contains(CampaignRun.STARVED));
     }
 
     /** Counts the runs that needed more than one retry, so that repeated attempts cannot hide an unreliable build. */

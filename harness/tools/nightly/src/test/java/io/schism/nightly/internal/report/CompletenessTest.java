@@ -63,6 +63,15 @@ class CompletenessTest {
     }
 
     @Test
+    void toleratesAStallBesideOtherRunsOnlyAfterAConclusiveRetry() {
+        CampaignRun stalled = run(2, CampaignRun.STARVED + ": No progress.");
+
+        assertThat(of(100, CANARY, run(1, ""), stalled).result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(of(100, CANARY, run(1, ""), stalled, run(2, "")).result().verdict())
+                .isEqualTo(Verdict.VALID);
+    }
+
+    @Test
     void namesTargetsWithoutAConclusiveRun() {
         assertThat(of(100, CANARY, run(1, ""), run(2, "no engine").at("docker", ""))
                         .result())
