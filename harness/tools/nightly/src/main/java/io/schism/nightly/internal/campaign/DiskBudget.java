@@ -135,6 +135,13 @@ final class DiskBudget {
         AtomicLong total = new AtomicLong();
         Files.walkFileTree(root, new SimpleFileVisitor<>() {
             @Override
+            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+                // A run in progress mounts its faulty disks there. Their files are stored with its nodes.
+                boolean mounts = directory.endsWith("disks") && Files.isDirectory(directory.resolveSibling("nodes"));
+                return mounts ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+            }
+
+            @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 total.addAndGet(attributes.isRegularFile() ? attributes.size() : 0);
                 return FileVisitResult.CONTINUE;
