@@ -57,7 +57,7 @@ final class TuneReport {
             String command) {}
 
     private final Recommendation result;
-    private final Advisor advisor;
+
     private final TunedDeployment deployment;
     private final Conditions conditions;
     private final Observations observed;
@@ -81,7 +81,7 @@ final class TuneReport {
             Optional<StallForecast> predicted,
             Provenance provenance) {
         this.result = result;
-        this.advisor = advisor;
+
         this.objections = objections;
         this.predicted = predicted;
         this.provenance = provenance;
