@@ -165,6 +165,7 @@ class CampaignIT {
 
     @Test
     void followsGivenPlanAndRejectsAnotherOnResume() throws IOException {
+        Files.writeString(matrix, Files.readString(matrix).replace("kill, pause", "kill"));
         CampaignTarget target = new CampaignTarget(
                 "elsewhere",
                 TestSpec.parse("--system ratis --env local --against none"),
@@ -364,7 +365,7 @@ class CampaignIT {
         CampaignReport report = onFork(
                 "a",
                 ", against: " + etcd("old", "b"),
-                "! grep -q against $2 || { echo 'schism: too old' >&2; exit 64; }\n");
+                "for last; do :; done\n! grep -q against $last/../last-test.yaml || { echo 'schism: too old' >&2; exit 64; }\n");
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report.consoleLines()).anyMatch(line -> line.endsWith(": too old"));
     }
@@ -748,7 +749,7 @@ class CampaignIT {
                             List.of(),
                             "",
                             TestSpec.EMPTY,
-                            Instant.now(),
+                            Instant.now().minus(Duration.ofMinutes(60 - 5L * number)),
                             Duration.ofMinutes(5).toMillis(),
                             number == 1 ? Verdict.INVALID : Verdict.VALID,
                             "scripted verdict",
