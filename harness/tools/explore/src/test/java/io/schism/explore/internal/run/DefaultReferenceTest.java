@@ -25,16 +25,16 @@ class DefaultReferenceTest {
             String release, boolean acceptsOld, Verdict verdict, @TempDir Path runs) throws IOException {
         LockStepTarget target = new LockStepTarget(
                 new Fork(release), Optional.empty(), Map.of(), Optional.empty(), Baseline.EMPTY, runs, List.of());
-        Exploration.Options oneEpisode = new Exploration.Options(
+        Exploration.Options shortest = new Exploration.Options(
                 OptionalInt.of(1),
                 Duration.ZERO,
-                Duration.ZERO,
+                Duration.ofMinutes(5),
                 1,
                 SearchFocus.of(Optional.empty()),
                 ReferenceOptions.of(Optional.empty(), acceptsOld),
                 Optional.empty());
 
-        Exploration.Result result = new Exploration(target, oneEpisode, line -> {}).execute();
+        Exploration.Result result = new Exploration(target, shortest, line -> {}).execute();
 
         assertThat(result.outcome().verdict().verdict()).isEqualTo(verdict);
         assertThat(result.comparison().isPresent()).isEqualTo(Files.exists(Path.of(release)));
