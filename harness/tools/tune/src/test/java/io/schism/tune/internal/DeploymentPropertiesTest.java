@@ -57,6 +57,7 @@ class DeploymentPropertiesTest {
 
     @ParameterizedTest
     @MethodSource("few")
+    @Tag("slow")
     void holdOnAFewDeployments(int seed) {
         assertProperties(generate(seed, NETWORKS.subList(0, 3)));
     }

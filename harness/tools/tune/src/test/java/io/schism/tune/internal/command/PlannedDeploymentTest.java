@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +79,7 @@ class PlannedDeploymentTest {
     }
 
     @Test
+    @Tag("slow")
     void everyKeyChangesTheResultOrIsNamedAsIgnored() throws IOException {
         String base = "rtt: 70ms\nfsync-spikes: 2s/6h\n";
         List<String> lines = List.of(
@@ -85,7 +87,7 @@ class PlannedDeploymentTest {
                 "binary: etcd",
                 "deployment: k3s",
                 "current: 200ms/2s",
-                "set: {read: serializable}",
+                "set: {read: stale}",
                 "nodes: 5",
                 "zones: [a, b, c]",
                 "rtt: 9ms",
@@ -110,9 +112,14 @@ class PlannedDeploymentTest {
         assertThat(lines).map(line -> line.substring(0, line.indexOf(':'))).isEqualTo(DeploymentFile.KEYS);
         for (String line : lines) {
             String others = base.replaceAll(line.substring(0, line.indexOf(':')) + ":.*\n", "");
-            CommandRun run = tune(file(others + line), "--json", choices);
+            // Validating a setting needs the system's servers, and only Ratis is bundled.
+            boolean onRatis = line.startsWith("set:");
+            String option = onRatis ? "--system=ratis" : choices;
+            CommandRun run = tune(file(others + line), "--json", option);
 
-            assertThat(run.out()).as(line).isNotEqualTo(before);
+            assertThat(run.out())
+                    .as(line)
+                    .isNotEqualTo(onRatis ? tune(file(base), "--json", option).out() : before);
             assertThat(run.exit() <= 2 || run.err().contains("--group (other) is not in the logs"))
                     .as(run.err())
                     .isTrue();
