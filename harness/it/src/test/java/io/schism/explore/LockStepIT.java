@@ -243,7 +243,7 @@ class LockStepIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"etcd-negative-revision-in-txn", "etcd-removed-leader-stale-read",  "etcd-stale-empty-txn"})
+    @ValueSource(strings = {"etcd-negative-revision-in-txn", "etcd-removed-leader-stale-read", "etcd-stale-empty-txn"})
     void theScheduleOfAKnownBugFailsOnTheRelease(String bug) throws IOException {
         NeedsEtcd.version("3.7");
 

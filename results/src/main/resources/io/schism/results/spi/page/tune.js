@@ -93,9 +93,7 @@
       ...viable.map(setting => setting.failoverP50Ms),
       ...measurements.map(measurement => measurement.failoverP50Ms),
     ]);
-    const x = d3
-      .scaleLinear([0, d3.max(viable, setting => setting.toleratedPauseMs)], [left, width - right])
-      .nice();
+    const x = d3.scaleLinear([0, d3.max(viable, setting => setting.toleratedPauseMs)], [left, width - right]).nice();
     const y = d3.scaleLinear([0, longest * 1.15], [bottom, top]).nice();
     const svg = d3
       .select(element)
