@@ -277,7 +277,7 @@
   document.querySelectorAll('[data-tune]').forEach(element =>
     page.responsive(element, width => {
       element.replaceChildren();
-      if (viable.length > 0 || element.dataset.tune === 'failovers') {
+      if (viable.length > 0 || element.getAttribute('data-tune') === 'failovers') {
         charts[element.getAttribute('data-tune')](element, width);
       }
     }),
