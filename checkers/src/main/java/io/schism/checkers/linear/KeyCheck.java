@@ -245,7 +245,7 @@ final class KeyCheck {
             dormant = new DormantCalls();
         }
         Window window = new Window(start, dormant == null ? added : dormant.select(start.pending(), added), cut);
-        Window.Outcome outcome = attempt(window, register, meter);
+        Window.WindowResult outcome = attempt(window, register, meter);
         if (outcome == null && spentGreedily == null) {
             spentGreedily = new ArrayList<>();
             outcome = attempt(window, register, meter);
@@ -290,7 +290,7 @@ final class KeyCheck {
     }
 
     /** Returns the outcome of the window, or null if it needs too many configurations or the time is up. */
-    private Window.@Nullable Outcome attempt(Window window, boolean register, BudgetMeter meter) {
+    private Window.@Nullable WindowResult attempt(Window window, boolean register, BudgetMeter meter) {
         try {
             return window.search(spentGreedily != null, !register, meter.share(1));
         } catch (BudgetExceededException e) {

@@ -43,7 +43,7 @@ final class Window {
     }
 
     /** The result of a window. */
-    sealed interface Outcome {}
+    sealed interface WindowResult {}
 
     /**
      * The calls are linearizable up to the cut.
@@ -51,10 +51,10 @@ final class Window {
      * @param unused the indeterminate calls that have taken effect in no configuration and were left out of the frontier
      * @param spent the indeterminate calls that have taken effect in every configuration and were left out too
      */
-    record Passed(Frontier frontier, List<Call> unused, List<Call> spent) implements Outcome {}
+    record Passed(Frontier frontier, List<Call> unused, List<Call> spent) implements WindowResult {}
 
     /** No configuration allows the completion of this call. */
-    record Failed(Call call) implements Outcome {}
+    record Failed(Call call) implements WindowResult {}
 
     /**
      * Searches the window.
@@ -63,7 +63,7 @@ final class Window {
      * @param keepUnused whether unused indeterminate calls stay in the frontier
      * @throws BudgetMeter.BudgetExceededException if the window needs too many configurations
      */
-    Outcome search(boolean greedy, boolean keepUnused, BudgetMeter meter) {
+    WindowResult search(boolean greedy, boolean keepUnused, BudgetMeter meter) {
         Calls numbered = numbered(calls);
         BitSet remaining = new BitSet();
         int end = -1;

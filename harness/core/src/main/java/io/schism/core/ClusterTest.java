@@ -258,7 +258,7 @@ public final class ClusterTest {
      * @param verdict decides the test; it tells an application's failures from those of its Raft library
      * @param record all recorded data of the run
      */
-    public record Outcome(Path directory, RunVerdict verdict, RunRecord record) {
+    public record TestResult(Path directory, RunVerdict verdict, RunRecord record) {
         /** Returns the combined result of the checkers. */
         public CheckResult result() {
             return verdict.result();
@@ -266,14 +266,14 @@ public final class ClusterTest {
     }
 
     /** Runs the test and returns its outcome, whatever the verdict. */
-    public Outcome run() {
+    public TestResult run() {
         RunConfiguration configuration = configuration();
         if (configuration.selectedWorkload() instanceof NoWorkload) {
             throw new UsageException(
                     "workload (none) checks nothing by itself; choose another, or run your own code with start()");
         }
         RunOutcome outcome = new TestRun(configuration, line -> {}).execute();
-        return new Outcome(outcome.directory(), outcome.verdict(), outcome.record());
+        return new TestResult(outcome.directory(), outcome.verdict(), outcome.record());
     }
 
     /**
@@ -313,13 +313,13 @@ public final class ClusterTest {
      *
      * @throws AssertionError if the verdict is invalid (the message contains the counterexample) or unknown
      */
-    public Outcome verify() {
-        Outcome outcome = run();
+    public TestResult verify() {
+        TestResult outcome = run();
         requireValid(outcome);
         return outcome;
     }
 
-    static void requireValid(Outcome outcome) {
+    static void requireValid(TestResult outcome) {
         if (outcome.verdict().verdict() != Verdict.VALID) {
             throw new AssertionError(explanation(outcome));
         }
@@ -356,7 +356,7 @@ public final class ClusterTest {
      * Returns a multi-line summary of the outcome: the verdict, any counterexample, the seed and the path of the
      * report.
      */
-    public static String explanation(Outcome outcome) {
+    public static String explanation(TestResult outcome) {
         String summary = ConsoleSummary.ofFailure(
                 outcome.record(), outcome.directory().toAbsolutePath().toString());
         RunVerdict verdict = outcome.verdict();

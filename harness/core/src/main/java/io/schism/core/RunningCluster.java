@@ -264,7 +264,7 @@ public final class RunningCluster implements AutoCloseable {
      * Ends the run now, because your own code has failed. The verdict is invalid, and the report shows the failure with
      * the faults and logs before it.
      */
-    public ClusterTest.Outcome fail(Throwable failure) {
+    public ClusterTest.TestResult fail(Throwable failure) {
         run.fail(failure);
         return finish();
     }
@@ -273,11 +273,11 @@ public final class RunningCluster implements AutoCloseable {
      * Waits for the time limit if there are scheduled faults or a workload, heals all faults, stops the cluster, and
      * returns the outcome, whatever the verdict. Idempotent.
      */
-    public ClusterTest.Outcome finish() {
+    public ClusterTest.TestResult finish() {
         finished = true;
         closeInstances();
         RunOutcome outcome = run.finish();
-        return new ClusterTest.Outcome(outcome.directory(), outcome.verdict(), outcome.record());
+        return new ClusterTest.TestResult(outcome.directory(), outcome.verdict(), outcome.record());
     }
 
     /**

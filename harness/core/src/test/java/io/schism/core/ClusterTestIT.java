@@ -44,7 +44,7 @@ class ClusterTestIT {
 
     @Test
     void reportsValidWhenReadsGoToThePrimary() {
-        ClusterTest.Outcome outcome =
+        ClusterTest.TestResult outcome =
                 test(new ToyStore(false)).workload("register").run();
 
         assertThat(outcome.result().verdict())
@@ -93,7 +93,7 @@ class ClusterTestIT {
 
     @Test
     void verifiesKillsByProbingNodes() {
-        ClusterTest.Outcome outcome = test(new ToyStore(false))
+        ClusterTest.TestResult outcome = test(new ToyStore(false))
                 .faults("kill")
                 .faultInterval(Duration.ofSeconds(1))
                 .seed(3)
@@ -169,7 +169,7 @@ class ClusterTestIT {
         ToyStore store = new ToyStore(false);
         store.start();
         for (int i = 0; i < 2; i++) {
-            ClusterTest.Outcome outcome =
+            ClusterTest.TestResult outcome =
                     test(store).running().workload("register").seed(7).run();
             assertThat(outcome.result().verdict())
                     .as(ClusterTest.explanation(outcome))
@@ -183,7 +183,7 @@ class ClusterTestIT {
         AtomicLong last = new AtomicLong();
         for (LongFunction<Object> idFormat :
                 List.<LongFunction<Object>>of(number -> 1_000_000 - number, number -> "id-" + number)) {
-            ClusterTest.Outcome outcome = test(new Cluster() {
+            ClusterTest.TestResult outcome = test(new Cluster() {
                         @Override
                         public void start() {}
 

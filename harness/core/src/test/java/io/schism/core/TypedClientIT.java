@@ -32,7 +32,7 @@ class TypedClientIT {
 
     @Test
     void detectsStaleReads() {
-        ClusterTest.Outcome outcome = test(new Store(Bug.STALE_READS)).run();
+        ClusterTest.TestResult outcome = test(new Store(Bug.STALE_READS)).run();
 
         assertThat(outcome.result().verdict())
                 .as(ClusterTest.explanation(outcome))

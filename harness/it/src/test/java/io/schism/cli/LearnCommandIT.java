@@ -67,8 +67,8 @@ class LearnCommandIT {
                 .map(Stepped.class::cast)
                 .distinct()
                 .toList();
-        Stepped first =
-                new Stepped("figure-8.schedule", catalog.schedule("figure-8.schedule"), Experiment.Outcome.VALID);
+        Stepped first = new Stepped(
+                "figure-8.schedule", catalog.schedule("figure-8.schedule"), Experiment.ExperimentOutcome.VALID);
         Recordings.Recorded again =
                 recordings.record(new Stepped("header", first.schedule().split("\n\n", -1)[0], first.expected()));
         Assumptions.assumeTrue(

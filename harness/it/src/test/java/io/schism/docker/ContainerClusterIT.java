@@ -53,7 +53,7 @@ class ContainerClusterIT {
         String image = images.buildIfMissing(
                 ImageSpec.of(Plugins.installed().system("etcd").create(), Optional.empty()));
 
-        ClusterTest.Outcome outcome = ClusterTest.of(new OneEtcd(image))
+        ClusterTest.TestResult outcome = ClusterTest.of(new OneEtcd(image))
                 .faults("kill")
                 .faultInterval(Duration.ofSeconds(3))
                 .timeLimit(Duration.ofSeconds(10))

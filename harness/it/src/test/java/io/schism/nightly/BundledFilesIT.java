@@ -87,7 +87,9 @@ class BundledFilesIT {
         CommandRun run =
                 CommandRun.of("replay", fileOf(experiment).toString(), "--seed=1", "--repeat=2", "--runs=" + directory);
 
-        assertThat(run.exit()).as("%s", run).isEqualTo(experiment.expected() == Experiment.Outcome.INVALID ? 1 : 0);
+        assertThat(run.exit())
+                .as("%s", run)
+                .isEqualTo(experiment.expected() == Experiment.ExperimentOutcome.INVALID ? 1 : 0);
     }
 
     private Path fileOf(Experiment.ClusterRun run) throws IOException {

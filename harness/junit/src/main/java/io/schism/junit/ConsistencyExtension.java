@@ -115,7 +115,7 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
         }
     }
 
-    private static void requireValid(ClusterTest.Outcome outcome, ExtensionContext context) {
+    private static void requireValid(ClusterTest.TestResult outcome, ExtensionContext context) {
         if (outcome.verdict().verdict() == Verdict.UNKNOWN
                 && consistencyTest(context).filter(ConsistencyTest::skipUnknown).isPresent()) {
             throw new TestAbortedException(ClusterTest.explanation(outcome));

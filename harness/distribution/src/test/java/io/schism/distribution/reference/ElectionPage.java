@@ -134,7 +134,7 @@ final class ElectionPage {
         }
     }
 
-    private static String describe(NetworkSplit.Outcome outcome) {
+    private static String describe(NetworkSplit.SplitEffect outcome) {
         if (outcome.served() == 0) {
             return "**unavailable**";
         }

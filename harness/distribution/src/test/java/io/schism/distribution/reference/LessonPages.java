@@ -3,7 +3,7 @@ package io.schism.distribution.reference;
 import io.schism.learn.internal.lessons.ChoiceOrder;
 import io.schism.learn.internal.lessons.Experiment;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
-import io.schism.learn.internal.lessons.Experiment.Outcome;
+import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Lesson;
 import io.schism.learn.internal.lessons.Lesson.Prediction;
 import io.schism.learn.internal.lessons.Lesson.Remedy;
@@ -91,7 +91,7 @@ public final class LessonPages {
     }
 
     private static boolean invalidRun(Experiment experiment) {
-        return experiment instanceof ClusterRun && experiment.expected() == Outcome.INVALID;
+        return experiment instanceof ClusterRun && experiment.expected() == ExperimentOutcome.INVALID;
     }
 
     private static String command(Experiment experiment) {

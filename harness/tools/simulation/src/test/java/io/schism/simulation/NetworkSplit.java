@@ -32,7 +32,7 @@ public record NetworkSplit(String name, Links open) {
      * @param pause the longest gap between successful writes, in election timeouts; 0 if it was under half a timeout
      * @param elections the number of leaders elected after the partition
      */
-    public record Outcome(int served, boolean servedAtEnd, double pause, int elections) {}
+    public record SplitEffect(int served, boolean servedAtEnd, double pause, int elections) {}
 
     /** Returns the notable topologies for a cluster of the given size, which must be odd and at least 3. */
     public static List<NetworkSplit> of(int nodes) {
@@ -69,12 +69,12 @@ public record NetworkSplit(String name, Links open) {
     }
 
     /** Partitions a cluster under continuous client writes. Deterministic for a given seed. */
-    public Outcome simulate(ClusterModel model, long seed) {
+    public SplitEffect simulate(ClusterModel model, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         Trial[] trials = new Trial[TRIALS];
         Arrays.setAll(trials, i -> new Trial(model.withClients(true), random.split()));
         long steady = Arrays.stream(trials).filter(Trial::servedAtEnd).count();
-        return new Outcome(
+        return new SplitEffect(
                 (int) median(Arrays.stream(trials).mapToDouble(Trial::served).toArray()),
                 steady > TRIALS / 2,
                 median(Arrays.stream(trials).mapToDouble(Trial::pause).toArray()),

@@ -3,7 +3,7 @@ package io.schism.nemesis.spi.crash;
 import io.schism.nemesis.control.DiskControl.FileOperation.Kind;
 import io.schism.nemesis.spi.crash.CrashPoint.Situation;
 import io.schism.nemesis.spi.crash.CrashPoint.Step;
-import io.schism.nemesis.spi.crash.CrashPointEntry.Outcome;
+import io.schism.nemesis.spi.crash.CrashPointEntry.CrashOutcome;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -80,7 +80,7 @@ final class CrashPointChooser {
     synchronized void count(CrashPointEntry entry) {
         CrashPointEntry.Attempt attempt = entry.attempt();
         if (attempt != null) {
-            boolean hit = attempt.outcome() != Outcome.MISSED;
+            boolean hit = attempt.outcome() != CrashOutcome.MISSED;
             tries.merge(new Crash(entry.point(), attempt.mode()), hit ? 1 : MISS_WEIGHT, Integer::sum);
             if (hit) {
                 hitSteps.add(entry.point().step());

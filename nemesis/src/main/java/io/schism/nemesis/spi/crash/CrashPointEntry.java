@@ -21,7 +21,7 @@ public record CrashPointEntry(CrashPoint point, @Nullable Attempt attempt) {
      *
      * @param fault the ID of the fault in {@code faults.jsonl}
      */
-    public record Attempt(CrashMode mode, String node, int fault, Outcome outcome) {
+    public record Attempt(CrashMode mode, String node, int fault, CrashOutcome outcome) {
         public Attempt {
             Objects.requireNonNull(mode, "mode");
             Objects.requireNonNull(outcome, "outcome");
@@ -29,7 +29,7 @@ public record CrashPointEntry(CrashPoint point, @Nullable Attempt attempt) {
     }
 
     /** What became of the node. Whether its state is correct is for the checkers to say. */
-    public enum Outcome {
+    public enum CrashOutcome {
         /** The node did not take the step in time, or the fault was not verified. */
         MISSED,
         /** The node failed there, and then served requests again. */

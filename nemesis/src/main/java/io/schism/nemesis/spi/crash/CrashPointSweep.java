@@ -21,7 +21,7 @@ import io.schism.nemesis.spi.crash.CrashPoint.Situation;
 import io.schism.nemesis.spi.crash.CrashPoint.Step;
 import io.schism.nemesis.spi.crash.CrashPointChooser.Crash;
 import io.schism.nemesis.spi.crash.CrashPointEntry.Attempt;
-import io.schism.nemesis.spi.crash.CrashPointEntry.Outcome;
+import io.schism.nemesis.spi.crash.CrashPointEntry.CrashOutcome;
 import io.schism.nemesis.spi.run.Nemesis;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -251,12 +251,14 @@ public final class CrashPointSweep {
         }
         faults.await(() -> settled(node));
         boolean restarted = !abandoned.contains(node);
-        Outcome outcome = (awaitRecovery() || healthy(node)) && restarted ? Outcome.RECOVERED : Outcome.NOT_RECOVERED;
+        CrashOutcome outcome =
+                (awaitRecovery() || healthy(node)) && restarted ? CrashOutcome.RECOVERED : CrashOutcome.NOT_RECOVERED;
         pending.forEach((id, armed) -> {
             if (faults.verified(id) || !faults.stopped()) {
                 CrashPointEntry entry = new CrashPointEntry(
                         armed.point(),
-                        new Attempt(armed.mode(), node.name(), id, faults.verified(id) ? outcome : Outcome.MISSED));
+                        new Attempt(
+                                armed.mode(), node.name(), id, faults.verified(id) ? outcome : CrashOutcome.MISSED));
                 chooser.count(entry);
                 log.accept(entry);
             }
@@ -452,7 +454,7 @@ public final class CrashPointSweep {
                     "no crash point was discovered; make the nodes store their state in their data directories");
         }
         if (entries.stream()
-                .noneMatch(entry -> entry.attempt() != null && entry.attempt().outcome() != Outcome.MISSED)) {
+                .noneMatch(entry -> entry.attempt() != null && entry.attempt().outcome() != CrashOutcome.MISSED)) {
             return Optional.of("no crash point was hit; increase --time-limit, or limit --rate if requests time out");
         }
         return Optional.empty();

@@ -1,7 +1,7 @@
 package io.schism.nemesis.spi.crash;
 
 import io.schism.nemesis.spi.crash.CrashPointEntry.Attempt;
-import io.schism.nemesis.spi.crash.CrashPointEntry.Outcome;
+import io.schism.nemesis.spi.crash.CrashPointEntry.CrashOutcome;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,7 +41,7 @@ public record CrashPointTable(List<Row> rows) {
         byPoint.forEach((point, own) -> rows.add(new Row(
                 point.step().describe(),
                 point.situation().id(),
-                attempts(own).anyMatch(attempt -> attempt.outcome() != Outcome.MISSED),
+                attempts(own).anyMatch(attempt -> attempt.outcome() != CrashOutcome.MISSED),
                 Stream.of(CrashMode.values())
                         .map(mode -> mode.appliesTo(point.step())
                                 ? cell(
@@ -80,7 +80,8 @@ public record CrashPointTable(List<Row> rows) {
                         .map(count -> (count.getValue() > 1 ? count.getValue() + " × " : "") + count.getKey())
                         .collect(Collectors.joining(", ")),
                 attempts.stream()
-                        .anyMatch(attempt -> attempt.fault() == suspect || attempt.outcome() == Outcome.NOT_RECOVERED));
+                        .anyMatch(attempt ->
+                                attempt.fault() == suspect || attempt.outcome() == CrashOutcome.NOT_RECOVERED));
     }
 
     /** Returns how many of the discovered points were hit, in one line. */

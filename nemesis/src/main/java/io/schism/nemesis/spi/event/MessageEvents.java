@@ -15,10 +15,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** Raft messages as triggers. A message does not reach its receiver until the fault has landed. */
 public final class MessageEvents implements EventSource {
-    private static final Parameter<Outcome> OUTCOME =
-            Parameter.choice("outcome", Outcome.ANY, "whether a response accepts or rejects its request");
+    private static final Parameter<ResponseFilter> OUTCOME =
+            Parameter.choice("outcome", ResponseFilter.ANY, "whether a response accepts or rejects its request");
 
-    private enum Outcome {
+    private enum ResponseFilter {
         ANY,
         ACCEPTED,
         REJECTED;
@@ -53,7 +53,7 @@ public final class MessageEvents implements EventSource {
     @Override
     public Subscription subscribe(Trigger trigger, Controls controls, Listener listener) {
         List<String> types = trigger.get(MessageTypes.TYPE);
-        Outcome outcome = trigger.get(OUTCOME);
+        ResponseFilter outcome = trigger.get(OUTCOME);
         return controls.get(Control.MESSAGES)
                 .interceptFirst(message -> types.contains(message.type()) && outcome.matches(message)
                         ? listener.occurred(occurrence(message)).thenApply(landed -> Fate.DELIVER)

@@ -10,7 +10,7 @@ import io.schism.nemesis.spi.crash.CrashPoint.Situation;
 import io.schism.nemesis.spi.crash.CrashPoint.Step;
 import io.schism.nemesis.spi.crash.CrashPointChooser.Crash;
 import io.schism.nemesis.spi.crash.CrashPointEntry.Attempt;
-import io.schism.nemesis.spi.crash.CrashPointEntry.Outcome;
+import io.schism.nemesis.spi.crash.CrashPointEntry.CrashOutcome;
 import io.schism.nemesis.spi.event.PathPattern;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ final class CrashPointChooserTest {
         for (int run = 0; run < 10; run++) {
             CrashPointChooser chooser = new CrashPointChooser(new Random(1));
             tried.forEach(crash -> chooser.count(
-                    new CrashPointEntry(crash.point(), new Attempt(crash.mode(), "n1", 1, Outcome.RECOVERED))));
+                    new CrashPointEntry(crash.point(), new Attempt(crash.mode(), "n1", 1, CrashOutcome.RECOVERED))));
             chooser.passed(Situation.LOAD, APPEND);
             chooser.passed(Situation.SNAPSHOT, PURGE);
             tried.add(chooser.next().orElseThrow());
@@ -71,7 +71,7 @@ final class CrashPointChooserTest {
         chooser.passed(Situation.LOG_ROLL, PURGE);
 
         Crash first = chooser.next().orElseThrow();
-        chooser.count(new CrashPointEntry(first.point(), new Attempt(first.mode(), "n1", 1, Outcome.RECOVERED)));
+        chooser.count(new CrashPointEntry(first.point(), new Attempt(first.mode(), "n1", 1, CrashOutcome.RECOVERED)));
 
         assertThat(first.point()).isEqualTo(new CrashPoint(Situation.SNAPSHOT, replace));
         assertThat(chooser.next().orElseThrow().point().step()).isEqualTo(PURGE);
@@ -88,7 +88,7 @@ final class CrashPointChooserTest {
 
         assertThat(second.point()).isEqualTo(new CrashPoint(Situation.RECOVERY, PURGE));
         assertThat(chooser.nextAfter(second, PURGE, List.of(second))).isEmpty();
-        chooser.count(new CrashPointEntry(second.point(), new Attempt(second.mode(), "n1", 1, Outcome.RECOVERED)));
+        chooser.count(new CrashPointEntry(second.point(), new Attempt(second.mode(), "n1", 1, CrashOutcome.RECOVERED)));
         assertThat(chooser.nextAfter(first, PURGE, List.of())).isEmpty();
     }
 
@@ -101,7 +101,7 @@ final class CrashPointChooserTest {
 
         assertThat(chooser.points()).containsExactly(first.point());
         assertThat(chooser.nextAfter(first, APPEND, List.of())).isEmpty();
-        chooser.count(new CrashPointEntry(first.point(), new Attempt(first.mode(), "n1", 1, Outcome.MISSED)));
+        chooser.count(new CrashPointEntry(first.point(), new Attempt(first.mode(), "n1", 1, CrashOutcome.MISSED)));
         assertThat(chooser.next().orElseThrow().point().situation()).isEqualTo(Situation.SNAPSHOT);
         assertThat(chooser.nextAfter(first, APPEND, List.of())).isPresent();
     }

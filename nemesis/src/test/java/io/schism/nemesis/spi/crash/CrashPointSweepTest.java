@@ -14,7 +14,7 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import io.schism.nemesis.spi.crash.CrashPoint.Situation;
 import io.schism.nemesis.spi.crash.CrashPointEntry.Attempt;
-import io.schism.nemesis.spi.crash.CrashPointEntry.Outcome;
+import io.schism.nemesis.spi.crash.CrashPointEntry.CrashOutcome;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisOptions;
 import java.nio.ByteBuffer;
@@ -56,7 +56,7 @@ final class CrashPointSweepTest implements ClusterView {
                 () -> !hasState && running() && !healthy(node).orElseThrow());
 
         assertThat(entries)
-                .filteredOn(entry -> entry.attempt() != null && entry.attempt().outcome() == Outcome.NOT_RECOVERED)
+                .filteredOn(entry -> entry.attempt() != null && entry.attempt().outcome() == CrashOutcome.NOT_RECOVERED)
                 .extracting(entry -> entry.attempt().mode().phase.id() + " "
                         + entry.point().step().describe())
                 .isNotEmpty()
@@ -111,7 +111,7 @@ final class CrashPointSweepTest implements ClusterView {
         return entries.stream()
                 .map(CrashPointEntry::attempt)
                 .filter(Objects::nonNull)
-                .filter(attempt -> attempt.outcome() == Outcome.RECOVERED)
+                .filter(attempt -> attempt.outcome() == CrashOutcome.RECOVERED)
                 .map(Attempt::mode)
                 .distinct();
     }
@@ -201,9 +201,10 @@ final class CrashPointSweepTest implements ClusterView {
     void requiresAHitAndSaysHowManyPointsWereNotTried() {
         CrashPoint sync = new CrashPoint(Situation.LOAD, new CrashPoint.Step(Kind.SYNC, "log"));
         CrashPoint rename = new CrashPoint(Situation.LOAD, new CrashPoint.Step(Kind.RENAME, "log"));
-        CrashPointEntry hit = new CrashPointEntry(sync, new Attempt(CrashMode.KILL_BEFORE, "n1", 1, Outcome.RECOVERED));
+        CrashPointEntry hit =
+                new CrashPointEntry(sync, new Attempt(CrashMode.KILL_BEFORE, "n1", 1, CrashOutcome.RECOVERED));
         CrashPointEntry missed =
-                new CrashPointEntry(rename, new Attempt(CrashMode.KILL_BEFORE, "n1", 2, Outcome.MISSED));
+                new CrashPointEntry(rename, new Attempt(CrashMode.KILL_BEFORE, "n1", 2, CrashOutcome.MISSED));
         CrashPointEntry untried = new CrashPointEntry(rename, null);
 
         assertThat(CrashPointSweep.missing(List.of(hit, untried))).isEmpty();

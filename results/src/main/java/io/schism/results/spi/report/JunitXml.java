@@ -21,7 +21,7 @@ public final class JunitXml {
     private JunitXml() {}
 
     /** The outcome of a test case. */
-    public enum Outcome {
+    public enum CaseStatus {
         PASSED,
         FAILURE,
         ERROR,
@@ -41,7 +41,7 @@ public final class JunitXml {
             String name,
             Instant started,
             Duration time,
-            Outcome outcome,
+            CaseStatus outcome,
             String reason,
             String text,
             List<String> reports) {
@@ -60,9 +60,9 @@ public final class JunitXml {
             xml.writeStartElement("testsuite");
             xml.writeAttribute("name", clean(suite));
             xml.writeAttribute("tests", String.valueOf(cases.size()));
-            xml.writeAttribute("failures", count(cases, Outcome.FAILURE));
-            xml.writeAttribute("errors", count(cases, Outcome.ERROR));
-            xml.writeAttribute("skipped", count(cases, Outcome.SKIPPED));
+            xml.writeAttribute("failures", count(cases, CaseStatus.FAILURE));
+            xml.writeAttribute("errors", count(cases, CaseStatus.ERROR));
+            xml.writeAttribute("skipped", count(cases, CaseStatus.SKIPPED));
             xml.writeAttribute(
                     "timestamp",
                     TIMESTAMP.format(cases.stream()
@@ -99,8 +99,8 @@ public final class JunitXml {
             }
             xml.writeEndElement();
         }
-        boolean failed = testCase.outcome() == Outcome.FAILURE || testCase.outcome() == Outcome.ERROR;
-        if (testCase.outcome() != Outcome.PASSED) {
+        boolean failed = testCase.outcome() == CaseStatus.FAILURE || testCase.outcome() == CaseStatus.ERROR;
+        if (testCase.outcome() != CaseStatus.PASSED) {
             xml.writeStartElement(testCase.outcome().name().toLowerCase(Locale.ROOT));
             xml.writeAttribute("message", clean(testCase.reason()));
             xml.writeCharacters(failed ? clean(testCase.text()) : "");
@@ -114,7 +114,7 @@ public final class JunitXml {
         xml.writeEndElement();
     }
 
-    private static String count(List<Case> cases, Outcome outcome) {
+    private static String count(List<Case> cases, CaseStatus outcome) {
         return String.valueOf(
                 cases.stream().filter(testCase -> testCase.outcome() == outcome).count());
     }

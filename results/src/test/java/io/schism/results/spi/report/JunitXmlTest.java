@@ -2,7 +2,7 @@ package io.schism.results.spi.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.results.spi.report.JunitXml.Outcome;
+import io.schism.results.spi.report.JunitXml.CaseStatus;
 import java.io.StringReader;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,10 +18,10 @@ class JunitXmlTest {
         String xml = JunitXml.of(
                 "nightly",
                 List.of(
-                        run("a", Outcome.PASSED, ""),
-                        run("b", Outcome.FAILURE, "stale \u0000 <read> \u001b[2J"),
-                        run("c", Outcome.ERROR, "budget"),
-                        run("d", Outcome.SKIPPED, "tolerated")));
+                        run("a", CaseStatus.PASSED, ""),
+                        run("b", CaseStatus.FAILURE, "stale \u0000 <read> \u001b[2J"),
+                        run("c", CaseStatus.ERROR, "budget"),
+                        run("d", CaseStatus.SKIPPED, "tolerated")));
 
         Element suite = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
@@ -37,7 +37,7 @@ class JunitXmlTest {
         assertThat(failure.getAttribute("message")).isEqualTo("stale \uFFFD <read> \uFFFD[2J");
     }
 
-    private static JunitXml.Case run(String name, Outcome outcome, String reason) {
+    private static JunitXml.Case run(String name, CaseStatus outcome, String reason) {
         return new JunitXml.Case(
                 "schism.raft",
                 name,

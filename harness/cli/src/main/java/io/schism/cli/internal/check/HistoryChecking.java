@@ -283,7 +283,7 @@ final class HistoryChecking {
                 && supports(Name.INITIAL)
                 && !supports(Name.ANOMALIES)
                 && !supports(Name.NEGATIVE_BALANCES)) {
-            InitialValues.Outcome outcome = new InitialValues(
+            InitialValues.Reconsideration outcome = new InitialValues(
                             value -> checker(options.withInitial(value)), options.nullRead(), request.budget())
                     .reconsider(invalid, history);
             if (outcome instanceof InitialValues.Confirmed confirmed) {

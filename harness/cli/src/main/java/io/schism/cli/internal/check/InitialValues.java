@@ -37,16 +37,16 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
     private static final int MAX_CANDIDATES = 8;
 
     /** What remains of a violation once the initial value is left open. */
-    sealed interface Outcome {}
+    sealed interface Reconsideration {}
 
     /** Another initial value may explain the violation. The hint continues "The history is". */
-    record Explained(String hint) implements Outcome {}
+    record Explained(String hint) implements Reconsideration {}
 
     /** No candidate explains the violation. The result is that of the candidate which fits the longest prefix. */
-    record Confirmed(CheckResult result, String assumption) implements Outcome {}
+    record Confirmed(CheckResult result, String assumption) implements Reconsideration {}
 
     /** Reconsiders the invalid result of a check that started from the empty state. */
-    Outcome reconsider(CheckResult invalid, Recording history) {
+    Reconsideration reconsider(CheckResult invalid, Recording history) {
         EarlyObservations early = new EarlyObservations(nullRead);
         history.forEach(early::accept);
         Confirmed best = new Confirmed(invalid, "Assumed that the store started empty; otherwise specify --initial");
@@ -78,7 +78,7 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
         return undecided != null && early.indexes.contains(firstViolation(best.result())) ? undecided : best;
     }
 
-    private Outcome reconsiderEachKey(Recording history) {
+    private Reconsideration reconsiderEachKey(Recording history) {
         Map<@Nullable Object, List<Operation>> byKey = new LinkedHashMap<>();
         history.forEach(operation -> {
             if (operation.ofClient()) {

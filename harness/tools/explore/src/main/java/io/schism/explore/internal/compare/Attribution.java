@@ -24,7 +24,7 @@ import java.util.Optional;
 public record Attribution(List<Occurrence> ofApplication, Map<Occurrence, ReferenceEvidence> ofLibrary) {
     /** Attributes the violations of an episode, using an open control. */
     public static Attribution of(Episode episode, Reference control, Catalog catalog) throws IOException {
-        Reference.Outcome replay = control.replay(episode);
+        Reference.ReferenceReplay replay = control.replay(episode);
         boolean sameReactions = replay.episode().lines().equals(episode.lines());
         List<Occurrence> ofApplication = new ArrayList<>();
         Map<Occurrence, ReferenceEvidence> ofLibrary = new LinkedHashMap<>();

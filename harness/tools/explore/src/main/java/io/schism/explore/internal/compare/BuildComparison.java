@@ -203,7 +203,7 @@ public final class BuildComparison {
     }
 
     private void replay(int index, Episode episode, List<Occurrence> violations) throws IOException {
-        Reference.Outcome outcome = reference.replay(episode);
+        Reference.ReferenceReplay outcome = reference.replay(episode);
         List<Occurrence> shared =
                 violations.stream().filter(outcome.violations()::contains).toList();
         List<Occurrence> unmatched = violations.stream()
@@ -307,7 +307,7 @@ public final class BuildComparison {
         int length = mutation.prefix().size();
         boolean followed = control.isPresent()
                 && script.appliedThrough(length)
-                && control.get().failures().stream().map(Failure::anomaly).noneMatch(Reference.Outcome::halts)
+                && control.get().failures().stream().map(Failure::anomaly).noneMatch(Reference.ReferenceReplay::halts)
                 && control.get().parkedLike(example.episode(), length);
         if (followed && !suspect.seenOnReference() && !suspect.awaitsReference()) {
             Optional<Episode> trial = tested.run(shape, mutation.script(source), limits.evidence());
@@ -338,7 +338,8 @@ public final class BuildComparison {
                 limits.perShrink().dividedBy(3));
     }
 
-    private void compareSchedule(Suspect suspect, Reference.Outcome replay, Duration shrinkLimit) throws IOException {
+    private void compareSchedule(Suspect suspect, Reference.ReferenceReplay replay, Duration shrinkLimit)
+            throws IOException {
         ScheduleTrials trials = new ScheduleTrials(
                 tested,
                 reference,

@@ -32,12 +32,12 @@ public final class EpisodeComparison {
     private static final int MAX_OUTPUTS = 6;
 
     private final Episode episode;
-    private final Reference.Outcome replay;
+    private final Reference.ReferenceReplay replay;
     private final Behavior ofBuild;
     private final Behavior ofReference;
     private final List<StepComparison> steps = new ArrayList<>();
 
-    EpisodeComparison(Episode episode, Reference.Outcome replay) {
+    EpisodeComparison(Episode episode, Reference.ReferenceReplay replay) {
         this.episode = episode;
         this.replay = replay;
         ofBuild = new Behavior(episode, number -> number);

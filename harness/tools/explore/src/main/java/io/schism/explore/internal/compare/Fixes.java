@@ -125,7 +125,7 @@ public final class Fixes {
 
     private void verify(Symptom symptom, Hit hit, Deadline deadline) throws IOException {
         Episode failing = hit.episode();
-        Reference.Outcome replay = tested.replay(failing);
+        Reference.ReferenceReplay replay = tested.replay(failing);
         if (Reference.hasCounterpart(replay.episode(), hit)) {
             return;
         }

@@ -58,7 +58,7 @@ public final class InconclusiveTrials {
             return Optional.of(new ReferenceEvidence.SameBuild());
         }
         int length = episode.lines().size();
-        Reference.Outcome replay = reference.get().replay(episode);
+        Reference.ReferenceReplay replay = reference.get().replay(episode);
         if (sharesCause(replay.episode(), episode) && replay.episode().lines().size() == length) {
             return Optional.of(new ReferenceEvidence.Reproduced());
         } else if (!recurs(episode)) {

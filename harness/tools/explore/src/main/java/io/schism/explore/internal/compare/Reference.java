@@ -59,14 +59,16 @@ public final class Reference implements AutoCloseable {
      * @param comparison null unless it was prepared in advance
      */
     private record Replay(
-            Outcome outcome, List<Episode> played, @Nullable EpisodeComparison comparison) {}
+            ReferenceReplay outcome,
+            List<Episode> played,
+            @Nullable EpisodeComparison comparison) {}
 
     /**
      * What the reference did with the steps of an episode.
      *
      * @param violations its violations, with the step numbers of that episode
      */
-    record Outcome(Episode episode, ReplayScript script, List<Occurrence> violations) {
+    record ReferenceReplay(Episode episode, ReplayScript script, List<Occurrence> violations) {
         boolean has(Anomaly anomaly) {
             return violations.stream().anyMatch(violation -> violation.anomaly().equals(anomaly));
         }
@@ -271,7 +273,7 @@ public final class Reference implements AutoCloseable {
         prefetched.remove(episode);
     }
 
-    Outcome replay(Episode episode) throws IOException {
+    ReferenceReplay replay(Episode episode) throws IOException {
         return observedReplay(episode).outcome();
     }
 
@@ -293,11 +295,11 @@ public final class Reference implements AutoCloseable {
     }
 
     private Optional<Replay> playExactly(Episode episode, BooleanSupplier proceed) throws IOException {
-        Optional<Outcome> first = playUnobserved(episode, episode.steps(), proceed);
+        Optional<ReferenceReplay> first = playUnobserved(episode, episode.steps(), proceed);
         if (first.isEmpty()) {
             return Optional.empty();
         }
-        Outcome outcome = first.get();
+        ReferenceReplay outcome = first.get();
         boolean agrees = episode.conclusive() && outcome.violations().containsAll(episode.violations());
         boolean skipsUnseen = episode.parks().stream()
                 .anyMatch(park -> park.stop().skipped().size() < park.stop().skip());
@@ -315,17 +317,17 @@ public final class Reference implements AutoCloseable {
                         .map(second -> new Replay(second, List.of(outcome.episode(), second.episode()), null));
     }
 
-    private Optional<Outcome> playUnobserved(Episode original, List<ScheduleStep> steps, BooleanSupplier proceed)
-            throws IOException {
+    private Optional<ReferenceReplay> playUnobserved(
+            Episode original, List<ScheduleStep> steps, BooleanSupplier proceed) throws IOException {
         ReplayScript script = ReplayScript.exact(steps, 0);
         return unobserved(() -> pool.run(original.shape(), translate(original, script), proceed))
-                .map(played -> new Outcome(played, script, script.violationsOf(played)));
+                .map(played -> new ReferenceReplay(played, script, script.violationsOf(played)));
     }
 
     /** Plays steps that derive from an episode of the tested build, on the same cluster. */
-    Outcome play(Episode original, ReplayScript steps) throws IOException {
+    ReferenceReplay play(Episode original, ReplayScript steps) throws IOException {
         Episode episode = run(original, steps, () -> true).orElseThrow();
-        return new Outcome(episode, steps, steps.violationsOf(episode));
+        return new ReferenceReplay(episode, steps, steps.violationsOf(episode));
     }
 
     Optional<Episode> run(Episode original, Stepper.Script script, BooleanSupplier proceed) throws IOException {

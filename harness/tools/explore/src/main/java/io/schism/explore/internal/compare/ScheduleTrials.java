@@ -60,12 +60,12 @@ final class ScheduleTrials {
     }
 
     /** Compares the builds on a violation that the reference lacked when it replayed the episode. */
-    Result compare(Hit hit, Reference.Outcome replay) throws IOException {
+    Result compare(Hit hit, Reference.ReferenceReplay replay) throws IOException {
         Result result = shrinkAndPlay(hit, replay);
         return result.sample().showsRise() && settlesDifferently(result.shrunk()) ? compareUnrolled(result) : result;
     }
 
-    private Result shrinkAndPlay(Hit hit, Reference.Outcome replay) throws IOException {
+    private Result shrinkAndPlay(Hit hit, Reference.ReferenceReplay replay) throws IOException {
         Anomaly anomaly = hit.failure().anomaly();
         // Preserving only the symptom strips what made the builds drift apart, but can slip to an old bug of that kind.
         Result plain = catalog.symptomsIn(replay.episode()).containsKey(catalog.symptomOf(hit))
@@ -87,7 +87,7 @@ final class ScheduleTrials {
         if (candidates.isEmpty()) {
             return Optional.empty();
         }
-        Reference.Outcome outcome = reference.replay(trial);
+        Reference.ReferenceReplay outcome = reference.replay(trial);
         return candidates.stream()
                 .filter(violation -> !outcome.violations().contains(violation))
                 .findFirst()
@@ -114,7 +114,7 @@ final class ScheduleTrials {
         Anomaly anomaly = hit.failure().anomaly();
         ClusterShape shape = hit.episode().shape();
         List<ScheduleStep> steps = hit.episode().steps();
-        Reference.Outcome original = reference.play(hit.episode(), ReplayScript.lenient(steps, 0));
+        Reference.ReferenceReplay original = reference.play(hit.episode(), ReplayScript.lenient(steps, 0));
         if (original.has(anomaly) || Reference.hasCounterpart(original.episode(), hit)) {
             return reproduced(hit);
         }
@@ -126,7 +126,7 @@ final class ScheduleTrials {
             if (!running.getAsBoolean()) {
                 return abandoned(hit);
             }
-            Reference.Outcome outcome = reference.play(hit.episode(), ReplayScript.lenient(steps, seed));
+            Reference.ReferenceReplay outcome = reference.play(hit.episode(), ReplayScript.lenient(steps, seed));
             if (outcome.has(anomaly)) {
                 return reproduced(hit);
             } else if (outcome.followed(hit) && !sample.showsRise()) {

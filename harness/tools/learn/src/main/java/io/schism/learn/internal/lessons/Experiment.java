@@ -18,10 +18,10 @@ public sealed interface Experiment {
      * Returns the outcome that this experiment should have. If the actual outcome differs, the lesson tells the
      * learner.
      */
-    Outcome expected();
+    ExperimentOutcome expected();
 
     /** The outcome of an experiment. */
-    enum Outcome {
+    enum ExperimentOutcome {
         /** No guarantee was violated. */
         VALID,
         /** A guarantee was violated. */
@@ -47,7 +47,7 @@ public sealed interface Experiment {
      * @param arguments the arguments of {@code schism test} that run it
      * @param requiredEvent the event that must occur for a valid run to be conclusive
      */
-    record ClusterRun(TestSpec test, List<String> arguments, RequiredEvent requiredEvent, Outcome expected)
+    record ClusterRun(TestSpec test, List<String> arguments, RequiredEvent requiredEvent, ExperimentOutcome expected)
             implements Experiment {
         /** Approximate time for startup, shutdown and checking on two cores, in seconds. */
         private static final int OVERHEAD_SECONDS = 14;
@@ -72,7 +72,7 @@ public sealed interface Experiment {
         }
 
         private Replayer.Finding finding(LessonResult result) {
-            if (result.outcome() == Outcome.INVALID) {
+            if (result.outcome() == ExperimentOutcome.INVALID) {
                 return Replayer.Finding.FAILED;
             }
             return result.outcome() == expected ? Replayer.Finding.PASSED : Replayer.Finding.INCONCLUSIVE;
@@ -101,7 +101,7 @@ public sealed interface Experiment {
      * @param name the name of its file
      * @param schedule the text of that file
      */
-    record Stepped(String name, String schedule, Outcome expected) implements Experiment {
+    record Stepped(String name, String schedule, ExperimentOutcome expected) implements Experiment {
         /** Returns the command that plays it, and lets the learner choose other steps. */
         public String command() {
             return "./schism play --lock-step " + name;
@@ -130,7 +130,7 @@ public sealed interface Experiment {
      *
      * @param requests each {@code CLIENT write VALUE FROM-TO} or {@code CLIENT read VALUE FROM-TO}
      */
-    record HandWritten(List<String> requests, Outcome expected) implements Experiment {
+    record HandWritten(List<String> requests, ExperimentOutcome expected) implements Experiment {
         public HandWritten {
             requests = List.copyOf(requests);
         }

@@ -4,7 +4,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
-import io.schism.learn.internal.lessons.Experiment.Outcome;
+import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Phrases.Phrase;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
@@ -19,7 +19,7 @@ public final class Inspection {
     private Inspection() {}
 
     /**
-     * Inspects a run. The outcome is {@link Outcome#INCONCLUSIVE} if the verdict is unknown, or if it is valid but a
+     * Inspects a run. The outcome is {@link ExperimentOutcome#INCONCLUSIVE} if the verdict is unknown, or if it is valid but a
      * fault was not verified or the required event did not occur.
      */
     public static LessonResult of(ClusterRun experiment, RunOutcome run) {
@@ -32,23 +32,23 @@ public final class Inspection {
                 };
         Verdict verdict = run.result().verdict();
         if (verdict == Verdict.UNKNOWN || (verdict == Verdict.VALID && !conclusive)) {
-            return result(Outcome.INCONCLUSIVE, List.of(), run);
+            return result(ExperimentOutcome.INCONCLUSIVE, List.of(), run);
         }
         List<Phrase> timeline = events(record, elections);
         if (verdict == Verdict.INVALID) {
             timeline.addAll(Counterexample.of(record));
             timeline.sort(Comparator.comparingLong(Inspection::timeOf));
-            return result(Outcome.INVALID, timeline, run);
+            return result(ExperimentOutcome.INVALID, timeline, run);
         }
-        return result(Outcome.VALID, timeline, run);
+        return result(ExperimentOutcome.VALID, timeline, run);
     }
 
-    private static LessonResult result(Outcome outcome, List<Phrase> timeline, RunOutcome run) {
+    private static LessonResult result(ExperimentOutcome outcome, List<Phrase> timeline, RunOutcome run) {
         return new LessonResult(
                 outcome,
                 timeline,
                 Optional.of(run.directory().resolve("report.html")),
-                Optional.of(Illustration.ofRun(run.record(), timeline, outcome == Outcome.INVALID)));
+                Optional.of(Illustration.ofRun(run.record(), timeline, outcome == ExperimentOutcome.INVALID)));
     }
 
     private static List<Phrase> events(RunRecord run, List<RoleChange> elections) {

@@ -2,8 +2,8 @@ package io.schism.learn.internal.lessons;
 
 import io.schism.checkers.UsageException;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
+import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
-import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Experiment.RequiredEvent;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Lesson.Prediction;
@@ -140,7 +140,8 @@ final class LessonFile {
         if (line == null) {
             throw new UsageException("expected an experiment for the question, or for each choice" + where);
         }
-        Outcome expected = line.group(1) == null ? Outcome.VALID : constant(Outcome.values(), line.group(1));
+        ExperimentOutcome expected =
+                line.group(1) == null ? ExperimentOutcome.VALID : constant(ExperimentOutcome.values(), line.group(1));
         String what = line.group(3);
         Matcher file = TEST.matcher(what);
         if (file.matches()) {

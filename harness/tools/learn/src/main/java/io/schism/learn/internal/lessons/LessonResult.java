@@ -1,6 +1,6 @@
 package io.schism.learn.internal.lessons;
 
-import io.schism.learn.internal.lessons.Experiment.Outcome;
+import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Phrases.Phrase;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,13 +14,13 @@ import java.util.Optional;
  * @param illustration what the viewer shows of it, if anything
  */
 public record LessonResult(
-        Outcome outcome, List<Phrase> timeline, Optional<Path> report, Optional<Illustration> illustration) {
+        ExperimentOutcome outcome, List<Phrase> timeline, Optional<Path> report, Optional<Illustration> illustration) {
     public LessonResult {
         timeline = List.copyOf(timeline);
     }
 
     /** Creates a result without a report. */
-    static LessonResult of(Outcome outcome, List<Phrase> timeline, Illustration illustration) {
+    static LessonResult of(ExperimentOutcome outcome, List<Phrase> timeline, Illustration illustration) {
         return new LessonResult(outcome, timeline, Optional.empty(), Optional.of(illustration));
     }
 }

@@ -3,7 +3,7 @@ package io.schism.learn.internal.lessons;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.Replayer.Stepwise.Moment;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
-import io.schism.learn.internal.lessons.Experiment.Outcome;
+import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Lesson.Prediction;
 import io.schism.learn.internal.lessons.Lesson.Remedy;
@@ -176,10 +176,10 @@ public final class LessonSite {
     private static Shown shown(Experiment experiment, Recorded recorded, Phrases phrases) {
         return new Shown(
                 phrases.format(
-                        experiment.expected() == Outcome.INVALID && recorded.verdict() == Verdict.VALID
+                        experiment.expected() == ExperimentOutcome.INVALID && recorded.verdict() == Verdict.VALID
                                 ? "outcome.application"
                                 : experiment.expected().key()),
-                experiment.expected() == Outcome.INVALID,
+                experiment.expected() == ExperimentOutcome.INVALID,
                 recorded.software(),
                 experiment instanceof Stepped stepped
                         ? stepped.command()

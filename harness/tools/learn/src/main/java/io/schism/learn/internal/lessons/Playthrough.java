@@ -1,8 +1,8 @@
 package io.schism.learn.internal.lessons;
 
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
+import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
-import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Lesson.Prediction;
 import io.schism.learn.internal.lessons.Lesson.Remedy;
@@ -156,7 +156,7 @@ public final class Playthrough {
         if (observation.outcome() == experiment.expected()) {
             return Optional.of(observation);
         }
-        if (observation.outcome() == Outcome.INVALID) {
+        if (observation.outcome() == ExperimentOutcome.INVALID) {
             show(observation);
             print("not-expected");
         } else {

@@ -8,8 +8,8 @@ import io.schism.core.spi.run.Replayer.Stepwise;
 import io.schism.core.spi.run.Replayer.Stepwise.Moment;
 import io.schism.learn.internal.lessons.Counterexample.EventTime;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
+import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
-import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Phrases.Phrase;
 import io.schism.results.spec.TestFile;
@@ -108,7 +108,7 @@ public final class Recordings {
         if (experiment instanceof Stepped stepped) {
             boolean violated =
                     !stepped.storyboard(recorded, "en").breaches().isEmpty() || recorded.verdict() == Verdict.INVALID;
-            if (violated != (stepped.expected() == Outcome.INVALID)) {
+            if (violated != (stepped.expected() == ExperimentOutcome.INVALID)) {
                 throw unexpected(experiment);
             }
         }
@@ -177,7 +177,7 @@ public final class Recordings {
                         drawn.software(),
                         result.timeline().stream().map(Line::of).toList(),
                         drawn.recording(),
-                        result.outcome() == Outcome.INVALID ? Verdict.INVALID : Verdict.VALID,
+                        result.outcome() == ExperimentOutcome.INVALID ? Verdict.INVALID : Verdict.VALID,
                         List.of(),
                         List.of()));
     }

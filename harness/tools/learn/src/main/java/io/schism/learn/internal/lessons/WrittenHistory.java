@@ -6,8 +6,8 @@ import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
-import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -54,9 +54,9 @@ final class WrittenHistory {
                 .verdict();
         return LessonResult.of(
                 switch (verdict) {
-                    case VALID -> Outcome.VALID;
-                    case INVALID -> Outcome.INVALID;
-                    case UNKNOWN -> Outcome.INCONCLUSIVE;
+                    case VALID -> ExperimentOutcome.VALID;
+                    case INVALID -> ExperimentOutcome.INVALID;
+                    case UNKNOWN -> ExperimentOutcome.INCONCLUSIVE;
                 },
                 List.of(),
                 Illustration.of(run, RecordedCall.of(history), verdict == Verdict.INVALID));

@@ -11,7 +11,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
-import io.schism.learn.internal.lessons.Experiment.Outcome;
+import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Experiment.RequiredEvent;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
@@ -42,21 +42,21 @@ class InspectionTest {
 
         assertThat(inspect(requiredEvent, CheckResult.valid("linearizable", "fine"), true)
                         .outcome())
-                .isEqualTo(Outcome.INCONCLUSIVE);
+                .isEqualTo(ExperimentOutcome.INCONCLUSIVE);
     }
 
     @Test
     void runIsInconclusiveWhenFaultIsUnverified() {
         assertThat(inspect(RequiredEvent.NEW_LEADER, CheckResult.valid("linearizable", "fine"), false, ELECTED)
                         .outcome())
-                .isEqualTo(Outcome.INCONCLUSIVE);
+                .isEqualTo(ExperimentOutcome.INCONCLUSIVE);
     }
 
     @Test
     void validRunIsValidWithRequiredEvent() {
         assertThat(inspect(RequiredEvent.NEW_LEADER, CheckResult.valid("linearizable", "fine"), true, ELECTED)
                         .outcome())
-                .isEqualTo(Outcome.VALID);
+                .isEqualTo(ExperimentOutcome.VALID);
     }
 
     @Test
@@ -71,7 +71,7 @@ class InspectionTest {
 
         LessonResult lessonResult = inspect(RequiredEvent.NEW_LEADER, stale, true, ELECTED);
 
-        assertThat(lessonResult.outcome()).isEqualTo(Outcome.INVALID);
+        assertThat(lessonResult.outcome()).isEqualTo(ExperimentOutcome.INVALID);
         assertThat(lessonResult.timeline().stream().map(Phrases.in("en")::format))
                 .containsExactly(
                         "  3.0 s  n1 is partitioned from the other servers.",
@@ -123,7 +123,8 @@ class InspectionTest {
                 0);
         RunRecord record =
                 new RunRecord(info, History.of(operations), List.of(partition), result, List.of(), List.of(roles));
-        Outcome expected = result.verdict() == Verdict.VALID ? Outcome.VALID : Outcome.INVALID;
+        ExperimentOutcome expected =
+                result.verdict() == Verdict.VALID ? ExperimentOutcome.VALID : ExperimentOutcome.INVALID;
         return Inspection.of(
                 new ClusterRun(TestSpec.EMPTY, List.of(), requiredEvent, expected),
                 new RunOutcome(Path.of("run"), RunVerdict.of(result), record));

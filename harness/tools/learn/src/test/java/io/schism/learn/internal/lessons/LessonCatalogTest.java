@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.schism.learn.internal.lessons.Commentary.Remark;
+import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
-import io.schism.learn.internal.lessons.Experiment.Outcome;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Lesson.Prediction;
 import java.io.IOException;
@@ -73,7 +73,8 @@ class LessonCatalogTest {
         Lesson lesson = catalog.byNumber(19);
         Phrases phrases = Phrases.in("zh").of(lesson);
         assertThat(lesson.scenes())
-                .containsExactly(new Prediction("q1", 'b', new Stepped("split.schedule", SCHEDULE, Outcome.VALID)));
+                .containsExactly(
+                        new Prediction("q1", 'b', new Stepped("split.schedule", SCHEDULE, ExperimentOutcome.VALID)));
         assertThat(phrases.format("introduction")).isEqualTo("Two nodes time out, in a set like {0}.");
         assertThat(phrases.format("q1.question")).isEqualTo("Who wins?\n\n    n2 | n3");
         assertThat(phrases.format("q1.a.why")).isEqualTo("It has one vote.");

@@ -3,7 +3,7 @@ package io.schism.learn.internal.lessons;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
-import io.schism.learn.internal.lessons.Experiment.Outcome;
+import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Experiment.RequiredEvent;
 import io.schism.learn.internal.lessons.Lesson.Prediction;
 import io.schism.learn.internal.lessons.Lesson.Remedy;
@@ -20,11 +20,17 @@ import org.junit.jupiter.api.Test;
 /** Tests the flow of a lesson with scripted experiment outcomes. */
 class PlaythroughTest {
     private static final Experiment BROKEN = new ClusterRun(
-            TestSpec.EMPTY.with(TestKey.WORKLOAD, "broken"), List.of(), RequiredEvent.FAULTS, Outcome.INVALID);
+            TestSpec.EMPTY.with(TestKey.WORKLOAD, "broken"),
+            List.of(),
+            RequiredEvent.FAULTS,
+            ExperimentOutcome.INVALID);
     private static final Experiment STILL_BROKEN = new ClusterRun(
-            TestSpec.EMPTY.with(TestKey.WORKLOAD, "still broken"), List.of(), RequiredEvent.FAULTS, Outcome.INVALID);
+            TestSpec.EMPTY.with(TestKey.WORKLOAD, "still broken"),
+            List.of(),
+            RequiredEvent.FAULTS,
+            ExperimentOutcome.INVALID);
     private static final Experiment FIXED = new ClusterRun(
-            TestSpec.EMPTY.with(TestKey.WORKLOAD, "fixed"), List.of(), RequiredEvent.FAULTS, Outcome.VALID);
+            TestSpec.EMPTY.with(TestKey.WORKLOAD, "fixed"), List.of(), RequiredEvent.FAULTS, ExperimentOutcome.VALID);
     private static final Lesson LESSON = new Lesson(
             3,
             List.of(new Prediction("q1", 'b', BROKEN), new Remedy("q2", 'b', List.of(STILL_BROKEN, FIXED))),
@@ -37,7 +43,7 @@ class PlaythroughTest {
 
     @Test
     void awardsPointForEachCorrectAnswer() {
-        Playthrough.Result result = play("bb", Outcome.INVALID, Outcome.VALID);
+        Playthrough.Result result = play("bb", ExperimentOutcome.INVALID, ExperimentOutcome.VALID);
 
         assertThat(result).isEqualTo(new Playthrough.Result(true, Optional.of(2)));
         assertThat(experimentsRun).containsExactly(BROKEN, FIXED);
@@ -46,7 +52,8 @@ class PlaythroughTest {
 
     @Test
     void runsWrongFixAndDeductsPoint() {
-        Playthrough.Result result = play("bab", Outcome.INVALID, Outcome.INVALID, Outcome.VALID);
+        Playthrough.Result result =
+                play("bab", ExperimentOutcome.INVALID, ExperimentOutcome.INVALID, ExperimentOutcome.VALID);
 
         assertThat(result.points()).contains(1);
         assertThat(experimentsRun).containsExactly(BROKEN, STILL_BROKEN, FIXED);
@@ -57,7 +64,7 @@ class PlaythroughTest {
     void mapsShuffledLabelsBackToTheirChoices() {
         shuffle = order -> new ChoiceOrder(order.keys().size() == 3 ? List.of('c', 'a', 'b') : List.of('b', 'a'));
 
-        Playthrough.Result result = play("ca", Outcome.INVALID, Outcome.VALID);
+        Playthrough.Result result = play("ca", ExperimentOutcome.INVALID, ExperimentOutcome.VALID);
 
         assertThat(result.points()).contains(2);
         assertThat(experimentsRun).containsExactly(BROKEN, FIXED);
@@ -66,21 +73,31 @@ class PlaythroughTest {
 
     @Test
     void explainsWhyPredictionIsWrong() {
-        play("cb", Outcome.INVALID, Outcome.VALID);
+        play("cb", ExperimentOutcome.INVALID, ExperimentOutcome.VALID);
 
         assertThat(output).anyMatch(text -> text.startsWith("It was b.") && text.contains("cross the partition"));
     }
 
     @Test
     void scoreIsNeverNegative() {
-        Playthrough.Result result = play("aaab", Outcome.INVALID, Outcome.INVALID, Outcome.INVALID, Outcome.VALID);
+        Playthrough.Result result = play(
+                "aaab",
+                ExperimentOutcome.INVALID,
+                ExperimentOutcome.INVALID,
+                ExperimentOutcome.INVALID,
+                ExperimentOutcome.VALID);
 
         assertThat(result.points()).contains(0);
     }
 
     @Test
     void retriesInconclusiveRun() {
-        Playthrough.Result result = play("bb", Outcome.VALID, Outcome.INCONCLUSIVE, Outcome.INVALID, Outcome.VALID);
+        Playthrough.Result result = play(
+                "bb",
+                ExperimentOutcome.VALID,
+                ExperimentOutcome.INCONCLUSIVE,
+                ExperimentOutcome.INVALID,
+                ExperimentOutcome.VALID);
 
         assertThat(result.reproduced()).isTrue();
         assertThat(experimentsRun).containsExactly(BROKEN, BROKEN, BROKEN, FIXED);
@@ -89,7 +106,12 @@ class PlaythroughTest {
 
     @Test
     void reportsWhenProblemIsNotReproduced() {
-        Playthrough.Result result = play("b", Outcome.VALID, Outcome.VALID, Outcome.VALID, Outcome.VALID);
+        Playthrough.Result result = play(
+                "b",
+                ExperimentOutcome.VALID,
+                ExperimentOutcome.VALID,
+                ExperimentOutcome.VALID,
+                ExperimentOutcome.VALID);
 
         assertThat(result).isEqualTo(new Playthrough.Result(false, Optional.empty()));
         assertThat(experimentsRun).hasSize(Playthrough.MAX_ATTEMPTS);
@@ -104,7 +126,7 @@ class PlaythroughTest {
      */
     @Test
     void doesNotRetryUnexpectedViolation() {
-        Playthrough.Result result = play("bb", Outcome.INVALID, Outcome.INVALID);
+        Playthrough.Result result = play("bb", ExperimentOutcome.INVALID, ExperimentOutcome.INVALID);
 
         assertThat(result.reproduced()).isFalse();
         assertThat(experimentsRun).containsExactly(BROKEN, FIXED);
@@ -113,15 +135,15 @@ class PlaythroughTest {
 
     @Test
     void countsNoPointsWhenNonInteractive() {
-        Playthrough.Result result = play("", Outcome.INVALID, Outcome.VALID);
+        Playthrough.Result result = play("", ExperimentOutcome.INVALID, ExperimentOutcome.VALID);
 
         assertThat(result).isEqualTo(new Playthrough.Result(true, Optional.empty()));
         assertThat(experimentsRun).containsExactly(BROKEN, FIXED);
     }
 
     /** Plays the lesson with the given answers (empty for non-interactive) and experiment outcomes, in order. */
-    private Playthrough.Result play(String answers, Outcome... outcomes) {
-        Deque<Outcome> next = new ArrayDeque<>(List.of(outcomes));
+    private Playthrough.Result play(String answers, ExperimentOutcome... outcomes) {
+        Deque<ExperimentOutcome> next = new ArrayDeque<>(List.of(outcomes));
         return new Playthrough(
                         LESSON,
                         ENGLISH,

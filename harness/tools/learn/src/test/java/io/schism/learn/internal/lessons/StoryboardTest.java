@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.learn.internal.lessons.Experiment.Outcome;
+import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Mark.Kind;
 import io.schism.results.spi.store.Json;
@@ -52,7 +52,7 @@ class StoryboardTest {
     @MethodSource("schedules")
     void backsEachSentenceAndItsNumbersWithVerifiedClaims(Stepped schedule) {
         Storyboard story = storyOf(schedule);
-        assertThat(story.breaches().isEmpty()).isEqualTo(schedule.expected() == Outcome.VALID);
+        assertThat(story.breaches().isEmpty()).isEqualTo(schedule.expected() == ExperimentOutcome.VALID);
         for (String language : Phrases.LANGUAGES) {
             Commentary commentary = Commentary.of(schedule.schedule(), language);
             assertThat(commentary.remarks())
@@ -161,7 +161,8 @@ class StoryboardTest {
             """)
     void rejectsCommentsThatContradictTheRecording(String name, String text, String replacement, String reason) {
         String file = name + ".schedule";
-        Stepped changed = new Stepped(file, CATALOG.schedule(file).replace(text, replacement), Outcome.INVALID);
+        Stepped changed =
+                new Stepped(file, CATALOG.schedule(file).replace(text, replacement), ExperimentOutcome.INVALID);
 
         assertThatThrownBy(() -> RECORDINGS.of(changed))
                 .hasMessageStartingWith(file)

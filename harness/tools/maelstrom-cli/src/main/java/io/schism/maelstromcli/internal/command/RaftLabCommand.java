@@ -147,7 +147,7 @@ final class RaftLabCommand extends Subcommand {
     /** Returns an error, because graders count a skipped or missing test as passed. */
     private static JunitXml.Case notRun(LabCase labCase) {
         return new JunitXml.Case(
-                SUITE, labCase.id(), Instant.now(), Duration.ZERO, JunitXml.Outcome.ERROR, "not run", "", List.of());
+                SUITE, labCase.id(), Instant.now(), Duration.ZERO, JunitXml.CaseStatus.ERROR, "not run", "", List.of());
     }
 
     private List<LabCase> cases() {

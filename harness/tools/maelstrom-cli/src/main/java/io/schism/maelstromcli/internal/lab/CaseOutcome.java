@@ -93,11 +93,11 @@ public record CaseOutcome(
 
     /** Returns it for JUnit XML. An unknown case is an error, because graders count a skipped test as passed. */
     public JunitXml.Case testCase(String group) {
-        JunitXml.Outcome outcome =
+        JunitXml.CaseStatus outcome =
                 switch (verdict) {
-                    case VALID -> JunitXml.Outcome.PASSED;
-                    case INVALID -> JunitXml.Outcome.FAILURE;
-                    case UNKNOWN -> JunitXml.Outcome.ERROR;
+                    case VALID -> JunitXml.CaseStatus.PASSED;
+                    case INVALID -> JunitXml.CaseStatus.FAILURE;
+                    case UNKNOWN -> JunitXml.CaseStatus.ERROR;
                 };
         return new JunitXml.Case(
                 group, labCase.id(), started, time, outcome, reason, String.join("\n", details()), List.of());

@@ -37,7 +37,7 @@ record CampaignJob(Runner runner, CampaignDirectory directory) {
     }
 
     /** An attempt whose process has ended. */
-    record Attempt(CampaignJob job, Assignment assignment, RunProcess.Outcome outcome) {}
+    record Attempt(CampaignJob job, Assignment assignment, RunProcess.ProcessOutcome outcome) {}
 
     void assign(Assignment assignment) {
         directory.write(FILE, Json.line(assignment) + "\n");
@@ -72,6 +72,6 @@ record CampaignJob(Runner runner, CampaignDirectory directory) {
     Attempt failed(Assignment assignment, RuntimeException error) {
         Duration took = Duration.between(assignment.started(), Instant.now());
         return new Attempt(
-                this, assignment, new RunProcess.Outcome(null, String.valueOf(error.getMessage()), null, took));
+                this, assignment, new RunProcess.ProcessOutcome(null, String.valueOf(error.getMessage()), null, took));
     }
 }

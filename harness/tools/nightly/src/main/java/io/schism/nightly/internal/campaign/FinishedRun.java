@@ -5,7 +5,7 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.StatusRule;
-import io.schism.nightly.internal.campaign.RunProcess.Outcome;
+import io.schism.nightly.internal.campaign.RunProcess.ProcessOutcome;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignMetrics;
 import io.schism.nightly.internal.report.CampaignRun;
@@ -40,7 +40,7 @@ record FinishedRun(
         Purpose purpose,
         PlannedRun planned,
         Instant started,
-        Outcome outcome,
+        ProcessOutcome outcome,
         Optional<ReplayCounts> replay,
         Optional<SearchCounts> searched) {
     /** The part of the output of {@code replay --json} that says whether the recorded bug showed. */

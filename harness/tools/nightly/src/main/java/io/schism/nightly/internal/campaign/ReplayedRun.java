@@ -38,7 +38,7 @@ record ReplayedRun(
      * @throws PinnedBuilds.ReplacedException if the run has used another build
      */
     static ReplayedRun play(Runner runner, List<String> command, TestSpec test, PinnedBuilds.Build build) {
-        RunProcess.Outcome outcome =
+        RunProcess.ProcessOutcome outcome =
                 runner.run(command, test.with(TestKey.FAIL_FAST, false).with(TestKey.KEEP_DATA, false));
         runner.recorded();
         if (runner.rejectedArguments()) {
@@ -51,7 +51,7 @@ record ReplayedRun(
     }
 
     /** Keeps a violation that the replay announced before it died, because no other replay may repeat it. */
-    private static ReplayedRun withoutVerdict(RunProcess.Outcome outcome) {
+    private static ReplayedRun withoutVerdict(RunProcess.ProcessOutcome outcome) {
         List<Failure> announced = outcome.verdict() == Verdict.INVALID
                 ? List.of(CampaignRun.unidentifiedFailure(outcome.reason()))
                 : List.of();

@@ -9,7 +9,7 @@ import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.campaign.CampaignJob.Assignment;
 import io.schism.nightly.internal.campaign.CampaignJob.Attempt;
-import io.schism.nightly.internal.campaign.RunProcess.Outcome;
+import io.schism.nightly.internal.campaign.RunProcess.ProcessOutcome;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
@@ -361,7 +361,7 @@ final class RunExecutor {
     private CampaignRun recordOf(Attempt attempt, Gate gate) {
         Purpose purpose = attempt.assignment().purpose();
         PlannedRun planned = attempt.assignment().planned();
-        Outcome outcome = attempt.outcome();
+        ProcessOutcome outcome = attempt.outcome();
         Runner process = attempt.job().runner();
         Optional<CampaignTarget> target = CampaignTarget.named(planned.target(), targets);
         Optional<FinishedRun.ReplayCounts> replay = purpose instanceof Purpose.Regression && outcome.directory() != null

@@ -64,13 +64,13 @@ public final class RunProcess implements Runner {
      * @param took the duration, including setup and checking
      * @param failedFast whether the run may have been ended early by {@code --fail-fast}
      */
-    public record Outcome(
+    public record ProcessOutcome(
             @Nullable Verdict verdict,
             String reason,
             @Nullable Path directory,
             Duration took,
             boolean failedFast) {
-        public Outcome(@Nullable Verdict verdict, String reason, @Nullable Path directory, Duration took) {
+        public ProcessOutcome(@Nullable Verdict verdict, String reason, @Nullable Path directory, Duration took) {
             this(verdict, reason, directory, took, false);
         }
     }
@@ -159,7 +159,7 @@ public final class RunProcess implements Runner {
      * @param requested the test, which the child receives as a file; a replay has its own file, and receives options
      */
     @Override
-    public Outcome run(List<String> arguments, TestSpec requested) {
+    public ProcessOutcome run(List<String> arguments, TestSpec requested) {
         cutShort = false;
         child = null;
         boolean asFile = !arguments.get(0).equals(CampaignRun.REPLAY);
@@ -190,7 +190,7 @@ public final class RunProcess implements Runner {
     }
 
     @Override
-    public Optional<Outcome> adopt(Instant notBefore) {
+    public Optional<ProcessOutcome> adopt(Instant notBefore) {
         try {
             return adoptOrphan(orphan -> !orphan.at().isBefore(notBefore));
         } finally {
@@ -234,13 +234,13 @@ public final class RunProcess implements Runner {
      * Awaits a run whose parent process was killed. Returns empty if there is no such run, or if it had other arguments
      * or left no verdict.
      */
-    private Optional<Outcome> adoptOrphan(List<String> command, TestSpec test) {
+    private Optional<ProcessOutcome> adoptOrphan(List<String> command, TestSpec test) {
         // A time limit depends on the budget that was left when the run started.
         return adoptOrphan(orphan -> orphan.command().equals(command)
                 && orphan.test().without(TestKey.TIME_LIMIT).equals(test.without(TestKey.TIME_LIMIT)));
     }
 
-    private Optional<Outcome> adoptOrphan(Predicate<StartedRun> wanted) {
+    private Optional<ProcessOutcome> adoptOrphan(Predicate<StartedRun> wanted) {
         Optional<StartedRun> startedRun =
                 JsonLines.read(markerFile(), StartedRun.class).stream().findFirst();
         // The marker may have come from another machine, and must not make this one end an unrelated process.
@@ -252,11 +252,11 @@ public final class RunProcess implements Runner {
         if (startedRun.isEmpty() || unrelated) {
             return Optional.empty();
         }
-        Outcome ended = ended(startedRun.get());
+        ProcessOutcome ended = ended(startedRun.get());
         return wanted.test(startedRun.get()) && ended.verdict() != null ? Optional.of(ended) : Optional.empty();
     }
 
-    private Outcome ended(StartedRun startedRun) {
+    private ProcessOutcome ended(StartedRun startedRun) {
         Optional<ProcessHandle> process = startedRun.process();
         Duration timeout = timeout(startedRun.test());
         boolean inTime =
@@ -266,7 +266,7 @@ public final class RunProcess implements Runner {
                 .filter(printed -> inTime)
                 .map(printed -> printed.after(took))
                 .or(() -> storedViolation(startedRun, took))
-                .orElseGet(() -> new Outcome(
+                .orElseGet(() -> new ProcessOutcome(
                         null,
                         inTime ? lastError(err()) : "the run did not end within " + timeout.toMinutes() + " min",
                         null,
@@ -274,7 +274,7 @@ public final class RunProcess implements Runner {
     }
 
     /** Returns the violation that a run stored before it hung or died. A retry might not find it again. */
-    private Optional<Outcome> storedViolation(StartedRun startedRun, Duration took) {
+    private Optional<ProcessOutcome> storedViolation(StartedRun startedRun, Duration took) {
 
         try {
             Optional<RunDirectory> latest = directoryOf(startedRun);
@@ -302,7 +302,7 @@ public final class RunProcess implements Runner {
                     : StoredRun.announcements(latest.get()).stream()
                             .findFirst()
                             .map(first -> first + ", and the run ended without a verdict; run schism check on it");
-            return violation.map(reason -> new Outcome(Verdict.INVALID, reason, directory, took, failsFast));
+            return violation.map(reason -> new ProcessOutcome(Verdict.INVALID, reason, directory, took, failsFast));
         } catch (IOException | RunStoreException e) {
             return Optional.empty(); // the run did not get that far
         }
@@ -368,9 +368,10 @@ public final class RunProcess implements Runner {
 
     /** The part of the output of {@code test --json} that a campaign needs. */
     private record Printed(@Nullable Verdict verdict, String reason, String directory, boolean failedFast) {
-        Outcome after(Duration took) {
+        ProcessOutcome after(Duration took) {
             Path run = Path.of(directory).toAbsolutePath();
-            return new Outcome(Objects.requireNonNullElse(verdict, Verdict.UNKNOWN), reason, run, took, failedFast);
+            return new ProcessOutcome(
+                    Objects.requireNonNullElse(verdict, Verdict.UNKNOWN), reason, run, took, failedFast);
         }
     }
 

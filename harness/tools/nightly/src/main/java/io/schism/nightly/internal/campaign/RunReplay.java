@@ -11,7 +11,7 @@ import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Options;
 import io.schism.core.spi.run.Replayer.Trial;
 import io.schism.nemesis.plan.PlannedFault;
-import io.schism.nightly.internal.campaign.RunProcess.Outcome;
+import io.schism.nightly.internal.campaign.RunProcess.ProcessOutcome;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
@@ -105,7 +105,7 @@ final class RunReplay implements Replayer.Recording {
                 RunProcess process = new RunProcess(options.schism(), scratch, options.runs());
                 process.failFast(failFast);
                 playing = Optional.of(process);
-                Outcome outcome = process.run(command, test);
+                ProcessOutcome outcome = process.run(command, test);
                 if (process.rejectedArguments()) {
                     throw new UsageException(outcome.reason());
                 }
@@ -156,7 +156,7 @@ final class RunReplay implements Replayer.Recording {
         return reproducer.test().has(TestKey.EXPECT) ? reproducer.faults() : List.of();
     }
 
-    private Trial assess(Outcome outcome) {
+    private Trial assess(ProcessOutcome outcome) {
         Optional<RunDirectory> stored = Optional.ofNullable(outcome.directory()).map(RunStore::open);
         Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
         Verdict verdict = Objects.requireNonNullElse(outcome.verdict(), Verdict.UNKNOWN);

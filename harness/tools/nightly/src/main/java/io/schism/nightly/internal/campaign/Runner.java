@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.nightly.internal.campaign.RunProcess.Outcome;
+import io.schism.nightly.internal.campaign.RunProcess.ProcessOutcome;
 import io.schism.results.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,14 +15,14 @@ interface Runner {
      *
      * @param arguments the subcommand, and its arguments that are not part of the test
      */
-    Outcome run(List<String> arguments, TestSpec test);
+    ProcessOutcome run(List<String> arguments, TestSpec test);
 
     /**
      * Awaits the run that a killed process has started here, and returns its outcome. Starts nothing.
      *
      * @return empty if there is no such run, or if it started before this time or left no verdict
      */
-    Optional<Outcome> adopt(Instant notBefore);
+    Optional<ProcessOutcome> adopt(Instant notBefore);
 
     /** Returns a runner for another job, with the same directory of runs and its own one for other files. */
     Runner sibling(Path directory);

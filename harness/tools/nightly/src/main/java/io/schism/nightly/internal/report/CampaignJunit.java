@@ -7,7 +7,7 @@ import io.schism.results.Failure;
 import io.schism.results.Status;
 import io.schism.results.spi.report.JunitXml;
 import io.schism.results.spi.report.JunitXml.Case;
-import io.schism.results.spi.report.JunitXml.Outcome;
+import io.schism.results.spi.report.JunitXml.CaseStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -102,18 +102,18 @@ final class CampaignJunit {
                 text.append(lines).append(links(run));
             }
         }
-        Outcome outcome = Outcome.PASSED;
+        CaseStatus outcome = CaseStatus.PASSED;
         String reason = "";
         if (!rejected.isEmpty()) {
-            outcome = Outcome.FAILURE;
+            outcome = CaseStatus.FAILURE;
             reason = rejected.get(0);
         } else if (runs.stream()
                 .anyMatch(run -> !run.undecidedFindings().isEmpty()
                         || gate.decide(run).stream().anyMatch(decision -> decision.status() == Status.UNDECIDED))) {
-            outcome = Outcome.SKIPPED;
+            outcome = CaseStatus.SKIPPED;
             reason = "a failure may be either old or new";
         } else if (runs.stream().allMatch(CampaignRun::inconclusive)) {
-            outcome = Outcome.SKIPPED;
+            outcome = CaseStatus.SKIPPED;
             reason = "no run was conclusive";
         }
         return testCase(result, runs, time, outcome, reason, text.toString(), failing);
@@ -130,13 +130,13 @@ final class CampaignJunit {
         String text = attempts.stream()
                 .map(run -> run.incomplete() + "\n" + links(run))
                 .collect(Collectors.joining());
-        Outcome outcome = Outcome.PASSED;
+        CaseStatus outcome = CaseStatus.PASSED;
         String reason = "";
         if (!unknown.isEmpty()) {
-            outcome = completeness.tolerated() ? Outcome.SKIPPED : Outcome.ERROR;
+            outcome = completeness.tolerated() ? CaseStatus.SKIPPED : CaseStatus.ERROR;
             reason = unknown.get(0).incomplete();
         } else if (!attempts.isEmpty()) {
-            outcome = Outcome.SKIPPED; // CI servers hide the output of a case that passed
+            outcome = CaseStatus.SKIPPED; // CI servers hide the output of a case that passed
             reason = "conclusive only on retry: " + attempts.get(0).incomplete();
         }
         return testCase("completeness", runs, Duration.ZERO, outcome, reason, text, attempts);
@@ -147,7 +147,7 @@ final class CampaignJunit {
             String result,
             List<CampaignRun> runs,
             Duration time,
-            Outcome outcome,
+            CaseStatus outcome,
             String reason,
             String text,
             List<CampaignRun> shown) {
@@ -172,7 +172,7 @@ final class CampaignJunit {
                 name,
                 campaign.started(),
                 Duration.ZERO,
-                problem.isPresent() ? Outcome.ERROR : Outcome.PASSED,
+                problem.isPresent() ? CaseStatus.ERROR : CaseStatus.PASSED,
                 problem.orElse(""),
                 problem.orElse(""),
                 List.of(CampaignDirectory.PAGE));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.nightly.internal.campaign.RunProcess.Outcome;
+import io.schism.nightly.internal.campaign.RunProcess.ProcessOutcome;
 import io.schism.results.RunVerdict;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
@@ -29,7 +29,7 @@ class RunProcessTest {
     void keepsViolationOfRunThatDiesAfterItsVerdict() throws IOException {
         RunDirectory run = storedRun(Verdict.INVALID, Instant.now().plus(Duration.ofDays(1)));
 
-        Outcome outcome = dyingRun();
+        ProcessOutcome outcome = dyingRun();
 
         assertThat(outcome.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(outcome.directory()).isEqualTo(run.path());
@@ -84,7 +84,7 @@ class RunProcessTest {
         return run;
     }
 
-    private Outcome dyingRun() {
+    private ProcessOutcome dyingRun() {
         return new RunProcess(List.of("/bin/sh", "-c", "kill -9 $$"), directory).run(List.of("test"), TestSpec.EMPTY);
     }
 

@@ -7,7 +7,7 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.nightly.internal.campaign.RunProcess.Outcome;
+import io.schism.nightly.internal.campaign.RunProcess.ProcessOutcome;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
@@ -163,7 +163,7 @@ final class SimulatedCampaign {
         }
 
         @Override
-        public Outcome run(List<String> arguments, TestSpec test) {
+        public ProcessOutcome run(List<String> arguments, TestSpec test) {
             clock.addAndGet(duration.apply(test).toNanos());
             if (!test.has(TestKey.TARGET_NAME) && !base.endsWith("trials")) {
                 return store(
@@ -197,7 +197,7 @@ final class SimulatedCampaign {
                     .toList();
         }
 
-        private Outcome store(TestSpec test, List<Failure> results) {
+        private ProcessOutcome store(TestSpec test, List<Failure> results) {
             List<Failure> failures =
                     results.stream().filter(each -> !UNDECIDED.contains(each)).toList();
             List<CheckResult> parts = new ArrayList<>(List.of(CheckResult.valid("workload", "simulated")));
@@ -237,7 +237,7 @@ final class SimulatedCampaign {
                             run.resolve("verdict.json"),
                             Json.line(Map.of("verdict", result.verdict(), "checkers", parts, "failures", failures)));
                 }
-                return new Outcome(result.verdict(), result.reason(), run, duration.apply(test));
+                return new ProcessOutcome(result.verdict(), result.reason(), run, duration.apply(test));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -249,7 +249,7 @@ final class SimulatedCampaign {
         }
 
         @Override
-        public Optional<Outcome> adopt(Instant notBefore) {
+        public Optional<ProcessOutcome> adopt(Instant notBefore) {
             return Optional.empty();
         }
 

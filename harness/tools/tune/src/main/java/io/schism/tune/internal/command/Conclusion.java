@@ -121,11 +121,11 @@ record Conclusion(Evaluation evaluation, Optional<Advice> decided, Optional<Obje
                         .toList());
     }
 
-    private static JunitXml.Outcome outcome(Requirement row) {
+    private static JunitXml.CaseStatus outcome(Requirement row) {
         return switch (row.verdict()) {
-            case VALID -> row.onlyReports() ? JunitXml.Outcome.SKIPPED : JunitXml.Outcome.PASSED;
-            case INVALID -> JunitXml.Outcome.FAILURE;
-            case UNKNOWN -> JunitXml.Outcome.ERROR;
+            case VALID -> row.onlyReports() ? JunitXml.CaseStatus.SKIPPED : JunitXml.CaseStatus.PASSED;
+            case INVALID -> JunitXml.CaseStatus.FAILURE;
+            case UNKNOWN -> JunitXml.CaseStatus.ERROR;
         };
     }
 }
