@@ -2,8 +2,8 @@ package io.schism.checkers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.availability.Availability;
-import io.schism.checkers.bank.Bank;
+import io.schism.checkers.catalog.Models;
+import io.schism.checkers.internal.bank.Bank;
 import io.schism.checkers.internal.counter.CounterBounds;
 import io.schism.checkers.internal.election.Election;
 import io.schism.checkers.internal.fork.LongFork;
@@ -14,13 +14,13 @@ import io.schism.checkers.internal.monotonic.Monotonic;
 import io.schism.checkers.internal.queue.TotalQueue;
 import io.schism.checkers.internal.saga.Saga;
 import io.schism.checkers.internal.sequential.SequentialConsistency;
+import io.schism.checkers.internal.set.FinalSet;
 import io.schism.checkers.linear.Linearizable;
-import io.schism.checkers.liveness.Liveness;
-import io.schism.checkers.model.Models;
 import io.schism.checkers.model.NullRead;
-import io.schism.checkers.set.FinalSet;
 import io.schism.checkers.set.SetFull;
-import io.schism.checkers.stats.Statistics;
+import io.schism.checkers.spi.availability.Availability;
+import io.schism.checkers.spi.progress.Liveness;
+import io.schism.checkers.spi.stats.Statistics;
 import io.schism.checkers.txn.IsolationOptions;
 import io.schism.checkers.txn.ListAppend;
 import io.schism.checkers.txn.RwRegister;

@@ -6,6 +6,7 @@ import io.schism.checkers.history.FaultTimeline.Phase;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.check.CombinedChecker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.schism.workloads;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.availability.Availability;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.liveness.Liveness;
-import io.schism.checkers.stats.Statistics;
+import io.schism.checkers.spi.availability.Availability;
+import io.schism.checkers.spi.progress.Liveness;
+import io.schism.checkers.spi.stats.Statistics;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.generate.Generator;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.WrittenKeys;
+import io.schism.checkers.spi.history.WrittenKeys;
 import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;

@@ -127,7 +127,8 @@ public enum OperationKind {
         return false;
     }
 
-    static boolean isReadStep(@Nullable Object step) {
+    /** Returns whether a step of a transaction is a read. */
+    public static boolean isReadStep(@Nullable Object step) {
         return step instanceof List<?> parts
                 && parts.size() > 1
                 && (READS.contains(String.valueOf(parts.get(0)))

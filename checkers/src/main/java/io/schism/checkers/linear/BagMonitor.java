@@ -1,7 +1,7 @@
 package io.schism.checkers.linear;
 
+import io.schism.checkers.internal.model.BagAction;
 import io.schism.checkers.model.Action;
-import io.schism.checkers.model.BagAction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.schism.checkers.linear;
 
+import io.schism.checkers.internal.model.RegisterAction;
 import io.schism.checkers.linear.Frontier.Call;
 import io.schism.checkers.model.Action;
-import io.schism.checkers.model.RegisterAction;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,6 @@
 package io.schism.checkers.linear;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
@@ -11,6 +9,8 @@ import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.Records;
+import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.schism.checkers.linear;
 
+import io.schism.checkers.internal.model.QueueAction;
 import io.schism.checkers.model.Action;
-import io.schism.checkers.model.QueueAction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.schism.checkers.linear;
 
-import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NullRead;
+import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

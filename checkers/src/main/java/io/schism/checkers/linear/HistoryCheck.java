@@ -1,7 +1,5 @@
 package io.schism.checkers.linear;
 
-import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
@@ -9,6 +7,8 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NullRead;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -1,14 +1,14 @@
 package io.schism.checkers.linear;
 
-import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.internal.model.BagAction;
+import io.schism.checkers.internal.model.QueueAction;
+import io.schism.checkers.internal.model.RegisterAction;
+import io.schism.checkers.internal.model.SetAction;
 import io.schism.checkers.linear.Frontier.Call;
 import io.schism.checkers.model.Action;
-import io.schism.checkers.model.BagAction;
-import io.schism.checkers.model.QueueAction;
-import io.schism.checkers.model.RegisterAction;
-import io.schism.checkers.model.SetAction;
+import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

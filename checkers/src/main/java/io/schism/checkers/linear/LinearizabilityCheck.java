@@ -1,8 +1,6 @@
 package io.schism.checkers.linear;
 
 import io.schism.checkers.Budget;
-import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.IncrementalCheck;
@@ -21,6 +19,8 @@ import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
 import io.schism.checkers.model.NullRead;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.schism.checkers.linear;
 
-import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Action.Effect;
+import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

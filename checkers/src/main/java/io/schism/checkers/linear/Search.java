@@ -1,9 +1,9 @@
 package io.schism.checkers.linear;
 
-import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Action.Effect;
+import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -1,8 +1,8 @@
 package io.schism.checkers.linear;
 
-import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.internal.model.SetAction;
 import io.schism.checkers.model.Action;
-import io.schism.checkers.model.SetAction;
+import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;

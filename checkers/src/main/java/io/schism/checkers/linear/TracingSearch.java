@@ -1,7 +1,7 @@
 package io.schism.checkers.linear;
 
-import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.model.Action;
+import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;

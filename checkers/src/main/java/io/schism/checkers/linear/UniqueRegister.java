@@ -1,7 +1,7 @@
 package io.schism.checkers.linear;
 
+import io.schism.checkers.internal.model.RegisterAction;
 import io.schism.checkers.model.Action;
-import io.schism.checkers.model.RegisterAction;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

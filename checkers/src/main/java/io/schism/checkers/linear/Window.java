@@ -1,9 +1,9 @@
 package io.schism.checkers.linear;
 
-import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.linear.Frontier.Call;
 import io.schism.checkers.linear.Frontier.Configuration;
 import io.schism.checkers.model.Action;
+import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;

@@ -36,7 +36,7 @@ public record Call(
     }
 
     /** Returns the value as an integer. Fractions are rejected, because rounding could hide an incorrect response. */
-    long integer(Model model, @Nullable Object value, String expected) {
+    public long integer(Model model, @Nullable Object value, String expected) {
         if (value instanceof Long number) {
             return number;
         }
@@ -44,13 +44,13 @@ public record Call(
     }
 
     /** Returns the exception for a function that the model does not support. */
-    NotInModelException unsupported(Model model, String supported) {
+    public NotInModelException unsupported(Model model, String supported) {
         return new NotInModelException(
                 "model " + model.name() + " does not support \"" + f + "\"; it supports " + supported);
     }
 
     /** Returns the exception for a value that does not have the shape the model expects. */
-    NotInModelException malformed(Model model, @Nullable Object value, String expected) {
+    public NotInModelException malformed(Model model, @Nullable Object value, String expected) {
         return new NotInModelException(
                 "invalid value " + value + " of \"" + f + "\" for model " + model.name() + "; expected " + expected);
     }

@@ -9,7 +9,7 @@ import java.util.Map;
  * How an implementation of Raft forms its quorums and changes its voters. Immutable.
  *
  * <p>A quorum is a majority unless another size is declared, as in Howard, Malkhi and Spiegelman, <i>Flexible Paxos</i>
- * (2016). {@link RaftRule#QUORUMS_INTERSECT} checks that the declared sizes are safe for each membership change.
+ * (2016). {@code RaftRule.QUORUMS_INTERSECT} checks that the declared sizes are safe for each membership change.
  *
  * @param changes when and how a membership change takes effect
  * @param election the votes that elect a leader, including its own, by the number of voters

@@ -1,11 +1,11 @@
 package io.schism.checkers.store;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.store.LeaseCheck.Expiry;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.StoreRequest.Txn;

@@ -1,14 +1,14 @@
 package io.schism.checkers.store;
 
 import io.schism.checkers.Budget;
-import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.Unchecked;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

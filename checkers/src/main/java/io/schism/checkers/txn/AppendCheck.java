@@ -1,8 +1,6 @@
 package io.schism.checkers.txn;
 
 import io.schism.checkers.Budget;
-import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.Unchecked;
@@ -10,6 +8,8 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.txn.AppendMonitor.Suspect;
 import io.schism.checkers.txn.ArchivedOperations.DeletedException;
 import io.schism.checkers.txn.TransactionReader.Source;

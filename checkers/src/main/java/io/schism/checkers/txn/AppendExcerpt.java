@@ -1,9 +1,9 @@
 package io.schism.checkers.txn;
 
-import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.AppendMonitor.Suspect;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.schism.checkers.txn;
 
-import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.BitSet;
 import org.sat4j.core.LiteralsUtils;
 import org.sat4j.core.VecInt;

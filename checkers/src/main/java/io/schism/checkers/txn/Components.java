@@ -1,6 +1,6 @@
 package io.schism.checkers.txn;
 
-import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.Arrays;
 
 /**

@@ -1,7 +1,7 @@
 package io.schism.checkers.txn;
 
-import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.history.History;
+import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.Components.Digraph;
 import io.schism.checkers.txn.DependencyCycle.Order;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.schism.checkers.txn;
 
 import io.schism.checkers.Budget;
-import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionReader.Source;
 import io.schism.checkers.txn.TransactionTable.Codes;

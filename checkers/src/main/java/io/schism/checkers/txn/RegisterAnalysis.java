@@ -1,7 +1,7 @@
 package io.schism.checkers.txn;
 
-import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import io.schism.checkers.txn.VersionSource.VersionEdges;

@@ -1,11 +1,11 @@
 package io.schism.checkers.txn;
 
 import io.schism.checkers.Budget;
-import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
+import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionReader.RepeatedKeys;
 import io.schism.checkers.txn.TransactionReader.Semantics;

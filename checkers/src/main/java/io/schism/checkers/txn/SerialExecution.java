@@ -1,6 +1,6 @@
 package io.schism.checkers.txn;
 
-import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.Dependency.Kind;
 import io.schism.checkers.txn.IsolationLevel.Rule;
 import io.schism.checkers.txn.Polygraph.Conflict;

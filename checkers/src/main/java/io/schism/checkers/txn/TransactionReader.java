@@ -1,8 +1,8 @@
 package io.schism.checkers.txn;
 
-import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import io.schism.checkers.txn.TransactionTable.UnusableHistoryException;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package io.schism.checkers.txn;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.CommittedTransactions.Chain;
 import io.schism.checkers.txn.Polygraph.Conflict;

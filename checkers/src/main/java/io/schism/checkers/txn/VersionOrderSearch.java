@@ -1,8 +1,8 @@
 package io.schism.checkers.txn;
 
-import io.schism.checkers.BudgetMeter;
-import io.schism.checkers.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,14 +1,14 @@
 package io.schism.checkers.linear;
 
 import io.schism.checkers.Budget;
-import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.ExternalCorpus;
 import io.schism.checkers.bench.GeneratedHistories;
+import io.schism.checkers.catalog.Models;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryReader;
-import io.schism.checkers.model.Models;
 import io.schism.checkers.model.NullRead;
+import io.schism.checkers.spi.check.BudgetMeter;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;

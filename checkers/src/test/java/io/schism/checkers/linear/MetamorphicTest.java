@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.catalog.Models;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.model.Models;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

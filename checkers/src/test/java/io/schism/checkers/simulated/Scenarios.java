@@ -1,6 +1,6 @@
 package io.schism.checkers.simulated;
 
-import io.schism.checkers.bank.Bank;
+import io.schism.checkers.internal.bank.Bank;
 import io.schism.checkers.internal.counter.CounterBounds;
 import io.schism.checkers.internal.election.Election;
 import io.schism.checkers.internal.fork.LongFork;
@@ -9,7 +9,7 @@ import io.schism.checkers.internal.lock.Fencing;
 import io.schism.checkers.internal.lock.MutualExclusion;
 import io.schism.checkers.internal.monotonic.Monotonic;
 import io.schism.checkers.internal.queue.TotalQueue;
-import io.schism.checkers.set.FinalSet;
+import io.schism.checkers.internal.set.FinalSet;
 import io.schism.checkers.set.SetFull;
 import io.schism.checkers.simulated.Clients.Request;
 import java.util.ArrayDeque;

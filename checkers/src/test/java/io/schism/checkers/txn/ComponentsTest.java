@@ -3,7 +3,7 @@ package io.schism.checkers.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
-import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.Components.Digraph;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,6 @@ package io.schism.checkers.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
-import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.Trials;
@@ -13,6 +12,7 @@ import io.schism.checkers.bench.GeneratedHistories;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.TransactionReader.Source;
 import java.util.ArrayList;
 import java.util.List;

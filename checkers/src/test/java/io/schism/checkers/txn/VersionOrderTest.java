@@ -3,13 +3,13 @@ package io.schism.checkers.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
-import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -14,7 +14,7 @@ import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.Operation;
-import io.schism.nemesis.Coverage;
+import io.schism.nemesis.spi.Coverage;
 import io.schism.results.Assessment;
 import io.schism.results.BugLabel;
 import io.schism.results.Cause;

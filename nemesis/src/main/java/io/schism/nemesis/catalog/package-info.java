@@ -1,7 +1,4 @@
-/**
- * The fault catalog. {@link io.schism.nemesis.catalog.FaultCatalog} lists the families, parses {@code --faults},
- * validates plans and determines which faults are supported.
- */
+/** Adds fault families from a plug-in, through {@link io.schism.nemesis.catalog.FaultProvider}. */
 @NullMarked
 package io.schism.nemesis.catalog;
 

@@ -1,8 +1,4 @@
-/**
- * Deterministic fault scheduling. {@link io.schism.nemesis.plan.PlanGenerator} turns
- * {@link io.schism.nemesis.plan.AvailableFaults}, {@link io.schism.nemesis.plan.FaultDistribution} and a seed
- * into a {@link io.schism.nemesis.plan.Plan}, which can be saved and replayed.
- */
+/** A {@link io.schism.nemesis.plan.Plan} lists faults with their times, targets and parameters. */
 @NullMarked
 package io.schism.nemesis.plan;
 

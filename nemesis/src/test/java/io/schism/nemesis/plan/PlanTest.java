@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class PlanTest {
+public class PlanTest {
     @Test
     void ordersItsFaultsByTime() {
         Plan plan = new Plan(List.of(
@@ -34,7 +34,7 @@ class PlanTest {
     }
 
     /** Returns the time at which the last fault ends. */
-    static Duration end(Plan plan) {
+    public static Duration end(Plan plan) {
         return plan.faults().stream()
                 .map(PlannedFault::end)
                 .max(Duration::compareTo)

@@ -1,8 +1,4 @@
-/**
- * Node logs on the run's clock. A system describes its logs with a {@link io.schism.results.logs.LogFormat}, the
- * environment or the harness records {@link io.schism.results.logs.LogTimes}, and {@link
- * io.schism.results.logs.MergedLog} selects and merges the lines that a report shows.
- */
+/** A system describes the logs of its nodes with a {@link io.schism.results.logs.LogFormat}. */
 @NullMarked
 package io.schism.results.logs;
 

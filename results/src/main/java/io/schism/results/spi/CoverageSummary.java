@@ -3,7 +3,7 @@ package io.schism.results.spi;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
-import io.schism.nemesis.Coverage;
+import io.schism.nemesis.spi.Coverage;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;

@@ -4,7 +4,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport;
-import io.schism.nemesis.Coverage;
+import io.schism.nemesis.spi.Coverage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

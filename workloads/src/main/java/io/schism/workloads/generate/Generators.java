@@ -1,7 +1,7 @@
 package io.schism.workloads.generate;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.WrittenKeys;
+import io.schism.checkers.spi.history.WrittenKeys;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.schism.checkers.internal.sequential;
 
 import static io.schism.checkers.internal.sequential.Access.NONE;
 
-import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,7 +4,7 @@ import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.GeneratedCall;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
-import io.schism.checkers.stats.UnexpectedErrors;
+import io.schism.checkers.spi.stats.UnexpectedErrors;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;

@@ -2,7 +2,7 @@ package io.schism.checkers.spi.liveness;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.PendingInvocations;
-import io.schism.checkers.liveness.Liveness;
+import io.schism.checkers.spi.progress.Liveness;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;

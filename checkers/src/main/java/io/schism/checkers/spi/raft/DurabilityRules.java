@@ -7,7 +7,6 @@ import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.raft.MemberDisk.Content;
 import io.schism.checkers.spi.raft.RuleTally.Proof;
 import java.util.function.Predicate;

@@ -5,7 +5,6 @@ import static io.schism.checkers.spi.raft.RuleTally.cite;
 
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.RuleTally.Proof;
 import java.util.List;

@@ -7,7 +7,6 @@ import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
-import io.schism.checkers.raft.RaftRule;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

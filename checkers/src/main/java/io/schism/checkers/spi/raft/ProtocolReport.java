@@ -5,7 +5,6 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.Records;
 import java.util.ArrayList;

@@ -6,7 +6,6 @@ import io.schism.checkers.raft.RaftEvent.Gap;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftEvent.Started;
 import io.schism.checkers.raft.RaftEvent.Synced;
-import io.schism.checkers.raft.RaftRule;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;

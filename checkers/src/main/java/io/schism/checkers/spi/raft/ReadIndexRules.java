@@ -4,7 +4,6 @@ import static io.schism.checkers.spi.raft.RuleTally.cite;
 
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.raft.RaftRule;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

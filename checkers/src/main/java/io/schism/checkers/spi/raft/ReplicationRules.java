@@ -7,7 +7,6 @@ import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.checkers.raft.RaftRule;
 import org.jspecify.annotations.Nullable;
 
 /** The rules about logs, acknowledgements and commits. */

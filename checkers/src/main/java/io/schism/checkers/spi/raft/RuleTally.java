@@ -1,6 +1,5 @@
 package io.schism.checkers.spi.raft;
 
-import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import java.util.ArrayList;

@@ -21,7 +21,6 @@ import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.checkers.raft.RaftRule;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

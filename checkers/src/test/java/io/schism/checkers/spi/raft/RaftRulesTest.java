@@ -13,7 +13,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.checkers.raft.RaftRule;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,6 @@ import io.schism.checkers.raft.RaftEvent.Gap;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftEvent.Written;
-import io.schism.checkers.raft.RaftRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.spi.check.CombinedChecker;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.RaftTraceReader;
-import io.schism.checkers.stats.Statistics;
+import io.schism.checkers.spi.stats.Statistics;
 import io.schism.cli.CommandRun;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;

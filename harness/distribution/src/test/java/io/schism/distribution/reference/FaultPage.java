@@ -1,7 +1,6 @@
 package io.schism.distribution.reference;
 
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.family.EventSource;
 import io.schism.nemesis.family.FaultFamily;
@@ -11,6 +10,7 @@ import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.Target;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.stats.Statistics;
+import io.schism.checkers.spi.stats.Statistics;
 import io.schism.core.spi.engine.Clock;
 import io.schism.core.spi.engine.Engine;
 import io.schism.core.spi.engine.EngineOptions;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.system.NodeIsolation;
-import io.schism.results.ReferenceComparison;
+import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;

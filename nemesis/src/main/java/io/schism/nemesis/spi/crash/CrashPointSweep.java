@@ -1,7 +1,6 @@
 package io.schism.nemesis.spi.crash;
 
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.DiskControl.FileListener.Decision;
@@ -16,6 +15,7 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.PerNode;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.crash.CrashMode.Effect;
 import io.schism.nemesis.spi.crash.CrashPoint.Situation;
 import io.schism.nemesis.spi.crash.CrashPoint.Step;

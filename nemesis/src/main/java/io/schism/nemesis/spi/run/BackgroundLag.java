@@ -1,12 +1,12 @@
 package io.schism.nemesis.spi.run;
 
-import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.Target;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.schism.nemesis.spi.run;
 
-import io.schism.nemesis.Coverage;
 import io.schism.nemesis.plan.PlannedFault;
+import io.schism.nemesis.spi.Coverage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

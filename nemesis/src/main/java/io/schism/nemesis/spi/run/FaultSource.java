@@ -1,12 +1,12 @@
 package io.schism.nemesis.spi.run;
 
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.Coverage;
-import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.plan.QuietPeriods;
-import io.schism.nemesis.plan.TimeScale;
+import io.schism.nemesis.spi.Coverage;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
+import io.schism.nemesis.spi.plan.QuietPeriods;
+import io.schism.nemesis.spi.plan.TimeScale;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package io.schism.nemesis.spi.run;
 
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.event.FaultEvent.Planned;
@@ -10,6 +9,7 @@ import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.plan.Plan;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.time.Duration;
 import java.util.List;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
-import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.MessageControl.Fate;
 import io.schism.nemesis.control.MessageControl.Message;
@@ -15,6 +14,7 @@ import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
 import io.schism.nemesis.simulated.SimulatedCluster;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

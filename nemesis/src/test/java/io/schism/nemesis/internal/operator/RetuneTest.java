@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.FaultSkippedException;
-import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

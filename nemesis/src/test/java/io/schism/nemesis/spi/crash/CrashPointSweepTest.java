@@ -2,7 +2,6 @@ package io.schism.nemesis.spi.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.ClusterView;
 import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.DiskControl.FileOperation;
@@ -12,6 +11,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.simulated.SimulatedCluster;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.crash.CrashPoint.Situation;
 import io.schism.nemesis.spi.crash.CrashPointEntry.Attempt;
 import io.schism.nemesis.spi.crash.CrashPointEntry.CrashOutcome;

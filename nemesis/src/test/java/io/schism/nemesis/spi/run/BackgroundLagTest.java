@@ -2,9 +2,7 @@ package io.schism.nemesis.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.nemesis.Coverage;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.ClusterView;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;
@@ -15,6 +13,8 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.Plan;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
+import io.schism.nemesis.spi.Coverage;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.event.FaultEvent;
@@ -13,6 +12,7 @@ import io.schism.nemesis.event.FaultEvent.Planned;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,15 +2,15 @@ package io.schism.nemesis.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.nemesis.Coverage;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskControl.FileOperation.Kind;
 import io.schism.nemesis.control.DiskControl.FileOperation.Phase;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.simulated.SimulatedCluster;
+import io.schism.nemesis.spi.Coverage;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -3,7 +3,6 @@ package io.schism.nemesis.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskControl.FileOperation.Kind;
 import io.schism.nemesis.control.DiskControl.FileOperation.Phase;
@@ -15,6 +14,7 @@ import io.schism.nemesis.plan.Plan;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
 import io.schism.nemesis.simulated.SimulatedCluster;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.event.CompactionEvents;
 import io.schism.nemesis.spi.event.NodeReports;
 import io.schism.nemesis.spi.run.FaultScenario.Step;

@@ -2,7 +2,7 @@ package io.schism.results.spi.cluster;
 
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
-import io.schism.checkers.history.Restores;
+import io.schism.checkers.spi.history.Restores;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunRecord;

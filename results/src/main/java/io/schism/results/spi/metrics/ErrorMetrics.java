@@ -2,7 +2,7 @@ package io.schism.results.spi.metrics;
 
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.stats.UnexpectedErrors;
+import io.schism.checkers.spi.stats.UnexpectedErrors;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.schism.results.spi.report;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.results.ChangeReport;
-import io.schism.results.ReferenceComparison;
 import io.schism.results.RunInfo;
 import io.schism.results.RunVerdict;
-import io.schism.results.SideBySide;
 import io.schism.results.spec.TestKey;
+import io.schism.results.spi.comparison.ChangeReport;
+import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.store.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;

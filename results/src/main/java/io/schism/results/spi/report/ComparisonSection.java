@@ -1,10 +1,10 @@
 package io.schism.results.spi.report;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.results.ReferenceComparison;
 import io.schism.results.RunInfo;
 import io.schism.results.RunVerdict;
 import io.schism.results.Status;
+import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.schism.results.spi.report;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.raft.ProtocolReport;
-import io.schism.checkers.stats.UnexpectedErrors;
+import io.schism.checkers.spi.stats.UnexpectedErrors;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;

@@ -1,8 +1,8 @@
 package io.schism.results.spi.report;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.results.SideBySide;
-import io.schism.results.SideBySide.StepRow;
+import io.schism.results.spi.comparison.SideBySide;
+import io.schism.results.spi.comparison.SideBySide.StepRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,5 +1,5 @@
 // Shows the merged node logs in the data-log element, with the faults and the calls of the violation between the lines.
-// See io.schism.results.logs.MergedLog for the data format.
+// See io.schism.results.spi.logs.MergedLog for the data format.
 (() => {
   'use strict';
   const data = page.data.logs,

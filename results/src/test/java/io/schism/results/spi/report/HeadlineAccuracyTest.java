@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.catalog.Models;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
-import io.schism.checkers.model.Models;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;

@@ -2,8 +2,8 @@ package io.schism.results.spi.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.results.SideBySide;
-import io.schism.results.SideBySide.StepRow;
+import io.schism.results.spi.comparison.SideBySide;
+import io.schism.results.spi.comparison.SideBySide.StepRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.schism.api.spi.application;
 
 import io.schism.api.application.ApplicationRequest;
-import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationPair;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.liveness.Attempt;
 import io.schism.statemachine.Route;
 import java.util.ArrayList;

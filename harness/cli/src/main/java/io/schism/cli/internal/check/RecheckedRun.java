@@ -8,7 +8,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.stats.StatisticsMetrics;
+import io.schism.checkers.spi.stats.StatisticsMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

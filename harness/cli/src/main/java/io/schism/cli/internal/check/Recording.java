@@ -3,11 +3,11 @@ package io.schism.cli.internal.check;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.RecordedHistory;
-import io.schism.checkers.liveness.Liveness;
+import io.schism.checkers.spi.check.CombinedChecker;
+import io.schism.checkers.spi.progress.Liveness;
 import java.util.function.Consumer;
 
 /** A history to check, which is either {@linkplain Loaded in memory} or {@linkplain StreamedRecording streamed}. */

@@ -3,7 +3,6 @@ package io.schism.cli.internal.check;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.history.History;
@@ -12,7 +11,8 @@ import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.HistoryStream.NotStreamableException;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.RecordedHistory;
-import io.schism.checkers.liveness.Liveness;
+import io.schism.checkers.spi.check.CombinedChecker;
+import io.schism.checkers.spi.progress.Liveness;
 import java.util.List;
 import java.util.function.Consumer;
 

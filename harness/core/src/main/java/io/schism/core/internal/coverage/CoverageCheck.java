@@ -4,7 +4,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.history.Operation;
 import io.schism.core.internal.coverage.CoverageCounter.Tally;
-import io.schism.nemesis.Coverage;
+import io.schism.nemesis.spi.Coverage;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.CoverageSummary;

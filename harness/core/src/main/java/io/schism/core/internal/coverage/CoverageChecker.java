@@ -4,7 +4,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.HistoryArchive;
-import io.schism.nemesis.Coverage;
+import io.schism.nemesis.spi.Coverage;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.CoverageSummary;

@@ -1,8 +1,8 @@
 package io.schism.core.internal.coverage;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.WrittenKeys;
-import io.schism.nemesis.Coverage;
+import io.schism.checkers.spi.history.WrittenKeys;
+import io.schism.nemesis.spi.Coverage;
 import io.schism.results.RecordedCall;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.schism.core.internal.coverage;
 
 import io.schism.checkers.history.Operation;
-import io.schism.nemesis.Coverage;
+import io.schism.nemesis.spi.Coverage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;

@@ -7,7 +7,7 @@ import io.schism.checkers.history.OperationKind;
 import io.schism.core.internal.coverage.CoverageCheck;
 import io.schism.core.spi.engine.Engine;
 import io.schism.core.spi.recording.NodeFiles;
-import io.schism.nemesis.Coverage;
+import io.schism.nemesis.spi.Coverage;
 import io.schism.nemesis.spi.run.FaultSource;
 import java.time.Duration;
 import java.util.Map;

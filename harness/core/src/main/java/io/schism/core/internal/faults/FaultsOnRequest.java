@@ -2,9 +2,9 @@ package io.schism.core.internal.faults;
 
 import io.schism.core.spi.run.LiveCluster;
 import io.schism.core.spi.run.TestRun;
-import io.schism.nemesis.catalog.FaultCatalog;
-import io.schism.nemesis.catalog.FaultSelection;
 import io.schism.nemesis.control.Control;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
+import io.schism.nemesis.spi.catalog.FaultSelection;
 import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;

@@ -1,8 +1,8 @@
 package io.schism.core.internal.logs;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.results.logs.MergedLog;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.logs.MergedLog;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;

@@ -2,7 +2,6 @@ package io.schism.core.internal.recognition;
 
 import io.schism.api.bugs.Violation;
 import io.schism.checkers.Budget;
-import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
@@ -11,6 +10,7 @@ import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.internal.cause.Causes;
 import io.schism.results.BugLabel;

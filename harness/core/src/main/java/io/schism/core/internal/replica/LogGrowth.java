@@ -1,6 +1,6 @@
 package io.schism.core.internal.replica;
 
-import io.schism.results.logs.LogTimes;
+import io.schism.results.spi.logs.LogTimes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

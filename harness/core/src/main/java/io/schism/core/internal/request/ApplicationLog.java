@@ -1,9 +1,9 @@
 package io.schism.core.internal.request;
 
 import io.schism.core.spi.run.LiveCluster;
-import io.schism.results.logs.MergedLog;
 import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.ApplicationEvents.Event;
+import io.schism.results.spi.logs.MergedLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.raft.RaftRule;
+import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.input.InputValue;
 import io.schism.nemesis.input.Spelling;

@@ -2,10 +2,10 @@ package io.schism.core.spi.recording;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.check.CombinedChecker;
 import io.schism.checkers.spi.replica.ReplicaConsistency;
 import io.schism.core.internal.event.ResultSource;
 import io.schism.core.spi.jvm.Heap;

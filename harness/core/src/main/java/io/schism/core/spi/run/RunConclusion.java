@@ -7,7 +7,7 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.spi.Formats;
-import io.schism.checkers.stats.Statistics;
+import io.schism.checkers.spi.stats.Statistics;
 import io.schism.core.internal.logs.NodeLogScan;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.spi.engine.Recorder;

@@ -2,9 +2,9 @@ package io.schism.core.spi.verdict;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.Formats;
-import io.schism.checkers.stats.StatisticsMetrics;
+import io.schism.checkers.spi.availability.AvailabilityMetrics;
+import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
 import java.math.BigDecimal;

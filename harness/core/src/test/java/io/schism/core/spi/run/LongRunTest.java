@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.catalog.Models;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
-import io.schism.checkers.model.Models;
 import io.schism.core.spi.engine.Recorder;
 import io.schism.core.spi.verdict.Announcement;
 import io.schism.core.spi.verdict.RunOutcome;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.availability.AvailabilityMetrics;
-import io.schism.checkers.stats.StatisticsMetrics;
-import io.schism.checkers.stats.UnexpectedErrors;
+import io.schism.checkers.spi.availability.AvailabilityMetrics;
+import io.schism.checkers.spi.stats.StatisticsMetrics;
+import io.schism.checkers.spi.stats.UnexpectedErrors;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
 import java.time.Duration;

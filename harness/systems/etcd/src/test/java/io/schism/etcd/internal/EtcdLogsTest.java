@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.LogLine;
 import io.schism.results.logs.LogLine.Level;
-import io.schism.results.logs.NodeEvents;
+import io.schism.results.spi.logs.NodeEvents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

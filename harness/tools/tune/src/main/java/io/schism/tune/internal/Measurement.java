@@ -2,7 +2,7 @@ package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.stats.StatisticsMetrics;
+import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.core.spi.verdict.RunOutcome;
 import java.time.Duration;
 import java.util.ArrayList;

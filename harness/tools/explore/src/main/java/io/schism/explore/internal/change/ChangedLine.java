@@ -1,6 +1,6 @@
 package io.schism.explore.internal.change;
 
-import io.schism.results.ChangeCoverage;
+import io.schism.results.spi.comparison.ChangeCoverage;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

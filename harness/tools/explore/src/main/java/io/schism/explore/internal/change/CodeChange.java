@@ -2,7 +2,7 @@ package io.schism.explore.internal.change;
 
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
-import io.schism.results.ChangeCoverage;
+import io.schism.results.spi.comparison.ChangeCoverage;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.file.Path;

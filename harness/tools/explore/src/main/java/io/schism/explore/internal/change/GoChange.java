@@ -2,7 +2,7 @@ package io.schism.explore.internal.change;
 
 import io.schism.checkers.spi.Formats;
 import io.schism.linux.spi.step.SteppedProcess;
-import io.schism.results.ChangeCoverage;
+import io.schism.results.spi.comparison.ChangeCoverage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.schism.explore.internal.change;
 
 import io.schism.checkers.spi.Formats;
 import io.schism.explore.internal.process.LineProbes;
-import io.schism.results.ChangeCoverage;
+import io.schism.results.spi.comparison.ChangeCoverage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

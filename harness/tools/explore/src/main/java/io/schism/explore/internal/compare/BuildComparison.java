@@ -85,7 +85,7 @@ public final class BuildComparison {
     /**
      * The failures that are not new, the most urgent first.
      *
-     * @see io.schism.results.ReferenceComparison
+     * @see io.schism.results.spi.comparison.ReferenceComparison
      */
     public record Summary(
             List<FailureGroup> old,

@@ -20,7 +20,7 @@ import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.results.ReferenceComparison;
+import io.schism.results.spi.comparison.ReferenceComparison;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.IdentityHashMap;

@@ -5,8 +5,8 @@ import static io.schism.explore.internal.engine.ListAccess.isRead;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.search.RandomSearch.Hit;

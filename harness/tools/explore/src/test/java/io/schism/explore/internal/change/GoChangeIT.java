@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.process.Subprocess;
 import io.schism.linux.spi.step.SteppedProcess;
-import io.schism.results.ChangeCoverage;
+import io.schism.results.spi.comparison.ChangeCoverage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

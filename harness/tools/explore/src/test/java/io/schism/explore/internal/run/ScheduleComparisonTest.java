@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.explore.ToyStore;
 import io.schism.explore.internal.schedule.ScheduleFile;
-import io.schism.results.SideBySide;
+import io.schism.results.spi.comparison.SideBySide;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.CompositeSession;
 import io.schism.checkers.Budget;
-import io.schism.checkers.CombinedChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.check.CombinedChecker;
 import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.KeyValue;

@@ -1,8 +1,8 @@
 package io.schism.maelstromcli.internal.lab;
 
 import io.schism.checkers.Verdict;
-import io.schism.checkers.raft.RaftRule;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.results.spi.report.JunitXml;
 import io.schism.results.spi.store.RunDirectory;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.checkers.raft.RaftRule;
+import io.schism.checkers.spi.raft.RaftRule;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.raft.RaftRule;
+import io.schism.checkers.spi.raft.RaftRule;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -2,8 +2,8 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.system.TestDefaults;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.report.CampaignDirectory;

@@ -2,7 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
-import io.schism.checkers.history.Restores;
+import io.schism.checkers.spi.history.Restores;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.cluster.Roles;

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.nemesis.Coverage;
+import io.schism.nemesis.spi.Coverage;
 import io.schism.nightly.internal.report.CampaignRun;
 import java.util.Collections;
 import java.util.Comparator;

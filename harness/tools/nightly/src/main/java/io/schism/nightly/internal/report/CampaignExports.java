@@ -3,7 +3,7 @@ package io.schism.nightly.internal.report;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
-import io.schism.results.SideBySide;
+import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.ChangeAnswer;
 import io.schism.results.spi.report.MarkdownText;

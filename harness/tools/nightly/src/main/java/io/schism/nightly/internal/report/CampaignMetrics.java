@@ -2,9 +2,9 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
-import io.schism.checkers.availability.AvailabilityMetrics;
-import io.schism.checkers.stats.StatisticsMetrics;
-import io.schism.nemesis.Coverage;
+import io.schism.checkers.spi.availability.AvailabilityMetrics;
+import io.schism.checkers.spi.stats.StatisticsMetrics;
+import io.schism.nemesis.spi.Coverage;
 import io.schism.results.spi.CoverageSummary;
 import io.schism.results.spi.Thoroughness;
 import java.util.Comparator;

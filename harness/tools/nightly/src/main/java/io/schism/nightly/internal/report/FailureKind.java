@@ -2,13 +2,13 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.results.ChangeReport;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceEvidence;
-import io.schism.results.SideBySide;
 import io.schism.results.Status;
 import io.schism.results.spec.KnownBug;
+import io.schism.results.spi.comparison.ChangeReport;
+import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.report.SideBySideCard;

@@ -2,13 +2,13 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
-import io.schism.results.ChangeCoverage;
-import io.schism.results.ChangeCoverage.SourceLines;
-import io.schism.results.ChangeReport;
-import io.schism.results.ChangeReport.Difference;
-import io.schism.results.ChangeReport.Fix;
 import io.schism.results.Decision;
 import io.schism.results.Status;
+import io.schism.results.spi.comparison.ChangeCoverage;
+import io.schism.results.spi.comparison.ChangeCoverage.SourceLines;
+import io.schism.results.spi.comparison.ChangeReport;
+import io.schism.results.spi.comparison.ChangeReport.Difference;
+import io.schism.results.spi.comparison.ChangeReport.Fix;
 import io.schism.results.spi.report.ChangeAnswer;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStoreException;

@@ -7,7 +7,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.stats.Statistics;
+import io.schism.checkers.spi.stats.Statistics;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.campaign.SimulatedCampaign.Kind;
 import io.schism.nightly.internal.report.CampaignDirectory;

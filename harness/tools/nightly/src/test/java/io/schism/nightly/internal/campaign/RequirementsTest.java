@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.Coverage;
 import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nemesis.spi.Coverage;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Purposes;
 import io.schism.results.spec.TestKey;

@@ -35,7 +35,7 @@ public final class InputFiles {
     /** Longer lines are truncated, so that a data file next to the logs cannot fill the heap. */
     static final int MAX_LINE_LENGTH = 1 << 16;
 
-    private static final String WRITE_TIMES = io.schism.results.logs.LogTimes.SUFFIX;
+    private static final String WRITE_TIMES = io.schism.results.spi.logs.LogTimes.SUFFIX;
     private static final String GZIP = "1f8b";
     private static final int MAGIC_BYTES = 4;
     private static final int MAX_ZIP_RATIO = 500;

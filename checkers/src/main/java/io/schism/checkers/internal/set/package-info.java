@@ -1,0 +1,5 @@
+/** Checks the final read of a set against the elements that were added. */
+@NullMarked
+package io.schism.checkers.internal.set;
+
+import org.jspecify.annotations.NullMarked;

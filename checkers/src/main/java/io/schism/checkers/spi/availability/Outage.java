@@ -1,0 +1,37 @@
+package io.schism.checkers.spi.availability;
+
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.availability.CompletionTimes.Interval;
+import java.util.List;
+
+/**
+ * The unavailability around one fault.
+ *
+ * @param downtime the longest unavailability that overlaps the fault, in nanoseconds
+ * @param recovery the time from healing to the next success, in nanoseconds; {@link #NEVER} if the fault was not healed
+ *     or no success followed
+ */
+record Outage(FaultPeriod fault, long downtime, long recovery) {
+    static final long NEVER = -1;
+
+    /**
+     * Measures the outage separately for reads and for writes, and returns the longer of the two downtimes and the
+     * longer of the two recovery times.
+     */
+    public static Outage of(FaultPeriod fault, List<Unavailability> kinds) {
+        long downtime =
+                kinds.stream().mapToLong(kind -> kind.around(fault)).max().orElse(0);
+        boolean recovered = kinds.stream().allMatch(kind -> kind.recovery(fault) != NEVER);
+        long recovery =
+                kinds.stream().mapToLong(kind -> kind.recovery(fault)).max().orElse(NEVER);
+        return new Outage(fault, downtime, recovered ? recovery : NEVER);
+    }
+
+    /** Measures the outage from the times of successful operations. */
+    public static Outage of(FaultPeriod fault, EventTimes successes, CompletionTimes completionTimes) {
+        long downtime =
+                successes.longestGapOverlapping(Interval.of(fault), completionTimes.run(), completionTimes.idle());
+        long next = fault.healed() != null ? successes.next(fault.to()) : NEVER;
+        return new Outage(fault, downtime, next == NEVER ? NEVER : next - fault.to());
+    }
+}

@@ -1,0 +1,108 @@
+package io.schism.checkers.spi.availability;
+
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.spi.availability.CompletionTimes.Interval;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The periods in which no node served reads, or no node served writes. Each period lasts from one response to the next.
+ * Times are in nanoseconds.
+ *
+ * <p>A failed precondition counts as a response. A serializable read is ignored, because it needs no quorum.
+ *
+ * @param responses when operations of this kind were served
+ * @param run the interval from the first to the last event of a read or write
+ * @param idle the pauses of at least one second that do not count as unavailability: either no read or write was
+ *     pending, or no operation of this kind was pending while the cluster served the other kind
+ */
+record Unavailability(OperationKind kind, EventTimes responses, Interval run, List<Interval> idle) {
+    /** Measures the unavailability of reads or of writes, one operation at a time. Not thread-safe. */
+    static final class Tracker {
+        final EventTimes responses = new EventTimes();
+        private final OperationKind kind;
+        private final List<Interval> idle = new ArrayList<>();
+        private boolean invoked;
+        private int pendingCount;
+        private long quietSince = -1;
+        private boolean otherKindServed;
+
+        Tracker(OperationKind kind) {
+            this.kind = kind;
+        }
+
+        /** Consumes an event of a read or write that needs a quorum, in a run that began at {@code runStart}. */
+        void accept(Operation event, OperationKind eventKind, long runStart) {
+            quietSince = quietSince < 0 ? runStart : quietSince;
+            if (eventKind != kind) {
+                otherKindServed |= isResponse(event);
+            } else if (event.type() == Operation.Type.INVOKE) {
+                if (isIdleUntil(event.time())) {
+                    idle.add(new Interval(quietSince, event.time()));
+                }
+                invoked = true;
+                pendingCount++;
+            } else {
+                pendingCount--;
+                quietSince = event.time();
+                otherKindServed = false;
+                if (isResponse(event)) {
+                    responses.add(event.time());
+                }
+            }
+        }
+
+        private boolean isIdleUntil(long time) {
+            return pendingCount == 0 && otherKindServed && time - quietSince >= CompletionTimes.MIN_IDLE_NANOS;
+        }
+
+        /** Returns empty if there was no operation of this kind. {@code allIdle} is when no client was active. */
+        Optional<Unavailability> result(Interval run, List<Interval> allIdle) {
+            List<Interval> pauses = new ArrayList<>(allIdle);
+            pauses.addAll(idle);
+            if (isIdleUntil(run.to())) {
+                pauses.add(new Interval(quietSince, run.to()));
+            }
+            List<Interval> merged = run.without(run.without(pauses));
+            return invoked ? Optional.of(new Unavailability(kind, responses, run, merged)) : Optional.empty();
+        }
+    }
+
+    private static boolean isResponse(Operation event) {
+        return event.type() == Operation.Type.OK
+                || (event.type() == Operation.Type.FAIL
+                        && event.error() != null
+                        && !event.unserved()
+                        && !event.unasked()
+                        && !event.unexpected());
+    }
+
+    /** Returns the length of the longest unavailability within any of the given intervals, in nanoseconds. */
+    long longest(List<Interval> intervals) {
+        return intervals.stream()
+                .mapToLong(interval -> responses.longestGapInside(interval, idle))
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the longest unavailability that overlaps a fault, including the recovery after it was healed. */
+    long around(FaultPeriod fault) {
+        return responses.longestGapOverlapping(Interval.of(fault), run, idle);
+    }
+
+    /**
+     * Returns the time from healing the fault to the next response, or {@link Outage#NEVER} if the fault was not healed
+     * or no response followed.
+     */
+    long recovery(FaultPeriod fault) {
+        long next = responses.next(fault.to());
+        if (fault.healed() == null || fault.to() > run.to()) {
+            return Outage.NEVER;
+        }
+        long recoveryNanos = EventTimes.lengthExcludingIdle(new Interval(fault.to(), next < 0 ? run.to() : next), idle);
+        return next < 0 && recoveryNanos > 0 ? Outage.NEVER : recoveryNanos;
+    }
+}

@@ -1,0 +1,102 @@
+package io.schism.checkers.spi.progress;
+
+import io.schism.checkers.spi.liveness.Attempt;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A series of consecutive attempts without progress. Times are in nanoseconds.
+ *
+ * @param from the earliest invocation time of these attempts, or the completion time of the preceding progress if that
+ *     is later
+ * @param failures the attempts, in order of completion; at least one
+ * @param first the first of them
+ * @param last the last of them
+ * @param permanent whether there was no progress afterwards
+ */
+record Stall(long from, List<FailedAttempt> failures, Attempt first, Attempt last, boolean permanent) {
+    /** The shortest stall that any rule counts, in nanoseconds. Shorter stalls are ordinary latency. */
+    static final long MIN_DURATION = Duration.ofSeconds(1).toNanos();
+
+    /** Returns the completion time of the last attempt. */
+    long to() {
+        return last.end();
+    }
+
+    /** Returns the duration of this stall, excluding the intervals in which no progress is expected. */
+    long duration(Intervals excused) {
+        return excused.uncovered(from, to());
+    }
+
+    /** Returns the attempts that were invoked during this stall, but outside the excused intervals. */
+    List<FailedAttempt> unexcused(Intervals excused) {
+        return failures.stream()
+                .filter(failure -> failure.start >= from && !excused.contains(failure.start))
+                .toList();
+    }
+
+    /** Finds the stalls among attempts that arrive in order of completion. Not thread-safe. */
+    static final class Finder {
+        private final List<Stall> ended = new ArrayList<>();
+        private final List<FailedAttempt> current = new ArrayList<>();
+        private @Nullable Attempt first;
+        private @Nullable Attempt last;
+        private long earliestStart;
+        private long lastProgress;
+
+        void progressed(long time) {
+            if (last != null) {
+                if (last.end() - from() >= MIN_DURATION) {
+                    ended.add(stall(false));
+                }
+                current.clear();
+                last = null;
+            }
+            lastProgress = time;
+        }
+
+        void failed(Attempt attempt, FailedAttempt failure) {
+            if (last == null) {
+                first = attempt;
+                earliestStart = failure.start;
+            }
+            earliestStart = Math.min(earliestStart, failure.start);
+            last = attempt;
+            current.add(failure);
+        }
+
+        /** Forgets the stalls that ended and are too short to count outside the excused intervals. */
+        void forget(Intervals excused) {
+            ended.removeIf(stall -> stall.duration(excused) < MIN_DURATION);
+        }
+
+        /** Returns the stall that lasts until now, if any. */
+        Optional<Stall> permanent() {
+            return last == null ? Optional.empty() : Optional.of(stall(true));
+        }
+
+        /** Returns the stalls that may count, in order. */
+        List<Stall> all() {
+            List<Stall> all = new ArrayList<>(ended);
+            permanent().ifPresent(all::add);
+            return all;
+        }
+
+        private long from() {
+            return Math.max(lastProgress, earliestStart);
+        }
+
+        private Stall stall(boolean permanent) {
+            return new Stall(
+                    from(),
+                    List.copyOf(current),
+                    Objects.requireNonNull(first),
+                    Objects.requireNonNull(last),
+                    permanent);
+        }
+    }
+}

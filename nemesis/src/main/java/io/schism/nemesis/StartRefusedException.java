@@ -1,8 +1,0 @@
-package io.schism.nemesis;
-
-/** Signals that a system that starts its own nodes failed to start one. The cause is the system's exception. */
-public final class StartRefusedException extends FaultException {
-    public StartRefusedException(String message, Throwable cause) {
-        super(message, cause);
-    }
-}

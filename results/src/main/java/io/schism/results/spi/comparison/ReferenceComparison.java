@@ -1,0 +1,97 @@
+package io.schism.results.spi.comparison;
+
+import io.schism.checkers.Anomaly;
+import io.schism.results.ReferenceEvidence;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * How the failures of a lock-step search compare with a reference build. A new failure ends the search and is the
+ * failure of the run, so it is not listed here. Stored as {@value #FILE}. Immutable.
+ *
+ * @param episodes the number of episodes of the search
+ * @param oldEpisodes the number of failing episodes that were classified as old
+ * @param slipped how many of those the reference did not reproduce in the same steps
+ * @param undecidedEpisodes the number of failing episodes that could not be classified
+ * @param old the failures that the reference has too: the unexplained ones first, and then by {@link Harm}
+ * @param undecided the failures that could be either old or new, in the same order
+ */
+public record ReferenceComparison(
+        Build reference,
+        long episodes,
+        long oldEpisodes,
+        long slipped,
+        long undecidedEpisodes,
+        List<Finding> old,
+        List<Finding> undecided) {
+    /** The name of the file in a run directory. */
+    public static final String FILE = "comparison.json";
+
+    public ReferenceComparison {
+        old = List.copyOf(old);
+        undecided = List.copyOf(undecided);
+    }
+
+    /**
+     * The reference build.
+     *
+     * @param software its name and version
+     * @param sha256 its digest in hexadecimal; empty if the system reports none
+     * @param unchanged whether it is the tested build with the same settings, so that the search is a survey
+     * @param program its path or version, as for {@code --against}; empty if it has neither
+     */
+    public record Build(String software, String sha256, boolean unchanged, String program) {
+        private static final int SHORT_DIGEST = 12;
+
+        /** Returns the name and the start of the digest, and says if it is the tested build. */
+        public String describe() {
+            return software
+                    + (sha256.isEmpty()
+                            ? ""
+                            : " (sha256 " + sha256.substring(0, Math.min(SHORT_DIGEST, sha256.length())) + ")")
+                    + (unchanged ? ", the tested build itself" : "");
+        }
+    }
+
+    /**
+     * The violations of one known bug, or of unexplained anomalies that occurred in the same episodes.
+     *
+     * @param anomaly the most harmful of their anomalies, which the reproducer shows
+     * @param episodes the number of episodes that had it
+     * @param message describes the violation in the reproducer
+     * @param reproducer the name of its schedule in the run directory
+     * @param steps the length of that schedule
+     * @param otherAnomalies the remaining anomalies
+     * @param bug the id of the known bug that explains it; empty if it is unexplained
+     * @param comparison the evidence on whether the reference has it too
+     */
+    public record Finding(
+            Anomaly anomaly,
+            long episodes,
+            String message,
+            String reproducer,
+            int steps,
+            List<Anomaly> otherAnomalies,
+            String bug,
+            ReferenceEvidence comparison) {
+        public Finding {
+            otherAnomalies = List.copyOf(otherAnomalies);
+        }
+
+        /** Returns the id of the known bug, or {@code unexplained}. */
+        public String describeCause() {
+            return bug.isEmpty() ? "unexplained" : bug;
+        }
+
+        /** Returns all of its anomalies, the most harmful first. */
+        public List<Anomaly> anomalies() {
+            return Stream.concat(Stream.of(anomaly), otherAnomalies.stream()).toList();
+        }
+
+        /** Returns the ids of all anomalies, separated by commas. */
+        public String describeAnomalies() {
+            return anomalies().stream().map(Anomaly::id).collect(Collectors.joining(", "));
+        }
+    }
+}
