@@ -90,7 +90,7 @@ class KubernetesCampaignIT {
                     .isNotEmpty()
                     .allSatisfy(run -> {
                         assertThat(run.target()).contains("read=serializable");
-                        assertThat(run.arguments()).startsWith("--plugin", "plugin");
+                        assertThat(run.request().arguments()).startsWith("--plugin", "plugin");
                         assertThat(campaign.path().resolve(run.directory()).resolve("report.html"))
                                 .exists();
                         assertThat(campaign.page())

@@ -20,7 +20,7 @@ record FailingRun(CampaignRun run, CampaignTarget target, Path directory, Record
         Map<String, String> settings = new TreeMap<>(target.options().get(TestKey.SET));
         if (run.regression()) {
             // The settings of its file took precedence over the others.
-            settings.keySet().retainAll(run.test().get(TestKey.SET).keySet());
+            settings.keySet().retainAll(run.request().test().get(TestKey.SET).keySet());
         }
         return target.replayOverrides().without(TestKey.BINARY, TestKey.SET).withSettings(settings);
     }

@@ -11,6 +11,9 @@ import io.schism.nightly.internal.report.CampaignMetrics;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.CampaignRun.Explanation;
 import io.schism.nightly.internal.report.Purpose;
+import io.schism.nightly.internal.report.RunExecution;
+import io.schism.nightly.internal.report.RunFindings;
+import io.schism.nightly.internal.report.RunRequest;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
 import io.schism.results.Status;
@@ -96,24 +99,29 @@ record FinishedRun(
 
         CampaignRun run = new CampaignRun(
                 purpose,
-                planned.target(),
-                planned.workload(),
-                planned.faults(),
-                CommandLine.withPlugin(plugins.path(), planned.arguments()),
-                plugins.path().orElse(""),
-                planned.test(),
-                started,
-                outcome.took().toMillis(),
-                verdict(failures, stored.isPresent() && incomplete.isEmpty()),
-                outcome.reason(),
-                failures,
-                incomplete.orElse(""),
-                outcome.failedFast(),
-                Optional.ofNullable(outcome.directory())
-                        .map(directory -> campaign.path().relativize(directory).toString())
-                        .orElse(""),
-                metrics,
-                Baseline.verifiedLabels(stored.map(RunDirectory::readFaults).orElse(List.of())),
+                new RunRequest(
+                        planned.target(),
+                        planned.workload(),
+                        planned.faults(),
+                        CommandLine.withPlugin(plugins.path(), planned.arguments()),
+                        plugins.path().orElse(""),
+                        planned.test()),
+                new RunExecution(
+                        started,
+                        outcome.took().toMillis(),
+                        outcome.failedFast(),
+                        Optional.ofNullable(outcome.directory())
+                                .map(directory ->
+                                        campaign.path().relativize(directory).toString())
+                                .orElse(""),
+                        metrics,
+                        Baseline.verifiedLabels(
+                                stored.map(RunDirectory::readFaults).orElse(List.of()))),
+                new RunFindings(
+                        verdict(failures, stored.isPresent() && incomplete.isEmpty()),
+                        outcome.reason(),
+                        failures,
+                        incomplete.orElse("")),
                 stored.filter(found -> !(purpose instanceof Purpose.Canary))
                         .map(found -> builds.tested().sha256().isEmpty()
                                 ? Explanation.of(found)

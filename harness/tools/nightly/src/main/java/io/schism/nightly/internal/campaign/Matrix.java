@@ -141,7 +141,9 @@ record Matrix(
         for (String fault : faults) {
             if (!isAvailable(fault, all)) {
                 unavailable.add(fault);
-            } else if (runs.stream().noneMatch(run -> !run.canary() && selectsAny(fault, run.verifiedFaults()))) {
+            } else if (runs.stream()
+                    .noneMatch(run ->
+                            !run.canary() && selectsAny(fault, run.execution().verifiedFaults()))) {
                 missing.add(fault);
             }
         }

@@ -175,7 +175,7 @@ public final class MergedCampaign {
     }
 
     private static String identity(CampaignRun run) {
-        return run.started() + " " + run.purpose() + " " + run.arguments();
+        return run.started() + " " + run.purpose() + " " + run.request().arguments();
     }
 
     /** Removes the destination directory. Throws if it contains a shard, or a run that is in no shard. */

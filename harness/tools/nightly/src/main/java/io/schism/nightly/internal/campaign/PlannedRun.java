@@ -245,8 +245,9 @@ record PlannedRun(
             return this;
         }
         for (CampaignRun run : runs) {
-            double median = run.metrics().getOrDefault(CampaignMetrics.P50, (LOW_LATENCY_MS + HIGH_LATENCY_MS) / 2);
-            if (run.target().equals(target) && run.test().has(TestKey.RATE)) {
+            double median =
+                    run.execution().metrics().getOrDefault(CampaignMetrics.P50, (LOW_LATENCY_MS + HIGH_LATENCY_MS) / 2);
+            if (run.target().equals(target) && run.request().test().has(TestKey.RATE)) {
                 rate *= median < LOW_LATENCY_MS ? 1.3 : median > HIGH_LATENCY_MS ? 0.6 : 1;
                 rate = Math.max(LOWEST_RATE, Math.min(HIGHEST_RATE, rate));
             }

@@ -127,7 +127,7 @@ public final class Regressions {
         planned.forEach((purpose, replay) -> {
             String problem = runs.stream()
                     .filter(run -> run.purpose().equals(purpose))
-                    .map(run -> gate.assess(run).incomplete())
+                    .map(run -> gate.assess(run).findings().incomplete())
                     .reduce((first, last) -> last)
                     .orElse("not played; increase --budget");
             if (!problem.isEmpty()) {

@@ -88,7 +88,7 @@ record Requirements(List<String> waived) {
             }
         }
         DoubleSummaryStatistics work = runs.stream()
-                .flatMap(run -> Stream.ofNullable(run.metrics().get(CampaignMetrics.OK)))
+                .flatMap(run -> Stream.ofNullable(run.execution().metrics().get(CampaignMetrics.OK)))
                 .collect(Collectors.summarizingDouble(Double::doubleValue));
         if (!waived.contains(WORK) && (runs.isEmpty() || (work.getCount() > 0 && work.getSum() < MIN_OPERATIONS))) {
             unmet.add(WORK + " (" + Formats.count((long) work.getSum()) + " of "

@@ -16,7 +16,9 @@ record Rerun(String target, String workload, List<String> faults, long seed) {
 
     /** Returns the request to repeat a run; empty if its seed is unknown. */
     static Optional<Rerun> of(CampaignRun run) {
-        return run.seed().map(seed -> new Rerun(run.target(), run.workload(), run.faults(), seed));
+        return run.seed()
+                .map(seed ->
+                        new Rerun(run.target(), run.workload(), run.request().faults(), seed));
     }
 
     /** Returns the target of this run; empty unless it offers the workload and all of the faults. */

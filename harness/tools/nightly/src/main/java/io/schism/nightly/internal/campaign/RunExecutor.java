@@ -165,8 +165,10 @@ final class RunExecutor {
                 .findFirst()
                 .flatMap(attempt -> Rerun.of(attempt)
                         .flatMap(rerun -> rerun.plan(matrix.plugins(), targets))
-                        .map(planned -> planned.withTimeLimit(
-                                attempt.test().find(TestKey.TIME_LIMIT).orElse(planned.timeLimit()))));
+                        .map(planned -> planned.withTimeLimit(attempt.request()
+                                .test()
+                                .find(TestKey.TIME_LIMIT)
+                                .orElse(planned.timeLimit()))));
     }
 
     private Map<Purpose, List<CampaignRun>> attempts() {
@@ -222,7 +224,7 @@ final class RunExecutor {
         if (planned.exploration() && process.rejectedArguments() && !rejectsOnlyReference(job, planned)) {
             job.release();
             // The rest of a usage error is advice for those who typed the command.
-            String reason = run.reason().replaceFirst("; .*", "");
+            String reason = run.findings().reason().replaceFirst("; .*", "");
             unexplorable.put(planned.target(), reason);
             progress.accept("skipped explore on " + planned.target() + ": " + reason);
             return Optional.empty();
@@ -261,7 +263,7 @@ final class RunExecutor {
                 run.duration().toSeconds(),
                 run.target(),
                 run.workload(),
-                String.join(" ", run.faults()),
+                String.join(" ", run.request().faults()),
                 "  (" + (left >= 60 ? left / 60 + " h " : "") + left % 60 + " min left)"));
         if (run.canary() && !run.hasFailure()) {
             progress.accept("        " + run.outcome());
@@ -272,7 +274,8 @@ final class RunExecutor {
                     + decision.failure().message());
         }
         if (run.inconclusive()) {
-            progress.accept("        " + (run.hasFailure() ? "also inconclusive: " : "") + run.incomplete());
+            progress.accept("        " + (run.hasFailure() ? "also inconclusive: " : "")
+                    + run.findings().incomplete());
         }
         return run;
     }
@@ -419,7 +422,7 @@ final class RunExecutor {
             for (CampaignRun run : campaignDirectory.runs()) {
                 String name = String.valueOf(Path.of(run.directory()).getFileName());
                 if (run.verdict() == Verdict.UNKNOWN
-                        && run.test().find(TestKey.ENV).equals(Optional.of(environment.name()))
+                        && run.request().test().find(TestKey.ENV).equals(Optional.of(environment.name()))
                         && environment
                                 .clean(
                                         Optional.of(name),

@@ -121,7 +121,7 @@ final class RunSizer {
         return own.stream()
                 .skip(Math.max(0, own.size() - RECENT_RUNS))
                 .filter(run -> run.verdict() != null)
-                .flatMap(run -> run.test().find(TestKey.TIME_LIMIT).map(run.duration()::minus).stream())
+                .flatMap(run -> run.request().test().find(TestKey.TIME_LIMIT).map(run.duration()::minus).stream())
                 .max(Duration::compareTo)
                 .map(longest -> Collections.max(List.of(longest, MIN_OVERHEAD)))
                 .orElse(planned.exploration() ? MIN_OVERHEAD : TEST_OVERHEAD);

@@ -39,8 +39,6 @@ final class SharingRules {
 
     /** Returns a run as it counts if its neighbors may have starved it. Lock-step has no real deadlines. */
     static CampaignRun afterDisturbance(CampaignRun run) {
-        return run.exploration()
-                ? run
-                : run.withDoubtAbout(failure -> isMissedDeadline(failure.anomaly()), CampaignRun.STARVED);
+        return run.exploration() ? run : run.withStarved(failure -> isMissedDeadline(failure.anomaly()));
     }
 }

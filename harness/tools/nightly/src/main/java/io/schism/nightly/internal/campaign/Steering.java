@@ -67,7 +67,8 @@ final class Steering {
 
     /** A snapshot takes a run of its own, since other faults stop the writes. Such runs alternate with others. */
     private boolean needsSnapshotRun(CampaignTarget target, List<CampaignRun> runs) {
-        List<List<String>> faults = runs.stream().map(CampaignRun::faults).toList();
+        List<List<String>> faults =
+                runs.stream().map(run -> run.request().faults()).toList();
         return target.offers(PlannedRun.SNAPSHOT_FAULTS)
                 && !target.frequentSnapshots(matrix.plugins()).isEmpty()
                 && matrix.requirements().unmetConditions(runs).contains(Coverage.SNAPSHOT_INSTALLED)
@@ -96,7 +97,7 @@ final class Steering {
 
     private static long attempts(String fault, List<CampaignRun> runs) {
         return runs.stream()
-                .filter(run -> Matrix.selectsAny(fault, run.faults()))
+                .filter(run -> Matrix.selectsAny(fault, run.request().faults()))
                 .count();
     }
 

@@ -44,7 +44,8 @@ record StoredPlan(
         RunChooser chooser = new RunChooser(plugins, targets, 0);
         earlier.runs().stream()
                 .filter(run -> !run.exploration() && !run.regression())
-                .forEach(run -> chooser.remember(run.target(), run.workload(), run.faults()));
+                .forEach(run -> chooser.remember(
+                        run.target(), run.workload(), run.request().faults()));
         List<Rerun> reruns = earlier.unresolvedFailures(gate).stream()
                 .flatMap(run -> Rerun.of(run).stream())
                 .filter(rerun -> rerun.targetAmong(targets).isPresent())

@@ -251,7 +251,7 @@ final class Triage {
         Optional<TestSpec> test = Rerun.of(run)
                 .flatMap(rerun -> rerun.plan(plugins, targets))
                 .map(planned -> planned.test()
-                        .overriddenBy(run.test().only(Set.of(TestKey.TIME_LIMIT, TestKey.RATE)::contains))
+                        .overriddenBy(run.request().test().only(Set.of(TestKey.TIME_LIMIT, TestKey.RATE)::contains))
                         .with(TestKey.BINARY, target.builds().against()));
         try {
             List<String> obstacles = run.explanation().obstacles();

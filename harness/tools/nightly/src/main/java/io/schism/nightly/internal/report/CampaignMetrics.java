@@ -82,13 +82,14 @@ public final class CampaignMetrics {
     /** Returns the episodes of all searches among some runs. */
     static long episodes(List<CampaignRun> runs) {
         return runs.stream()
-                .mapToLong(run -> run.metrics().getOrDefault(EPISODES, 0.0).longValue())
+                .mapToLong(run ->
+                        run.execution().metrics().getOrDefault(EPISODES, 0.0).longValue())
                 .sum();
     }
 
     /** Returns the ids of the accepted failures that a search has continued past. */
     static List<String> accepted(CampaignRun run) {
-        return run.metrics().keySet().stream()
+        return run.execution().metrics().keySet().stream()
                 .filter(metric -> metric.startsWith(ACCEPTED))
                 .map(metric -> metric.substring(ACCEPTED.length()))
                 .toList();
@@ -97,7 +98,8 @@ public final class CampaignMetrics {
     /** Returns what none of some runs exercised. */
     public static Thoroughness thoroughness(List<CampaignRun> runs) {
         Map<Coverage, Double> totals = new EnumMap<>(Coverage.class);
-        runs.forEach(run -> run.metrics()
+        runs.forEach(run -> run.execution()
+                .metrics()
                 .forEach(
                         (metric, count) -> coverage(metric).ifPresent(item -> totals.merge(item, count, Double::sum))));
         return new Thoroughness(
@@ -114,7 +116,7 @@ public final class CampaignMetrics {
 
     /** Returns the guarantees of a run with their checked cases. */
     private static Stream<Guarantee> guarantees(CampaignRun run) {
-        return run.metrics().entrySet().stream()
+        return run.execution().metrics().entrySet().stream()
                 .filter(metric -> metric.getKey().startsWith(CHECKED))
                 .map(metric -> Guarantee.of(
                         metric.getKey().substring(CHECKED.length()),

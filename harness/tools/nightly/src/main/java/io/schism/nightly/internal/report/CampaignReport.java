@@ -152,11 +152,13 @@ public final class CampaignReport {
         if ((!run.hasFailure() && reproducer.isEmpty())
                 || run.regression()
                 || run.directory().isEmpty()) {
-            return CommandLine.schism(run.arguments());
+            return CommandLine.schism(run.request().arguments());
         }
         Path path = directory.resolve(reproducer.orElse(Path.of(run.directory())));
         return CommandLine.replay(
-                Optional.of(run.plugin()).filter(plugin -> !plugin.isEmpty()), run.test(), fromWorkingDirectory(path));
+                Optional.of(run.request().plugin()).filter(plugin -> !plugin.isEmpty()),
+                run.request().test(),
+                fromWorkingDirectory(path));
     }
 
     /** Returns the failures of earlier campaigns that repeats of their runs on a new build did not have. */
@@ -217,7 +219,7 @@ public final class CampaignReport {
     }
 
     static boolean hasLimits(CampaignRun run) {
-        return run.test().keys().stream().anyMatch(key -> key.section() == TestKey.Section.LIMITS)
+        return run.request().test().keys().stream().anyMatch(key -> key.section() == TestKey.Section.LIMITS)
                 || run.failures().stream().anyMatch(Failure::exceedsLimit);
     }
 
@@ -398,7 +400,8 @@ public final class CampaignReport {
     /** Returns the coverage summed over all runs, most frequent condition first. */
     List<CoverageRow> coverageRows() {
         Map<String, List<Double>> counted = new TreeMap<>();
-        runs.forEach(run -> run.metrics()
+        runs.forEach(run -> run.execution()
+                .metrics()
                 .forEach((name, count) -> CampaignMetrics.coverage(name)
                         .ifPresent(item -> counted.computeIfAbsent(item.label(), key -> new ArrayList<>())
                                 .add(count))));
@@ -432,7 +435,7 @@ public final class CampaignReport {
                         default -> "unknown";
                     },
                     run.canary() ? run.target() : run.workload() + " on " + run.target(),
-                    String.join(", ", run.faults()),
+                    String.join(", ", run.request().faults()),
                     Formats.duration(run.duration().toNanos()),
                     run.outcome(),
                     CampaignReport.report(run));

@@ -2,12 +2,7 @@ package io.schism.nightly.internal.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import com.fasterxml.jackson.databind.util.StdConverter;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
@@ -18,16 +13,13 @@ import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunInfo;
 import io.schism.results.Status;
 import io.schism.results.spec.TestKey;
-import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.store.RunDirectory;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,49 +30,17 @@ import org.jspecify.annotations.Nullable;
  * One run of a campaign: a line of {@code campaign.jsonl}. Immutable.
  *
  * @param purpose why the campaign made it
- * @param target the system and environment under test: {@code etcd 3.4.23, local}
- * @param workload the workload name, or {@value #EXPLORE}
- * @param faults the requested faults, in {@code --faults} syntax
- * @param arguments the command line that repeats the run, starting at the subcommand; untrusted, so never execute it
- * @param plugin the value of {@code --plugin} among those arguments, or an empty string; equally untrusted
- * @param test the test that those arguments describe; equally untrusted
- * @param started the start time
- * @param milliseconds the duration, including setup and checking
- * @param verdict the verdict, or null if the run ended without one
- * @param reason the reason for the verdict, or the error
- * @param failures the violations and exceeded limits, by kind; never empty if the run is invalid
- * @param incomplete why the run is inconclusive; empty if it is not. An invalid run can also be inconclusive.
- * @param failedFast whether {@code --fail-fast} ended the run at its first violation
- * @param directory the run directory, relative to the campaign's; empty if there is none
- * @param metrics the metrics to compare across campaigns; see {@link CampaignMetrics}
- * @param verifiedFaults the labels of the faults that were verified
+ * @param request what was to be tested
+ * @param execution when it ran, and what it exercised
+ * @param findings its verdict and its failures
  * @param explanation the cause of the violation, as far as it is known
  */
 public record CampaignRun(
         Purpose purpose,
-        @JsonProperty("target") String target,
-        String workload,
-        List<String> faults,
-        List<String> arguments,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) String plugin,
-        TestSpec test,
-        Instant started,
-        @JsonProperty("durationMs") long milliseconds,
-
-        @JsonSerialize(nullsUsing = MissingVerdictSerializer.class)
-        @JsonDeserialize(converter = VerdictConverter.class)
-        @Nullable Verdict verdict,
-
-        String reason,
-        List<Failure> failures,
-        String incomplete,
-        boolean failedFast,
-        String directory,
-        @JsonProperty("metrics") Map<String, Double> metrics,
-        @JsonProperty("verifiedFaults") List<String> verifiedFaults,
+        @JsonUnwrapped RunRequest request,
+        @JsonUnwrapped RunExecution execution,
+        @JsonUnwrapped RunFindings findings,
         Explanation explanation) {
-    /** Why a missed deadline of a run that shared an overloaded machine needs a retry. */
-    public static final String STARVED = "other runs of the campaign may have starved this one";
 
     /**
      * What a run says about its build and its violations.
@@ -142,9 +102,6 @@ public record CampaignRun(
         }
     }
 
-    /** The value stored in {@code campaign.jsonl} in place of the verdict if the run ended without one. */
-    private static final String FAILED = "failed";
-
     /** The directory in which a run keeps the data of its nodes. */
     public static final String DATA = "data";
 
@@ -158,20 +115,38 @@ public record CampaignRun(
     public static final String REPLAY = "replay";
 
     public CampaignRun {
-        faults = List.copyOf(faults);
-        arguments = List.copyOf(arguments);
-        test = Objects.requireNonNullElse(test, TestSpec.EMPTY);
         Objects.requireNonNull(purpose, "purpose");
-        Objects.requireNonNull(started, "started");
-        failures = verdict == Verdict.INVALID && failures.isEmpty()
-                ? List.of(unidentifiedFailure(reason))
-                : List.copyOf(failures);
-        if (incomplete.isEmpty() && (verdict == null || verdict == Verdict.UNKNOWN)) {
-            incomplete = reason.isEmpty() ? "no reason was recorded" : reason;
-        }
-        metrics = Map.copyOf(metrics);
-        verifiedFaults = List.copyOf(verifiedFaults);
         Objects.requireNonNull(explanation, "explanation");
+    }
+
+    /** Returns {@link RunRequest#target}. */
+    public String target() {
+        return request.target();
+    }
+
+    /** Returns {@link RunRequest#workload}. */
+    public String workload() {
+        return request.workload();
+    }
+
+    /** Returns {@link RunExecution#started}. */
+    public Instant started() {
+        return execution.started();
+    }
+
+    /** Returns {@link RunExecution#directory}. */
+    public String directory() {
+        return execution.directory();
+    }
+
+    /** Returns {@link RunFindings#verdict}. */
+    public @Nullable Verdict verdict() {
+        return findings.verdict();
+    }
+
+    /** Returns {@link RunFindings#failures}. */
+    public List<Failure> failures() {
+        return findings.failures();
     }
 
     /** Returns the failure of an invalid run that stored none, because it died or its files are damaged. */
@@ -181,41 +156,22 @@ public record CampaignRun(
 
     /** Returns a copy with another target and directory, for merging campaigns. */
     public CampaignRun at(String otherTarget, String otherDirectory) {
-        return copy(otherTarget, otherDirectory, failures, incomplete, explanation);
+        return new CampaignRun(
+                purpose,
+                request.withTarget(otherTarget),
+                execution.withDirectory(otherDirectory),
+                findings,
+                explanation);
     }
 
     /** Returns a copy that is inconclusive for the given reason. */
     CampaignRun inconclusiveBecause(String why) {
-        return copy(target, directory, failures, why, explanation);
+        return copy(findings.inconclusiveBecause(why), explanation);
     }
 
-    /** Returns a copy in which some failures make the run inconclusive instead of invalid. Its other failures stand. */
-    public CampaignRun withDoubtAbout(Predicate<Failure> doubtful, String why) {
-        Optional<Failure> first = failures.stream().filter(doubtful).findFirst();
-        if (first.isEmpty()) {
-            return this;
-        }
-        List<Failure> certain = failures.stream().filter(doubtful.negate()).toList();
-        String doubt = why + ": " + first.get().message();
-        return new CampaignRun(
-                purpose,
-                target,
-                workload,
-                faults,
-                arguments,
-                plugin,
-                test,
-                started,
-                milliseconds,
-                certain.isEmpty() ? Verdict.UNKNOWN : verdict,
-                certain.isEmpty() ? doubt : certain.get(0).message(),
-                certain,
-                doubt,
-                failedFast,
-                directory,
-                metrics,
-                verifiedFaults,
-                explanation);
+    /** Returns a copy in which some failures are {@linkplain RunFindings#starved set aside}. The others stand. */
+    public CampaignRun withStarved(Predicate<Failure> mayBeStarved) {
+        return copy(findings.withStarved(mayBeStarved), explanation);
     }
 
     /** Returns the failures that a search has continued past because the reference has them too. */
@@ -230,13 +186,12 @@ public record CampaignRun(
 
     /** Returns a copy with the comparison that a search has stored. */
     public CampaignRun withSearch(ReferenceComparison search) {
-        return copy(
-                target, directory, failures, incomplete, explanation.with(search, explanation.referenceInconclusive));
+        return copy(findings, explanation.with(search, explanation.referenceInconclusive));
     }
 
     /** Returns a copy that is known to be inconclusive on the reference too. */
     public CampaignRun withReferenceInconclusive() {
-        return copy(target, directory, failures, incomplete, explanation.with(explanation.search, true));
+        return copy(findings, explanation.with(explanation.search, true));
     }
 
     /**
@@ -244,9 +199,10 @@ public record CampaignRun(
      * was inconclusive there too.
      */
     public boolean inconclusiveOnReference() {
-        return failures.stream()
+        return failures().stream()
                         .anyMatch(failure -> StatusRule.of(failure.comparison()) == Status.OLD
-                                && (failedFast || failure.systemFailure().isPresent()))
+                                && (execution.failedFast()
+                                        || failure.systemFailure().isPresent()))
                 || explanation.referenceInconclusive;
     }
 
@@ -256,44 +212,21 @@ public record CampaignRun(
                 .map(failure -> failure.withComparison(evidence))
                 .toList());
         List<Failure> all = new ArrayList<>();
-        for (Failure own : failures) {
+        for (Failure own : failures()) {
             Failure changed = own.withComparison(evidence);
             all.add(updated.remove(changed) ? changed : own);
         }
         all.addAll(updated);
-        return copy(target, directory, all, incomplete, explanation);
+        return copy(findings.withFailures(all), explanation);
     }
 
     /** Returns whether another record describes the same attempt, possibly with other comparisons. */
     public boolean isSameAttempt(CampaignRun other) {
-        return purpose.equals(other.purpose) && started.equals(other.started);
+        return purpose.equals(other.purpose) && started().equals(other.started());
     }
 
-    private CampaignRun copy(
-            String otherTarget,
-            String otherDirectory,
-            List<Failure> otherFailures,
-            String otherIncomplete,
-            Explanation otherExplanation) {
-        return new CampaignRun(
-                purpose,
-                otherTarget,
-                workload,
-                faults,
-                arguments,
-                plugin,
-                test,
-                started,
-                milliseconds,
-                verdict,
-                reason,
-                otherFailures,
-                otherIncomplete,
-                failedFast,
-                otherDirectory,
-                metrics,
-                verifiedFaults,
-                otherExplanation);
+    private CampaignRun copy(RunFindings otherFindings, Explanation otherExplanation) {
+        return new CampaignRun(purpose, request, execution, otherFindings, otherExplanation);
     }
 
     /**
@@ -301,17 +234,17 @@ public record CampaignRun(
      * runs may come from another machine, so its paths cannot be trusted.
      */
     public Optional<Path> trustedDirectory() {
-        return Optional.of(Path.of(directory).normalize())
+        return Optional.of(Path.of(directory()).normalize())
                 .filter(path -> path.startsWith("runs") && path.getNameCount() > 1);
     }
 
     /** Returns the seed; empty if the run chose its own. */
     public Optional<Long> seed() {
-        return test.find(TestKey.SEED).filter(seed -> seed >= 0);
+        return request.test().find(TestKey.SEED).filter(seed -> seed >= 0);
     }
 
     public Duration duration() {
-        return Duration.ofMillis(milliseconds);
+        return Duration.ofMillis(execution.milliseconds());
     }
 
     /** Returns whether this is a canary: a run with a seeded bug, which verifies that the campaign can detect bugs. */
@@ -321,7 +254,7 @@ public record CampaignRun(
 
     /** Returns whether this is a run of {@code schism explore}. */
     public boolean exploration() {
-        return workload.equals(EXPLORE) && faults.isEmpty();
+        return workload().equals(EXPLORE) && request.faults().isEmpty();
     }
 
     /** Returns whether this is the replay of a regression file. */
@@ -341,8 +274,8 @@ public record CampaignRun(
 
     /** Returns the schedule of a failed exploration, relative to the campaign's directory. */
     Optional<Path> reproducer() {
-        return Optional.of(Path.of(directory))
-                .filter(path -> exploration() && hasFailure() && !directory.isEmpty())
+        return Optional.of(Path.of(directory()))
+                .filter(path -> exploration() && hasFailure() && !directory().isEmpty())
                 .map(path -> path.resolve("reproducer.schedule"));
     }
 
@@ -354,13 +287,14 @@ public record CampaignRun(
     /** Returns whether this is a canary with a consistency anomaly. A crash or a stall says nothing about the checkers. */
     public boolean detectedCanary() {
         return canary()
-                && verdict == Verdict.INVALID
-                && failures.stream().anyMatch(failure -> failure.systemFailure().isEmpty());
+                && verdict() == Verdict.INVALID
+                && failures().stream()
+                        .anyMatch(failure -> failure.systemFailure().isEmpty());
     }
 
     /** Returns the failures that count against the campaign. Of a canary, only system failures do. */
     List<Failure> unexpectedFailures() {
-        return failures.stream()
+        return failures().stream()
                 .filter(failure -> !canary() || failure.systemFailure().isPresent())
                 .toList();
     }
@@ -368,7 +302,10 @@ public record CampaignRun(
     /** Returns as much of the checkers' result as the campaign has kept: the failures, and what was left undecided. */
     CheckResult result() {
         List<CheckResult> parts = new ArrayList<>();
-        parts.add(inconclusive() ? CheckResult.unknown("run", incomplete) : CheckResult.valid("run", reason));
+        parts.add(
+                inconclusive()
+                        ? CheckResult.unknown("run", findings.incomplete())
+                        : CheckResult.valid("run", findings.reason()));
         unexpectedFailures()
                 .forEach(failure ->
                         parts.add(CheckResult.of(failure.checker(), Verdict.INVALID, failure.message(), Map.of())));
@@ -382,13 +319,13 @@ public record CampaignRun(
 
     /** Returns whether part of the run was not tested or could not be decided, whatever its other results. */
     public boolean inconclusive() {
-        return !incomplete.isEmpty();
+        return !findings.incomplete().isEmpty();
     }
 
     /** Returns the {@link Fingerprint}s of the run's failures, without the expected anomalies of a canary. */
     public List<String> fingerprints() {
         return unexpectedFailures().stream()
-                .map(failure -> Fingerprint.of(target, failure))
+                .map(failure -> Fingerprint.of(target(), failure))
                 .distinct()
                 .toList();
     }
@@ -401,10 +338,11 @@ public record CampaignRun(
         if (detectedCanary() && !hasFailure()) {
             return "found";
         }
-        if (canary() && verdict == Verdict.VALID) {
+        if (canary() && verdict() == Verdict.VALID) {
             return "missed";
         }
-        return verdict == null ? FAILED : verdict.id();
+        Verdict verdict = verdict();
+        return verdict == null ? RunFindings.FAILED : verdict.id();
     }
 
     /** Returns the reason for the verdict or, for a canary, what its result means for the campaign. */
@@ -412,21 +350,7 @@ public record CampaignRun(
         return switch (status()) {
             case "found" -> "its stale reads were detected, as expected, so this campaign can find bugs";
             case "missed" -> "no stale read was detected; the canary runs up to four times";
-            default -> reason;
+            default -> findings.reason();
         };
-    }
-
-    private static final class MissingVerdictSerializer extends JsonSerializer<Object> {
-        @Override
-        public void serialize(Object none, JsonGenerator generator, SerializerProvider provider) throws IOException {
-            generator.writeString(FAILED);
-        }
-    }
-
-    private static final class VerdictConverter extends StdConverter<String, @Nullable Verdict> {
-        @Override
-        public @Nullable Verdict convert(String status) {
-            return status.equals(FAILED) ? null : Verdict.valueOf(status.toUpperCase(Locale.ROOT));
-        }
     }
 }

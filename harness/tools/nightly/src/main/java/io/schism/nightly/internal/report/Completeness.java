@@ -72,7 +72,8 @@ final class Completeness {
                 + canaries.stream()
                         .filter(CampaignRun::inconclusive)
                         .findFirst()
-                        .map(run -> " (it was " + run.status() + ": " + run.reason() + ")")
+                        .map(run -> " (it was " + run.status() + ": "
+                                + run.findings().reason() + ")")
                         .orElse(""));
     }
 
@@ -107,8 +108,8 @@ final class Completeness {
     private boolean hasUnresolvedStall() {
         List<Purpose> open = unknown().stream().map(CampaignRun::purpose).toList();
         return runs.stream()
-                .anyMatch(
-                        run -> open.contains(run.purpose()) && run.incomplete().contains(CampaignRun.STARVED));
+                .anyMatch(run -> open.contains(run.purpose())
+                        && !run.findings().starved().isEmpty());
     }
 
     /** Counts the runs that needed more than one retry, so that repeated attempts cannot hide an unreliable build. */
@@ -161,14 +162,14 @@ final class Completeness {
         Set<Purpose> unknown = unknown().stream().map(CampaignRun::purpose).collect(Collectors.toSet());
         Function<CampaignRun, List<String>> groupKey =
                 run -> run.explanation().obstacles().isEmpty()
-                        ? List.of(run.incomplete())
+                        ? List.of(run.findings().incomplete())
                         : run.explanation().obstacles();
         Map<List<String>, List<CampaignRun>> groups = runs.stream()
                 .filter(CampaignRun::inconclusive)
                 .collect(Collectors.groupingBy(groupKey, LinkedHashMap::new, Collectors.toList()));
         return groups.values().stream()
                 .map(group -> new Group(
-                        group.get(0).incomplete(),
+                        group.get(0).findings().incomplete(),
                         group.size(),
                         group.stream()
                                 .filter(run -> !unknown.contains(run.purpose()))

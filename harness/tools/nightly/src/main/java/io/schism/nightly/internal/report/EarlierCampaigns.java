@@ -155,7 +155,7 @@ public record EarlierCampaigns(List<Campaign> campaigns, List<String> warnings) 
 
     /** A run that another violation has ended says nothing about the failures that it lacks. */
     private static boolean ranToEnd(CampaignRun run) {
-        return !run.inconclusive() && !run.failedFast();
+        return !run.inconclusive() && !run.execution().failedFast();
     }
 
     private static boolean sameWorkload(CampaignRun run, CampaignRun other) {
@@ -167,7 +167,7 @@ public record EarlierCampaigns(List<Campaign> campaigns, List<String> warnings) 
     private static boolean repeats(CampaignRun run, CampaignRun earlier) {
         return sameWorkload(run, earlier)
                 && (run.build().isEmpty() || !run.build().equals(earlier.build()))
-                && run.faults().equals(earlier.faults())
+                && run.request().faults().equals(earlier.request().faults())
                 && run.seed().equals(earlier.seed());
     }
 

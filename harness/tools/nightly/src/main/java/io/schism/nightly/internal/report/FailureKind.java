@@ -94,7 +94,7 @@ record FailureKind(
                             .thenComparing(run -> !Files.isDirectory(
                                     directory.resolve(run.directory()).resolve(CampaignRun.DATA)))
                             .thenComparing(run -> run.explanation().cause().isEmpty())
-                            .thenComparing(run -> run.faults().size())
+                            .thenComparing(run -> run.request().faults().size())
                             .thenComparing(CampaignRun::duration))
                     .orElseThrow();
             List<String> workloads = group.stream()

@@ -25,7 +25,9 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
     private RunVerdict verdict(CampaignRun run) {
         List<Failure> failures = Failure.chronological(run.unexpectedFailures());
         return RunVerdict.of(
-                run.result(), baseline.decide(run.target(), run.verifiedFaults(), failures, today), run.failedFast());
+                run.result(),
+                baseline.decide(run.target(), run.execution().verifiedFaults(), failures, today),
+                run.execution().failedFast());
     }
 
     /** Returns the {@linkplain CampaignRun#status status} of a run, but not {@code invalid} if all is accepted. */

@@ -12,6 +12,9 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Purposes;
+import io.schism.nightly.internal.report.RunExecution;
+import io.schism.nightly.internal.report.RunFindings;
+import io.schism.nightly.internal.report.RunRequest;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
@@ -402,7 +405,7 @@ class CampaignIT {
         CampaignReport report = fullCampaign(diverges, BUDGET.multipliedBy(2));
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report.reason()).startsWith("every regression file must pass, but these did not: replay a.yaml");
-        assertThat(directory().runs().get(1).arguments()).doesNotContain("read=logged");
+        assertThat(directory().runs().get(1).request().arguments()).doesNotContain("read=logged");
 
         Files.writeString(file, "seed: 2\n", StandardOpenOption.APPEND);
         assertThat(fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(3))
@@ -510,7 +513,7 @@ class CampaignIT {
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(directory().runs())
                 .hasSizeGreaterThan(1)
-                .allMatch(run -> run.reason().equals("disk full"));
+                .allMatch(run -> run.findings().reason().equals("disk full"));
     }
 
     @Test
@@ -555,8 +558,8 @@ class CampaignIT {
 
         assertThat(directory().runs())
                 .hasSize(3)
-                .allMatch(
-                        run -> run.canary() != String.join(" ", run.arguments()).contains("--max-p99 2s"));
+                .allMatch(run -> run.canary()
+                        != String.join(" ", run.request().arguments()).contains("--max-p99 2s"));
         assertThat(directory().page())
                 .content(StandardCharsets.UTF_8)
                 .contains("no limit was exceeded", "not selected in nightly.yaml");
@@ -689,7 +692,8 @@ class CampaignIT {
                 new ArrayList<>(List.of("sh", runs.resolve("schism").toString()));
         command.addAll(
                 List.of("test", directory().path().resolve("last-test.yaml").toString()));
-        TestSpec test = third.test()
+        TestSpec test = third.request()
+                .test()
                 .with(TestKey.TARGET_NAME, third.target())
                 .with(TestKey.FAIL_FAST, true)
                 .with(TestKey.KEEP_DATA, true);
@@ -702,7 +706,7 @@ class CampaignIT {
         // When
         campaign(FAKE_SCHISM.formatted("valid", "invalid"), 1, 1, 1);
         // Then
-        assertThat(directory().runs().get(2).reason()).isEqualTo("found by the orphaned run");
+        assertThat(directory().runs().get(2).findings().reason()).isEqualTo("found by the orphaned run");
         assertThat(directory().path().resolve("running.json")).doesNotExist();
     }
 
@@ -743,22 +747,16 @@ class CampaignIT {
             directory()
                     .add(new CampaignRun(
                             Purposes.of(number),
-                            "somewhere",
-                            "store",
-                            List.of(),
-                            List.of(),
-                            "",
-                            TestSpec.EMPTY,
-                            Instant.now().minus(Duration.ofMinutes(60 - 5L * number)),
-                            Duration.ofMinutes(5).toMillis(),
-                            number == 1 ? Verdict.INVALID : Verdict.VALID,
-                            "scripted verdict",
-                            List.of(),
-                            "",
-                            false,
-                            "runs/gone",
-                            Map.of(),
-                            List.of(),
+                            new RunRequest("somewhere", "store", List.of(), List.of(), "", TestSpec.EMPTY),
+                            new RunExecution(
+                                    Instant.now().minus(Duration.ofMinutes(60 - 5L * number)),
+                                    Duration.ofMinutes(5).toMillis(),
+                                    false,
+                                    "runs/gone",
+                                    Map.of(),
+                                    List.of()),
+                            new RunFindings(
+                                    number == 1 ? Verdict.INVALID : Verdict.VALID, "scripted verdict", List.of(), ""),
                             CampaignRun.Explanation.NONE));
         }
 

@@ -68,7 +68,7 @@ class JobSchedulerTest {
         assertThat(recorded())
                 .filteredOn(CampaignRun::inconclusive)
                 .hasSize(JOBS)
-                .allMatch(run -> run.incomplete().endsWith("may have starved this one: No progress."));
+                .allMatch(run -> run.findings().incomplete().endsWith("may have starved this one: No progress."));
     }
 
     @Test

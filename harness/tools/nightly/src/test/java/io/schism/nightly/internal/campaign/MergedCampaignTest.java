@@ -9,6 +9,9 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Purposes;
+import io.schism.nightly.internal.report.RunExecution;
+import io.schism.nightly.internal.report.RunFindings;
+import io.schism.nightly.internal.report.RunRequest;
 import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -194,22 +197,16 @@ class MergedCampaignTest {
     private CampaignRun run(int number, String directory, Verdict verdict) {
         return new CampaignRun(
                 Purposes.of(number),
-                number == 0 ? "canary" : RATIS.name(),
-                "register",
-                List.of("kill@one"),
-                List.of("test", "--seed", Integer.toString(number)),
-                "",
-                TestSpec.parse("--seed " + Integer.toString(number)),
-                START.plusSeconds(++runCount),
-                30_000,
-                verdict,
-                "because",
-                List.of(),
-                "",
-                false,
-                directory,
-                Map.of(),
-                List.of("kill@one"),
+                new RunRequest(
+                        number == 0 ? "canary" : RATIS.name(),
+                        "register",
+                        List.of("kill@one"),
+                        List.of("test", "--seed", Integer.toString(number)),
+                        "",
+                        TestSpec.parse("--seed " + Integer.toString(number))),
+                new RunExecution(
+                        START.plusSeconds(++runCount), 30_000, false, directory, Map.of(), List.of("kill@one")),
+                new RunFindings(verdict, "because", List.of(), ""),
                 CampaignRun.Explanation.NONE);
     }
 }

@@ -9,6 +9,9 @@ import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Purposes;
+import io.schism.nightly.internal.report.RunExecution;
+import io.schism.nightly.internal.report.RunFindings;
+import io.schism.nightly.internal.report.RunRequest;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import java.io.IOException;
@@ -180,22 +183,9 @@ class RequirementsTest {
     private static CampaignRun run(List<String> faults, Map<String, Double> metrics) {
         return new CampaignRun(
                 Purposes.of(1),
-                TARGET,
-                "store",
-                faults,
-                List.of(),
-                "",
-                TestSpec.EMPTY,
-                Instant.EPOCH,
-                1,
-                Verdict.VALID,
-                "",
-                List.of(),
-                "",
-                false,
-                "",
-                metrics,
-                faults,
+                new RunRequest(TARGET, "store", faults, List.of(), "", TestSpec.EMPTY),
+                new RunExecution(Instant.EPOCH, 1, false, "", metrics, faults),
+                new RunFindings(Verdict.VALID, "", List.of(), ""),
                 CampaignRun.Explanation.NONE);
     }
 }

@@ -73,22 +73,25 @@ class CampaignDirectoryTest {
         // Then
         CampaignRun broken = new CampaignRun(
                 Purposes.of(3),
-                "etcd 3.5.9, local",
-                "store",
-                List.of("kill@one"),
-                List.of("test", "--seed", "3"),
-                "",
-                TestSpec.parse("--seed 3"),
-                Instant.parse("2026-12-20T21:03:04.005Z"),
-                61_500,
-                Verdict.INVALID,
-                "replay: Stale read",
-                List.of(new Failure("replay", Anomaly.STALE_READ, "stale", 1, "replay: Stale read")),
-                "",
-                false,
-                "runs/store-1",
-                Map.of("okPerSecond", 420.5, "outageMs", 7.0),
-                List.of("kill@one"),
+                new RunRequest(
+                        "etcd 3.5.9, local",
+                        "store",
+                        List.of("kill@one"),
+                        List.of("test", "--seed", "3"),
+                        "",
+                        TestSpec.parse("--seed 3")),
+                new RunExecution(
+                        Instant.parse("2026-12-20T21:03:04.005Z"),
+                        61_500,
+                        false,
+                        "runs/store-1",
+                        Map.of("okPerSecond", 420.5, "outageMs", 7.0),
+                        List.of("kill@one")),
+                new RunFindings(
+                        Verdict.INVALID,
+                        "replay: Stale read",
+                        List.of(new Failure("replay", Anomaly.STALE_READ, "stale", 1, "replay: Stale read")),
+                        ""),
                 new CampaignRun.Explanation("n1 led on", "stale", "the symptoms match", "read on", "", List.of()));
         assertThat(runs).hasSize(2).startsWith(broken);
         assertThat(broken.duration()).isEqualTo(Duration.ofMillis(61_500));

@@ -286,24 +286,27 @@ class CampaignReportTest {
     private static CampaignRun explained(CampaignRun run, CampaignRun.Explanation explanation, boolean failedFast) {
         return new CampaignRun(
                 run.purpose(),
-                run.target(),
-                run.workload(),
-                run.faults(),
-                run.arguments(),
-                "",
-                run.test(),
-                run.started(),
-                run.milliseconds(),
-                run.verdict(),
-                run.reason(),
-                run.failures().stream()
-                        .map(failure -> failure.causedBy(explanation.bug()))
-                        .toList(),
-                run.incomplete(),
-                failedFast,
-                run.directory(),
-                run.metrics(),
-                run.verifiedFaults(),
+                new RunRequest(
+                        run.target(),
+                        run.workload(),
+                        run.request().faults(),
+                        run.request().arguments(),
+                        "",
+                        run.request().test()),
+                new RunExecution(
+                        run.started(),
+                        run.execution().milliseconds(),
+                        failedFast,
+                        run.directory(),
+                        run.execution().metrics(),
+                        run.execution().verifiedFaults()),
+                new RunFindings(
+                        run.verdict(),
+                        run.findings().reason(),
+                        run.failures().stream()
+                                .map(failure -> failure.causedBy(explanation.bug()))
+                                .toList(),
+                        run.findings().incomplete()),
                 explanation);
     }
 
@@ -413,33 +416,36 @@ class CampaignReportTest {
             String reason) {
         return new CampaignRun(
                 Purposes.of(number),
-                "etcd, local",
-                workload,
-                faults,
-                List.of("test", "--faults", String.join(",", faults)),
-                "",
-                TestSpec.EMPTY,
-                Instant.EPOCH,
-                30_000,
-                verdict,
-                reason,
-                anomaly.isEmpty()
-                        ? List.of()
-                        : List.of(
-                                new Failure(anomaly.split(": ")[0], Anomaly.of(anomaly.split(": ")[1]), "", 1, reason)),
-                "",
-                false,
-                "runs/" + workload + "/" + number,
-                Map.of(
-                        "p99Ms",
-                        12.5,
-                        "coverage.leader-change",
-                        number % 2 + 1.0,
-                        "coverage.compaction",
-                        0.0,
-                        "checked.expiry",
-                        workload.equals("store") ? 0.0 : 5.0),
-                faults,
+                new RunRequest(
+                        "etcd, local",
+                        workload,
+                        faults,
+                        List.of("test", "--faults", String.join(",", faults)),
+                        "",
+                        TestSpec.EMPTY),
+                new RunExecution(
+                        Instant.EPOCH,
+                        30_000,
+                        false,
+                        "runs/" + workload + "/" + number,
+                        Map.of(
+                                "p99Ms",
+                                12.5,
+                                "coverage.leader-change",
+                                number % 2 + 1.0,
+                                "coverage.compaction",
+                                0.0,
+                                "checked.expiry",
+                                workload.equals("store") ? 0.0 : 5.0),
+                        faults),
+                new RunFindings(
+                        verdict,
+                        reason,
+                        anomaly.isEmpty()
+                                ? List.of()
+                                : List.of(new Failure(
+                                        anomaly.split(": ")[0], Anomaly.of(anomaly.split(": ")[1]), "", 1, reason)),
+                        ""),
                 CampaignRun.Explanation.NONE);
     }
 }

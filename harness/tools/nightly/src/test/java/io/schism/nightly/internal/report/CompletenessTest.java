@@ -6,8 +6,10 @@ import static io.schism.nightly.internal.report.SampleRuns.LOST;
 import static io.schism.nightly.internal.report.SampleRuns.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.results.Assessment.Result;
+import io.schism.results.Failure;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -64,7 +66,8 @@ class CompletenessTest {
 
     @Test
     void toleratesAStallBesideOtherRunsOnlyAfterAConclusiveRetry() {
-        CampaignRun stalled = run(2, CampaignRun.STARVED + ": No progress.");
+        CampaignRun stalled = run(2, "", new Failure("replay", Anomaly.of("stalled-watch"), "", 1, "Stalled."))
+                .withStarved(failure -> true);
 
         assertThat(of(100, CANARY, run(1, ""), stalled).result().verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(of(100, CANARY, run(1, ""), stalled, run(2, "")).result().verdict())

@@ -143,22 +143,15 @@ class GateTest {
         CheckResult search = CheckResult.of("search", Verdict.VALID, "", Map.of("accepted", Map.of(LOST_ID, 2L)));
         campaign.add(new CampaignRun(
                 Purposes.of(1),
-                target,
-                CampaignRun.EXPLORE,
-                List.of(),
-                List.of(),
-                "",
-                TestSpec.EMPTY,
-                Instant.EPOCH,
-                1,
-                Verdict.VALID,
-                "",
-                List.of(),
-                "",
-                false,
-                "",
-                CampaignMetrics.of(CheckResult.compose("explore", List.of(search))),
-                List.of(),
+                new RunRequest(target, CampaignRun.EXPLORE, List.of(), List.of(), "", TestSpec.EMPTY),
+                new RunExecution(
+                        Instant.EPOCH,
+                        1,
+                        false,
+                        "",
+                        CampaignMetrics.of(CheckResult.compose("explore", List.of(search))),
+                        List.of()),
+                new RunFindings(Verdict.VALID, "", List.of(), ""),
                 CampaignRun.Explanation.NONE));
 
         assertThat(report().staleEntries())
@@ -368,22 +361,16 @@ class GateTest {
                 new ReferenceComparison.Build("etcd", "", true, ""), 50, 0, 0, 0, old, undecided);
         campaign.add(new CampaignRun(
                         Purposes.of(number),
-                        "etcd 3.7.5, lock-step",
-                        CampaignRun.EXPLORE,
-                        List.of(),
-                        List.of(),
-                        "",
-                        TestSpec.EMPTY,
-                        Instant.EPOCH,
-                        1,
-                        Verdict.VALID,
-                        "",
-                        List.of(),
-                        "",
-                        false,
-                        "runs/explore/" + number,
-                        Map.of(CampaignMetrics.EPISODES, 50.0),
-                        List.of(),
+                        new RunRequest(
+                                "etcd 3.7.5, lock-step", CampaignRun.EXPLORE, List.of(), List.of(), "", TestSpec.EMPTY),
+                        new RunExecution(
+                                Instant.EPOCH,
+                                1,
+                                false,
+                                "runs/explore/" + number,
+                                Map.of(CampaignMetrics.EPISODES, 50.0),
+                                List.of()),
+                        new RunFindings(Verdict.VALID, "", List.of(), ""),
                         CampaignRun.Explanation.NONE)
                 .withSearch(comparison));
     }
@@ -434,22 +421,25 @@ class GateTest {
         Verdict verdict = incomplete.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
         campaign.add(new CampaignRun(
                 Purposes.of(number),
-                target,
-                "store",
-                List.of("kill@one"),
-                List.of("test", "--seed", Integer.toString(number)),
-                "",
-                TestSpec.parse("--seed " + Integer.toString(number)),
-                Instant.EPOCH,
-                30_000,
-                failures.length > 0 ? Verdict.INVALID : verdict,
-                "the reason of the run",
-                List.of(failures),
-                incomplete,
-                failedFast,
-                "runs/store/" + number,
-                Map.of(CampaignMetrics.P99, 100.0 * number),
-                List.of("kill@one"),
+                new RunRequest(
+                        target,
+                        "store",
+                        List.of("kill@one"),
+                        List.of("test", "--seed", Integer.toString(number)),
+                        "",
+                        TestSpec.parse("--seed " + Integer.toString(number))),
+                new RunExecution(
+                        Instant.EPOCH,
+                        30_000,
+                        failedFast,
+                        "runs/store/" + number,
+                        Map.of(CampaignMetrics.P99, 100.0 * number),
+                        List.of("kill@one")),
+                new RunFindings(
+                        failures.length > 0 ? Verdict.INVALID : verdict,
+                        "the reason of the run",
+                        List.of(failures),
+                        incomplete),
                 CampaignRun.Explanation.NONE));
     }
 }

@@ -44,22 +44,10 @@ public final class SampleRuns {
         Verdict verdict = incomplete.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
         return new CampaignRun(
                 Purposes.of(number),
-                ETCD,
-                "store",
-                List.of("kill@one", "power@all"),
-                List.of(),
-                "",
-                TestSpec.EMPTY,
-                Instant.EPOCH,
-                1,
-                failures.length > 0 ? Verdict.INVALID : verdict,
-                incomplete,
-                List.of(failures),
-                incomplete,
-                failedFast,
-                "runs/" + number,
-                Map.of(),
-                verifiedFaults,
+                new RunRequest(ETCD, "store", List.of("kill@one", "power@all"), List.of(), "", TestSpec.EMPTY),
+                new RunExecution(Instant.EPOCH, 1, failedFast, "runs/" + number, Map.of(), verifiedFaults),
+                new RunFindings(
+                        failures.length > 0 ? Verdict.INVALID : verdict, incomplete, List.of(failures), incomplete),
                 explanation);
     }
 }

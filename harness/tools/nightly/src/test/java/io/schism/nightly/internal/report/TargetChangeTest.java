@@ -134,22 +134,9 @@ class TargetChangeTest {
         int number = campaign().runs().size() + 1;
         return new CampaignRun(
                 Purposes.of(number),
-                "etcd 3.7.5, lock-step",
-                CampaignRun.EXPLORE,
-                List.of(),
-                List.of(),
-                "",
-                TestSpec.EMPTY,
-                Instant.EPOCH,
-                1,
-                verdict,
-                "simulated",
-                List.of(),
-                "",
-                false,
-                "runs/" + number,
-                metrics,
-                List.of(),
+                new RunRequest("etcd 3.7.5, lock-step", CampaignRun.EXPLORE, List.of(), List.of(), "", TestSpec.EMPTY),
+                new RunExecution(Instant.EPOCH, 1, false, "runs/" + number, metrics, List.of()),
+                new RunFindings(verdict, "simulated", List.of(), ""),
                 CampaignRun.Explanation.NONE);
     }
 

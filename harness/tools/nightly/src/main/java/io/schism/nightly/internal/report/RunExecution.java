@@ -1,0 +1,35 @@
+package io.schism.nightly.internal.report;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * When a {@link CampaignRun} took place, and what it exercised. Immutable.
+ *
+ * @param started the start time
+ * @param milliseconds the duration, including setup and checking
+ * @param failedFast whether {@code --fail-fast} ended the run at its first violation
+ * @param directory the run directory, relative to the campaign's; empty if there is none
+ * @param metrics the metrics to compare across campaigns; see {@link CampaignMetrics}
+ * @param verifiedFaults the labels of the faults that were verified
+ */
+public record RunExecution(
+        Instant started,
+        @JsonProperty("durationMs") long milliseconds,
+        boolean failedFast,
+        String directory,
+        Map<String, Double> metrics,
+        List<String> verifiedFaults) {
+    public RunExecution {
+        Objects.requireNonNull(started, "started");
+        metrics = Map.copyOf(metrics);
+        verifiedFaults = List.copyOf(verifiedFaults);
+    }
+
+    RunExecution withDirectory(String other) {
+        return new RunExecution(started, milliseconds, failedFast, other, metrics, verifiedFaults);
+    }
+}

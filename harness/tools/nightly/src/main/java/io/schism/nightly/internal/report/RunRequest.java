@@ -1,0 +1,34 @@
+package io.schism.nightly.internal.report;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.schism.results.spec.TestSpec;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What a campaign has asked of a {@link CampaignRun}. Immutable.
+ *
+ * @param target the system and environment under test: {@code etcd 3.4.23, local}
+ * @param workload the workload name, or {@value CampaignRun#EXPLORE}
+ * @param faults the requested faults, in {@code --faults} syntax
+ * @param arguments the command line that repeats the run, starting at the subcommand; untrusted, so never execute it
+ * @param plugin the value of {@code --plugin} among those arguments, or an empty string; equally untrusted
+ * @param test the test that those arguments describe; equally untrusted
+ */
+public record RunRequest(
+        String target,
+        String workload,
+        List<String> faults,
+        List<String> arguments,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String plugin,
+        TestSpec test) {
+    public RunRequest {
+        faults = List.copyOf(faults);
+        arguments = List.copyOf(arguments);
+        test = Objects.requireNonNullElse(test, TestSpec.EMPTY);
+    }
+
+    RunRequest withTarget(String other) {
+        return new RunRequest(other, workload, faults, arguments, plugin, test);
+    }
+}
