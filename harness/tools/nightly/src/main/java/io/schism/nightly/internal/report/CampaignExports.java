@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.report;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
@@ -145,7 +146,8 @@ final class CampaignExports {
         campaign.fixed().forEach(fixed -> lines.add("FIXED  " + fixed.describe()));
         campaign.accepted()
                 .forEach(kind -> lines.add("accepted  " + kind.id() + "  " + kind.heading() + ", "
-                        + Formats.count(kind.violations(), "violation") + " in " + Formats.count(kind.times(), "run")));
+                        + Formats.count(kind.occurrences().violations(), "violation") + " in "
+                        + Formats.count(kind.occurrences().times(), "run")));
         campaign.staleEntries().forEach(entry -> lines.add("baseline  " + entry.id() + " " + entry.note()));
         if (campaign.rejected().isEmpty()) {
             lines.addAll(campaign.missed());
@@ -166,14 +168,15 @@ final class CampaignExports {
     static String json(CampaignReport campaign) {
         List<FailureSummary> failures = campaign.kinds().stream()
                 .map(kind -> new FailureSummary(
-                        kind.id(),
-                        kind.status(),
-                        kind.representative().target(),
-                        kind.failure().checker(),
-                        kind.failure().kind(),
-                        kind.bug(),
-                        kind.times(),
-                        kind.violations(),
+                        new FailureIdentity(
+                                kind.id(),
+                                kind.status(),
+                                kind.representative().target(),
+                                kind.failure().checker(),
+                                kind.failure().kind(),
+                                kind.bug()),
+                        kind.occurrences().times(),
+                        kind.occurrences().violations(),
                         kind.reason(),
                         kind.report(),
                         kind.card().command(),
@@ -189,14 +192,16 @@ final class CampaignExports {
                         campaign.scope().references(),
                         CampaignMetrics.episodes(campaign.runs()),
                         campaign.changes(),
-                        failures,
-                        campaign.old(),
-                        campaign.unclassified(),
-                        campaign.fixed(),
-                        campaign.completeness().groups(),
-                        campaign.staleEntries(),
-                        campaign.scope().omitted(),
-                        campaign.scope().leftOut()))
+                        new FailureLists(
+                                failures,
+                                campaign.old(),
+                                campaign.unclassified(),
+                                campaign.fixed(),
+                                campaign.staleEntries()),
+                        new UntestedWork(
+                                campaign.completeness().groups(),
+                                campaign.scope().omitted(),
+                                campaign.scope().leftOut())))
                 + "\n";
     }
 
@@ -208,22 +213,24 @@ final class CampaignExports {
             List<String> references,
             long episodes,
             List<TargetChange> changes,
+            @JsonUnwrapped FailureLists found,
+            @JsonUnwrapped UntestedWork untested) {}
+
+    private record FailureLists(
             List<FailureSummary> failures,
             List<ComparedFailure> old,
             List<ComparedFailure> undecided,
             List<EarlierCampaigns.Fixed> fixed,
-            List<Completeness.Group> inconclusive,
-            List<CampaignReport.StaleEntry> staleEntries,
-            List<String> omitted,
-            List<Scope.LeftOut> leftOut) {}
+            List<CampaignReport.StaleEntry> staleEntries) {}
+
+    private record UntestedWork(
+            List<Completeness.Group> inconclusive, List<String> omitted, List<Scope.LeftOut> leftOut) {}
+
+    private record FailureIdentity(
+            String id, String status, String target, String checker, String anomaly, String bug) {}
 
     private record FailureSummary(
-            String id,
-            String status,
-            String target,
-            String checker,
-            String anomaly,
-            String bug,
+            @JsonUnwrapped FailureIdentity identity,
             long runs,
             long violations,
             String message,

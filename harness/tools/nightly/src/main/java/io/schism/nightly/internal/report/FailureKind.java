@@ -27,15 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The failures of a campaign that have the same fingerprint, the same target and the same status.
  *
- * @param id the {@link Fingerprint}
- * @param failure the failure in the representative run
  * @param representative the representative run: preferably one with a reproducer, whose report is about this
  *     failure, with a known cause and few faults
- * @param workloads the workloads of the failing runs
- * @param times the number of failing runs
- * @param violations the number of violations in these runs
- * @param totalRuns the number of all runs of these workloads on this target
- * @param before the first campaign that found this failure, or empty if it is new in this campaign
+ * @param occurrences how often it occurred
  * @param card what every output shows of it
  * @param reproducer the link to its schedule or its shrunk run, or empty
  * @param picture the diagram of the violation as a data URI, or empty
@@ -45,14 +39,8 @@ import org.jspecify.annotations.Nullable;
  * @param expired whether the entry has expired
  */
 record FailureKind(
-        String id,
-        Failure failure,
         CampaignRun representative,
-        List<String> workloads,
-        long times,
-        long violations,
-        long totalRuns,
-        String before,
+        Occurrences occurrences,
         Failure.Card card,
         String reproducer,
         String picture,
@@ -66,16 +54,31 @@ record FailureKind(
     /** Puts violations before exceeded limits, unexplained before known bugs, new before old, earlier before later in a run, and accepted last. */
     private static final Comparator<FailureKind> URGENCY = Comparator.comparing(FailureKind::accepted)
             .thenComparing(FailureKind::undecided)
-            .thenComparing(kind -> kind.failure.exceedsLimit())
+            .thenComparing(kind -> kind.failure().exceedsLimit())
             .thenComparing(kind -> !kind.bug().isEmpty())
             .thenComparing(kind -> !kind.isNew())
             .thenComparing(FailureKind::precedingFailures)
-            .thenComparing(Comparator.comparingLong(FailureKind::times).reversed());
+            .thenComparing(Comparator.comparingLong((FailureKind kind) -> kind.occurrences.times())
+                    .reversed());
 
     /**
-     * Groups the failures of the runs, most urgent first.
+     * How often a kind of failure occurred on its target.
      *
+     * @param workloads the workloads of the failing runs
+     * @param times the number of failing runs
+     * @param violations the number of violations in these runs
+     * @param totalRuns the number of all runs of these workloads
+     * @param before the first campaign that found this failure, or empty if it is new in this campaign
      */
+    record Occurrences(List<String> workloads, long times, long violations, long totalRuns, String before) {
+        String describe() {
+            return Formats.count(violations, "violation") + " in " + times + " of " + Formats.count(totalRuns, "run")
+                    + " with " + String.join(" or ", workloads) + " on this target; first seen in "
+                    + (before.isEmpty() ? "this campaign" : "campaign " + before);
+        }
+    }
+
+    /** Groups the failures of the runs, most urgent first. */
     static List<FailureKind> of(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
         Map<String, List<String>> sightings = earlier.sightings();
         record Key(String id, String target, Status status) {}
@@ -110,18 +113,17 @@ record FailureKind(
             KnownBug entry = gate.baseline().find(id).orElse(null);
             Optional<Path> reproducer = reproducer(directory, representative, id);
             kinds.add(new FailureKind(
-                    id,
-                    decision.failure(),
                     representative,
-                    workloads,
-                    group.size(),
-                    group.stream()
-                            .mapToLong(run -> decisionOn(run, id, key.status(), gate)
-                                    .failure()
-                                    .count())
-                            .sum(),
-                    totalRuns,
-                    sightings.getOrDefault(id, List.of("")).get(0),
+                    new Occurrences(
+                            workloads,
+                            group.size(),
+                            group.stream()
+                                    .mapToLong(run -> decisionOn(run, id, key.status(), gate)
+                                            .failure()
+                                            .count())
+                                    .sum(),
+                            totalRuns,
+                            sightings.getOrDefault(id, List.of("")).get(0)),
                     card(
                             directory,
                             representative,
@@ -175,7 +177,7 @@ record FailureKind(
     /** Returns how many other failures of the representative run came first. This one may follow from them. */
     private long precedingFailures() {
         return representative.explanation().cards().stream()
-                .takeWhile(other -> !other.id().equals(id))
+                .takeWhile(other -> !other.id().equals(id()))
                 .count();
     }
 
@@ -184,6 +186,16 @@ record FailureKind(
                 .filter(decision -> decision.id().equals(id) && decision.status() == status)
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** Returns the {@link Fingerprint}. */
+    String id() {
+        return decision.id();
+    }
+
+    /** Returns the failure in the representative run. */
+    Failure failure() {
+        return decision.failure();
     }
 
     /** Returns whether the reference build has it too. */
@@ -198,9 +210,9 @@ record FailureKind(
 
     /** Describes the comparison with the reference build; empty if there was none. */
     String comparison() {
-        return failure.comparison() instanceof ReferenceEvidence.NoReference
+        return failure().comparison() instanceof ReferenceEvidence.NoReference
                 ? ""
-                : failure.comparison().describe();
+                : failure().comparison().describe();
     }
 
     Optional<SideBySideCard> sideBySide() {
@@ -224,17 +236,19 @@ record FailureKind(
     }
 
     boolean isNew() {
-        return before.isEmpty();
+        return occurrences.before().isEmpty();
     }
 
     /** Returns the id of the matching known bug, or an empty string. */
     String bug() {
-        return failure.bug();
+        return failure().bug();
     }
 
     /** Returns the cause, unless the card has it. */
     String cause() {
-        return card.events().isEmpty() && leads(representative, id) && !failure.exceedsLimit()
+        return card.events().isEmpty()
+                        && leads(representative, id())
+                        && !failure().exceedsLimit()
                 ? representative.explanation().cause()
                 : "";
     }
@@ -279,20 +293,19 @@ record FailureKind(
     }
 
     String heading() {
-        String anomaly = failure.kind().isEmpty() ? failure.checker() : failure.kind();
-        return String.join(", ", workloads) + " on " + representative.target() + ": " + anomaly
-                + (failure.exceedsLimit() ? " limit" : "");
+        String anomaly =
+                failure().kind().isEmpty() ? failure().checker() : failure().kind();
+        return String.join(", ", occurrences.workloads()) + " on " + representative.target() + ": " + anomaly
+                + (failure().exceedsLimit() ? " limit" : "");
     }
 
     /** Returns the line above the card. */
     String title() {
-        return status().toUpperCase(Locale.ROOT) + "  " + id + "  " + heading();
+        return status().toUpperCase(Locale.ROOT) + "  " + id() + "  " + heading();
     }
 
     String frequency() {
-        return Formats.count(violations, "violation") + " in " + times + " of " + Formats.count(totalRuns, "run")
-                + " with " + String.join(" or ", workloads) + " on this target; first seen in "
-                + (isNew() ? "this campaign" : "campaign " + before);
+        return occurrences.describe();
     }
 
     String reason() {
@@ -300,7 +313,7 @@ record FailureKind(
     }
 
     String acceptCommand() {
-        return CommandLine.schism(List.of("nightly", "accept", id, "--reason", "TEXT"));
+        return CommandLine.schism(List.of("nightly", "accept", id(), "--reason", "TEXT"));
     }
 
     String report() {
