@@ -25,12 +25,8 @@ import java.util.Optional;
 record CampaignJob(Runner runner, CampaignDirectory directory) {
     private static final String FILE = ".assignment.json";
 
-    /**
-     * An attempt that has started. Once stored, it is untrusted, so never execute it.
-     *
-     * @param shared whether it may have neighbors
-     */
-    record Assignment(Purpose purpose, PlannedRun planned, Instant started, boolean shared) {
+    /** An attempt that has started. Once stored, it is untrusted, so never execute it. */
+    record Assignment(Purpose purpose, PlannedRun planned, Instant started) {
         boolean isOf(CampaignRun run) {
             return run.purpose().equals(purpose) && run.started().equals(started);
         }

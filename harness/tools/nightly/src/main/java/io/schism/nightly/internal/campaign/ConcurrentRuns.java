@@ -3,12 +3,13 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.core.spi.options.Jobs;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -30,16 +31,12 @@ final class ConcurrentRuns<T> {
     private final MachineCapacity capacity;
     private final Map<Integer, CompletableFuture<T>> running = new HashMap<>();
     private final BlockingQueue<Integer> ended = new LinkedBlockingQueue<>();
-    private final Set<Integer> disturbed = new HashSet<>();
+    private final Map<Integer, List<Instant>> overloads = new HashMap<>();
     private int limit;
     private long lastStartNanos;
 
-    /**
-     * A run that has ended.
-     *
-     * @param disturbed whether the machine was overloaded at some time at which the run had a neighbor
-     */
-    record Ended<T>(T result, boolean disturbed) {}
+    /** A run that has ended. */
+    record Ended<T>(T result, Overloads overloads) {}
 
     ConcurrentRuns(MachineCapacity capacity) {
         this.capacity = capacity;
@@ -95,20 +92,25 @@ final class ConcurrentRuns<T> {
     }
 
     private void samplePressure() {
-        if (running.size() > 1
-                && capacity.pressure().getAsDouble() > Jobs.MAX_PRESSURE
-                && disturbed.addAll(running.keySet())) {
+        if (running.size() < 2 || capacity.pressure().getAsDouble() <= Jobs.MAX_PRESSURE) {
+            return;
+        }
+        if (!overloads.keySet().containsAll(running.keySet())) {
             limit = Math.min(limit, running.size() / 2);
+        }
+        Instant now = capacity.clock().instant();
+        for (int job : running.keySet()) {
+            overloads.computeIfAbsent(job, first -> new ArrayList<>()).add(now);
         }
     }
 
     private Ended<T> take(int job) {
-        boolean wasDisturbed = disturbed.remove(job);
-        if (!wasDisturbed) {
+        List<Instant> samples = Objects.requireNonNullElse(overloads.remove(job), List.of());
+        if (samples.isEmpty()) {
             limit = Math.min(limit + 1, capacity.jobs().realTime());
         }
         try {
-            return new Ended<>(Objects.requireNonNull(running.remove(job)).join(), wasDisturbed);
+            return new Ended<>(Objects.requireNonNull(running.remove(job)).join(), new Overloads(samples));
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }

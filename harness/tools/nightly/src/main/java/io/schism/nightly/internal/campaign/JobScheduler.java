@@ -81,11 +81,10 @@ final class JobScheduler {
             progress.accept("collecting " + assignment.planned().workload() + " on "
                     + assignment.planned().target() + ", which was running when the campaign was killed");
             job.runner().stopAfter(time.stopped() ? Duration.ZERO : time.untilDeadline());
-            // The pressure was not sampled in the meantime.
+            // The pressure was not sampled in the meantime, so it explains no stall.
             job.runner()
                     .adopt(assignment.started())
-                    .flatMap(outcome ->
-                            executor.record(new Attempt(job, assignment, outcome), assignment.shared(), gate))
+                    .flatMap(outcome -> executor.record(new Attempt(job, assignment, outcome), Overloads.NONE, gate))
                     .ifPresent(run -> completedRuns++);
         }
         job.release();
@@ -122,13 +121,12 @@ final class JobScheduler {
     void start(Purpose purpose, PlannedRun planned) {
         int number = running.freeJob();
         int episodes = Math.max(1, capacity.jobs().lockStep() / running.limit());
-        running.start(
-                number, executor.prepare(job(number), executor.assignment(purpose, planned, true), episodes, gate));
+        running.start(number, executor.prepare(job(number), executor.assignment(purpose, planned), episodes, gate));
     }
 
     private void recordNext() {
         running.poll().ifPresent(ended -> {
-            if (executor.record(ended.result(), ended.disturbed(), gate).isPresent()) {
+            if (executor.record(ended.result(), ended.overloads(), gate).isPresent()) {
                 completedRuns++;
                 unexamined.add(ended.result().assignment());
             }

@@ -195,22 +195,22 @@ final class RunExecutor {
     }
 
     private Optional<CampaignRun> executeAndRecord(Purpose purpose, PlannedRun planned, Gate gate) {
-        Supplier<Attempt> execution = prepare(firstJob, assignment(purpose, planned, false), jobs.lockStep(), gate);
-        return record(execution.get(), false, gate);
+        Supplier<Attempt> execution = prepare(firstJob, assignment(purpose, planned), jobs.lockStep(), gate);
+        return record(execution.get(), Overloads.NONE, gate);
     }
 
     /** Returns an attempt that starts now. */
-    Assignment assignment(Purpose purpose, PlannedRun planned, boolean shared) {
+    Assignment assignment(Purpose purpose, PlannedRun planned) {
         return new Assignment(
-                purpose, planned.withAdaptedRate(matrix.plugins(), campaignDirectory.runs()), Instant.now(), shared);
+                purpose, planned.withAdaptedRate(matrix.plugins(), campaignDirectory.runs()), Instant.now());
     }
 
     /**
      * Records an attempt, and releases its job. Returns empty if it does not count.
      *
-     * @param disturbed whether its neighbors may have starved it
+     * @param overloads when its neighbors may have starved it
      */
-    Optional<CampaignRun> record(Attempt attempt, boolean disturbed, Gate gate) {
+    Optional<CampaignRun> record(Attempt attempt, Overloads overloads, Gate gate) {
         CampaignJob job = attempt.job();
         Runner process = job.runner();
         PlannedRun planned = attempt.assignment().planned();
@@ -248,7 +248,10 @@ final class RunExecutor {
                     + ", which had found nothing new and does not count");
             return Optional.empty();
         }
-        return Optional.of(store(job, disturbed ? SharingRules.afterDisturbance(run) : run, gate));
+        Path directory = attempt.outcome().directory();
+        CampaignRun counted =
+                directory == null ? run : run.withStarved(failure -> overloads.mayExplain(failure, directory));
+        return Optional.of(store(job, counted, gate));
     }
 
     private CampaignRun store(CampaignJob job, CampaignRun run, Gate gate) {

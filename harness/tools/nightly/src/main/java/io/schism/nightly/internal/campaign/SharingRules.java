@@ -4,7 +4,6 @@ import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import java.util.List;
@@ -35,10 +34,5 @@ final class SharingRules {
     static boolean isMissedDeadline(Anomaly anomaly) {
         return MISSED_DEADLINES.contains(anomaly.id())
                 || anomaly.systemFailure().equals(Optional.of(SystemFailure.NO_PROGRESS));
-    }
-
-    /** Returns a run as it counts if its neighbors may have starved it. Lock-step has no real deadlines. */
-    static CampaignRun afterDisturbance(CampaignRun run) {
-        return run.exploration() ? run : run.withStarved(failure -> isMissedDeadline(failure.anomaly()));
     }
 }

@@ -4,6 +4,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Limits;
 import io.schism.results.Assessment.Result;
+import io.schism.results.Failure;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -136,11 +137,16 @@ final class Completeness {
     private String describeRuns() {
         int unknown = unknown().size();
         int retries = retries();
+        long starved = runs.stream()
+                .flatMap(run -> run.findings().starved().stream())
+                .mapToLong(Failure::count)
+                .sum();
         return unknown + " of " + Formats.count(lastAttempts.size(), "run") + " inconclusive"
                 + (retries == 0 ? "" : " after " + retries + (retries == 1 ? " retry" : " retries"))
                 + " (" + Limits.plain(maxUnknown) + " % tolerated)"
                 + (unknownOnBoth() == 0 ? "" : ", " + unknownOnBoth() + " of them on the reference too")
                 + (intermittent() == 0 ? "" : ", and " + intermittent() + " conclusive only after several retries")
+                + (starved == 0 ? "" : "; " + Formats.count(starved, "stall") + " set aside because of overload")
                 + (undecidedTargets().isEmpty()
                         ? ""
                         : "; no conclusive run on " + String.join("; ", undecidedTargets()));

@@ -3,8 +3,10 @@ package io.schism.nightly.internal.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.Operation;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.campaign.SimulatedCampaign.Kind;
@@ -14,7 +16,9 @@ import io.schism.results.Failure;
 import io.schism.results.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Phaser;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,8 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class JobSchedulerTest {
     private static final int JOBS = 3;
+
+    /** When the pressure is sampled, on the clock of the runs. */
+    private static final int SAMPLED_SECOND = 60;
+
     private static final Failure STALL =
-            new Failure("supervisor", SystemFailure.NO_PROGRESS.anomaly(), "", 1, "No progress.");
+            new Failure("replay", SystemFailure.NO_PROGRESS.anomaly(), "", 1, "No progress.");
     private static final Failure STALE_READ = new Failure("replay", Anomaly.STALE_READ, "", 1, "Stale read.");
 
     @TempDir
@@ -38,7 +46,15 @@ class JobSchedulerTest {
     void allowThreeJobs() {
         campaign = new SimulatedCampaign(runs);
         campaign.plannedRuns = JOBS;
-        campaign.capacity = new MachineCapacity(new Jobs(JOBS, JOBS), () -> pressure, Duration.ZERO);
+        campaign.capacity = new MachineCapacity(
+                new Jobs(JOBS, JOBS), () -> pressure, Duration.ZERO, () -> Instant.ofEpochSecond(SAMPLED_SECOND));
+        campaign.evidence = List.of(seenAt(SAMPLED_SECOND + 10, STALL), seenAt(SAMPLED_SECOND, STALE_READ));
+    }
+
+    private static Evidence seenAt(int second, Failure failure) {
+        Operation response =
+                new Operation(0, Duration.ofSeconds(second).toNanos(), 0, Operation.Type.OK, "read", null, null, null);
+        return new Evidence(failure.anomaly(), failure.message(), "", List.of(response), Map.of(), null);
     }
 
     /** Lets the first attempts meet, raise the pressure and fail. Later runs of the build must be alone. */
@@ -68,7 +84,39 @@ class JobSchedulerTest {
         assertThat(recorded())
                 .filteredOn(CampaignRun::inconclusive)
                 .hasSize(JOBS)
-                .allMatch(run -> run.findings().incomplete().endsWith("may have starved this one: No progress."));
+                .allMatch(run -> run.findings().starved().size() == 1);
+        assertThat(report.assessment().completeness().reason()).contains("3 stalls set aside");
+    }
+
+    @Test
+    void keepsAStallBeforeTheOverload() {
+        assertKept(STALL, seenAt(SAMPLED_SECOND - 11, STALL));
+    }
+
+    @Test
+    void keepsALaterStallBesideOneDuringTheOverload() {
+        assertKept(STALL.withCount(2), seenAt(SAMPLED_SECOND, STALL), seenAt(SAMPLED_SECOND + 11, STALL));
+    }
+
+    @Test
+    void keepsAStallWhoseTimeIsUnknown() {
+        assertKept(STALL.withCount(2), seenAt(SAMPLED_SECOND, STALL));
+    }
+
+    @Test
+    void keepsAStallForWhichTheSupervisorHasRuledOutTheLoad() {
+        Evidence polled = new Evidence(STALL.anomaly(), STALL.message(), "", List.of(), Map.of(), null);
+
+        assertKept(STALL, polled.withTime(Duration.ofSeconds(SAMPLED_SECOND).toNanos()));
+    }
+
+    /** Asserts that a stall on an overloaded machine counts, although a retry would pass. */
+    private void assertKept(Failure stall, Evidence... violations) {
+        campaign.evidence = List.of(violations);
+        campaign.budget = Duration.ofMinutes(10);
+
+        assertThat(runTogether(1, stall, List.of()).verdict()).isNotEqualTo(Verdict.VALID);
+        assertThat(recorded()).hasSize(JOBS).allMatch(CampaignRun::hasFailure);
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -49,7 +50,8 @@ class KilledCampaignIT {
     }
 
     private static void runCampaign(Path runs, int jobs) {
-        MachineCapacity idle = new MachineCapacity(new Jobs(jobs, jobs), () -> 0, Duration.ZERO);
+        MachineCapacity idle =
+                new MachineCapacity(new Jobs(jobs, jobs), () -> 0, Duration.ZERO, InstantSource.system());
         var unused = new Campaign(
                         Plugins.installed(),
                         List.of("sh", runs.resolve("schism").toString()),

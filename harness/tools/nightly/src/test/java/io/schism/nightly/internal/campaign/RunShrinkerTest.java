@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -69,7 +70,7 @@ class RunShrinkerTest {
                 RunStore.open(scripted.run),
                 Duration.ofMinutes(10),
                 lines::add);
-        shrinker.useMachine(new MachineCapacity(new Jobs(3, 3), () -> 0, Duration.ZERO));
+        shrinker.useMachine(new MachineCapacity(new Jobs(3, 3), () -> 0, Duration.ZERO, InstantSource.system()));
 
         RunReproducer shrunk =
                 new RunReproducer(TestFile.read(shrinker.run().reproducer().orElseThrow()));

@@ -89,6 +89,9 @@ final class SimulatedCampaign {
     MachineCapacity capacity = MachineCapacity.SINGLE;
     Function<TestSpec, Duration> duration = test -> Duration.ofMinutes(1);
 
+    /** The evidence of the failures with the same anomaly, in place of that of {@link #nodeLog}. */
+    List<Evidence> evidence = List.of();
+
     /** The results that every run has besides its failures. */
     List<CheckResult> measurements = List.of();
 
@@ -190,6 +193,11 @@ final class SimulatedCampaign {
         }
 
         private List<Evidence> evidenceOf(Failure failure) {
+            if (!evidence.isEmpty()) {
+                return evidence.stream()
+                        .filter(each -> each.anomaly().equals(failure.anomaly()))
+                        .toList();
+            }
             return nodeLog.stream()
                     .map(log -> new Evidence(failure.anomaly(), failure.message(), log, List.of(), Map.of(), null)
                             .withNodes(List.of("n1"))
