@@ -22,6 +22,9 @@ import java.util.Optional;
  * one overall. Never writes outside this directory. Safe for concurrent threads and processes.
  */
 public final class RunStore {
+    /** The directory, within that for runs, in which searches remember the shrunk schedules of old failures. */
+    public static final String SHRUNK = ".shrunk";
+
     private static final DateTimeFormatter TIMESTAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final String LATEST = "latest";

@@ -9,6 +9,7 @@ import io.schism.explore.internal.search.Deadline;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -21,7 +22,6 @@ import java.util.Optional;
  * again. A remembered schedule counts only if it still shows the failure, so the files may be deleted at any time.
  */
 final class ShrunkFailures {
-    private static final String DIRECTORY = ".shrunk";
     private static final int NAME_DIGITS = 16;
 
     private final LockStepTarget target;
@@ -36,7 +36,7 @@ final class ShrunkFailures {
     Hit shrink(Hit example, ScheduleShrinker.Goal goal, Deadline deadline) throws IOException {
         String system = target.system().name();
         Path file = target.runs()
-                .resolve(DIRECTORY)
+                .resolve(RunStore.SHRUNK)
                 .resolve(Sha256.ofText(system + " " + example.failure().anomaly(), NAME_DIGITS) + ".schedule");
         Optional<Hit> remembered = Files.exists(file) ? replay(file, goal, deadline) : Optional.empty();
         if (remembered.isPresent()) {

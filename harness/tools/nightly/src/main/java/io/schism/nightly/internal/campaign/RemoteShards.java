@@ -49,6 +49,9 @@ public final class RemoteShards implements AutoCloseable {
     /** The new failures of each shard as JSON lines, cached until its runs change. */
     private final Map<Integer, String> findings = new ConcurrentHashMap<>();
 
+    /** The first copy of each shrunk schedule, by its path within a shard. */
+    private final Map<String, Path> schedules = new ConcurrentHashMap<>();
+
     /** The options that must not change when the campaign is resumed. */
     private record Settings(String options) {}
 
@@ -204,6 +207,16 @@ public final class RemoteShards implements AutoCloseable {
     private String findingsOf(int number) {
         SharedFindings shared = new SharedFindings(shard(number), matrix.gate(baseline));
         return shared.own().stream().map(run -> Json.line(run) + "\n").collect(Collectors.joining());
+    }
+
+    /** Offers the shrunk schedules of a shard to all shards. Their paths are relative to its directory. */
+    public void shareSchedules(int number, List<String> files) {
+        files.forEach(file -> schedules.putIfAbsent(file, shard(number).path().resolve(file)));
+    }
+
+    /** Returns the files of the {@linkplain #shareSchedules shared schedules}, by their paths within a shard. */
+    public Map<String, Path> sharedSchedules() {
+        return Map.copyOf(schedules);
     }
 
     /** Returns the directory that holds the runs of a shard after the merge. */

@@ -112,7 +112,9 @@ public final class PodSession {
         records.putAll(progress);
         sendOutput(deliveredLines);
         if (exited || !records.isEmpty()) {
-            for (String file : ShardFiles.ofRuns(shard, run -> true)) {
+            List<String> files = new ArrayList<>(ShardFiles.ofRuns(shard, run -> true));
+            files.addAll(ShardFiles.shrunkSchedules(shard));
+            for (String file : files) {
                 if (hasChanged(shard, file)) {
                     wire.sendFile(file, shard.path().resolve(file));
                 }

@@ -17,8 +17,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -44,6 +46,7 @@ final class ShardClient {
     private final TransferQuota quota;
     private final Consumer<String> progress;
     private final CallerPaths paths;
+    private final Set<String> sentSchedules = new HashSet<>();
     private String sentFindings = "";
     private long outputLines;
     private volatile boolean polled;
@@ -82,6 +85,7 @@ final class ShardClient {
      */
     void follow(PodProtocol wire) throws IOException {
         sentFindings = ""; // a broken connection may have lost them
+        sentSchedules.clear();
         wire.awaitMarker();
         Message hello = wire.receive();
         if (!hello.text(0).equals(Doctor.version())) {
@@ -189,6 +193,7 @@ final class ShardClient {
     /** Stores what is new, and returns the message that ends the pod's response. */
     private Message poll(PodProtocol wire) throws IOException {
         sendFindings(wire);
+        sendSchedules(wire);
         wire.send(Kind.POLL, name(), outputLines);
         Path copy = shards.shard(number).path();
         while (true) {
@@ -204,6 +209,7 @@ final class ShardClient {
                     paths.restoreIn(copy.resolve(message.text(0)).normalize());
                     if (message.text(0).equals(RUNS_FILE)) {
                         shards.runsChanged(number, keep, progress);
+                        shards.shareSchedules(number, ShardFiles.shrunkSchedules(shards.shard(number)));
                     }
                 }
                 case RUNNING, EXITED -> {
@@ -222,6 +228,15 @@ final class ShardClient {
                     PodDirectory.campaign(name()) + "/" + RemoteShards.FINDINGS_FILE,
                     findings.getBytes(StandardCharsets.UTF_8));
             sentFindings = findings;
+        }
+    }
+
+    /** A search replays such a schedule before it uses it, so a wrong one costs only an episode. */
+    private void sendSchedules(PodProtocol wire) throws IOException {
+        for (Map.Entry<String, Path> schedule : shards.sharedSchedules().entrySet()) {
+            if (sentSchedules.add(schedule.getKey())) {
+                wire.sendFile(PodDirectory.campaign(name()) + "/" + schedule.getKey(), schedule.getValue());
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.kubernetes;
 
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spi.store.RunStore;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
@@ -22,7 +23,17 @@ final class ShardFiles {
     /** The files that describe a run in progress, which mean nothing on another machine. */
     private static final Set<String> LOCAL = Set.of("running.json", "last-test.yaml", "last-run.json", "last-run.log");
 
+    private static final long MAX_SCHEDULE_BYTES = 1 << 20;
+
     private ShardFiles() {}
+
+    /** Returns the schedules to which the shard's searches have shrunk old failures. */
+    static List<String> shrunkSchedules(CampaignDirectory shard) throws IOException {
+        return list(shard.path(), shard.path().resolve("runs").resolve(RunStore.SHRUNK)).stream()
+                .filter(name -> name.endsWith(".schedule"))
+                .filter(name -> shard.path().resolve(name).toFile().length() <= MAX_SCHEDULE_BYTES)
+                .toList();
+    }
 
     /** Returns the files that record the shard's plan and progress. */
     static List<String> records(CampaignDirectory shard) throws IOException {

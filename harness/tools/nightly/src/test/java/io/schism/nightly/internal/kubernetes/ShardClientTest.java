@@ -14,6 +14,7 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.Purposes;
 import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -93,6 +94,20 @@ class ShardClientTest {
     }
 
     @Test
+    void podGetsTheSchedulesThatAnotherShardHasShrunk() throws Exception {
+        Path shrunk = Path.of(PodDirectory.campaign("tonight"), "runs", RunStore.SHRUNK);
+        Path inFirst = Files.createDirectories(directory.resolve("first").resolve(shrunk));
+        Files.writeString(inFirst.resolve("old.schedule"), "steps");
+        Files.writeString(inFirst.resolve("other"), "no schedule");
+
+        runPod(1, "first", true, 0, 1);
+        Path inSecond = runPod(2, "second", true, 0, 2).resolve(shrunk);
+
+        assertThat(inSecond.resolve("old.schedule")).hasContent("steps");
+        assertThat(inSecond.resolve("other")).doesNotExist();
+    }
+
+    @Test
     void isUnknownWhenAShardNeverStartsAndCanBeResumed() throws Exception {
         runPod(1, "only", true, 0, 1);
 
@@ -159,7 +174,7 @@ class ShardClientTest {
 
     /** Lets a pod record runs and exit, and returns its working directory. */
     private Path runPod(int shard, String name, boolean finishes, int... runs) throws Exception {
-        Path pod = Files.createDirectory(directory.resolve(name));
+        Path pod = Files.createDirectories(directory.resolve(name));
         Pipe requests = Pipe.open();
         Pipe responses = Pipe.open();
         PodSession session = new PodSession(
