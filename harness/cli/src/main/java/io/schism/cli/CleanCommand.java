@@ -7,12 +7,9 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.options.RunConfiguration;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.core.spi.run.KilledRuns;
 import io.schism.results.spi.store.RunDirectory;
-import io.schism.results.spi.store.RunStore;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +32,6 @@ import picocli.CommandLine.Option;
         })
 @HelpPosition(group = HelpPosition.Group.SET_UP, value = 160)
 final class CleanCommand extends Subcommand {
-    private static final List<String> NODE_DATA = List.of("disks", "data");
-
     @Option(names = "--run", paramLabel = "NAME", description = "Clean up only this run (default: all runs).")
     private Optional<String> run = Optional.empty();
 
@@ -86,15 +81,11 @@ final class CleanCommand extends Subcommand {
         RunConfiguration.checkHosts(plugins(), plugins().environmentForHosts(), hosts, hosts.size());
     }
 
-    /**
-     * Removes node data and disk mount points from the directories of killed runs. A run with a verdict has already
-     * removed its data, or was asked to keep it.
-     */
     private List<String> nodeData() {
         List<String> lines = new ArrayList<>();
-        for (RunDirectory directory : RunStore.at(runs).runs()) {
-            if (isSelected(directory.path().getFileName()) && !Files.exists(directory.verdictFile())) {
-                lines.addAll(removeNodeData(directory.path()));
+        for (RunDirectory directory : KilledRuns.in(runs)) {
+            if (isSelected(directory.path().getFileName())) {
+                lines.addAll(KilledRuns.removeNodeData(directory.path()));
             }
         }
         return lines;
@@ -106,32 +97,5 @@ final class CleanCommand extends Subcommand {
     private boolean isSelected(@Nullable Path name) {
         return run.map(runName -> runName.equalsIgnoreCase(String.valueOf(name)))
                 .orElse(true);
-    }
-
-    private static List<String> removeNodeData(Path run) {
-        List<String> lines = new ArrayList<>();
-        List<Path> leftovers =
-                NODE_DATA.stream().map(run::resolve).filter(Files::isDirectory).toList();
-        if (!leftovers.isEmpty() && inUse(run)) {
-            return List.of("kept the data of " + run + ": processes of this run are still alive");
-        }
-        for (Path directory : leftovers) {
-            try {
-                DirectoryTree.remove(directory);
-                lines.add("removed " + directory);
-            } catch (IOException e) {
-                lines.add("cannot remove " + directory + " (" + e + "); remove it manually");
-            }
-        }
-        return lines;
-    }
-
-    /** Returns whether a process of the run is alive. Every such process has the run directory on its command line. */
-    private static boolean inUse(Path run) {
-        return ProcessHandle.allProcesses()
-                .anyMatch(process -> process.info()
-                        .commandLine()
-                        .filter(line -> line.contains(run + "/"))
-                        .isPresent());
     }
 }

@@ -365,6 +365,7 @@ public final class Campaign {
         if (campaignDirectory.runs().stream().anyMatch(CampaignRun::canary)) {
             executor.canary(gate, () -> time.fitsBeforeDeadline(time.neededForCanary()));
         }
+        scheduler.cleanKilledRuns(progress);
         executor.removeLeakedContainers();
         disk.releaseData(gate);
         return report(earlier, missing(), time.stopped());

@@ -1,6 +1,9 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.KilledRuns;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.nightly.internal.campaign.CampaignJob.Assignment;
 import io.schism.nightly.internal.campaign.CampaignJob.Attempt;
@@ -8,12 +11,16 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.Purpose;
+import io.schism.results.RunInfo;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -161,6 +168,38 @@ final class JobScheduler {
             } catch (PinnedBuilds.ReplacedException e) {
                 progress.accept("another run does not count: " + e.getMessage());
             }
+        }
+    }
+
+    /**
+     * Removes the mounts, containers and data of the runs that were killed before their teardown, as {@code schism
+     * clean} does. A run that was recorded with a violation keeps its data. Call this after {@link #finish}.
+     */
+    void cleanKilledRuns(Consumer<String> progress) {
+        try {
+            for (RunDirectory run : KilledRuns.in(campaignDirectory.path().resolve("runs"))) {
+                if (!KilledRuns.inUse(run.path())) {
+                    clean(run, progress);
+                }
+            }
+        } catch (EnvironmentException | RunStoreException e) {
+            progress.accept("cannot clean up after a killed run: " + e.getMessage());
+        }
+    }
+
+    private void clean(RunDirectory run, Consumer<String> progress) {
+        String name = String.valueOf(run.path().getFileName());
+        String used = run.readInfo().map(RunInfo::environment).orElse("");
+        for (EnvironmentProvider environment : plugins.environments()) {
+            if (environment.name().equals(used)) {
+                environment.clean(Optional.of(name), List.of(), progress).ifPresent(progress);
+            }
+        }
+        boolean recorded = campaignDirectory.runs().stream()
+                .flatMap(each -> each.trustedDirectory().stream())
+                .anyMatch(directory -> directory.endsWith(name));
+        if (!recorded) {
+            KilledRuns.removeNodeData(run.path()).forEach(progress);
         }
     }
 
