@@ -2,12 +2,14 @@ package io.schism.core.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.event.RunEvent;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.etcd.internal.NeedsEtcd;
+import io.schism.nemesis.event.FaultEvent;
 import io.schism.results.Failure;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
@@ -68,14 +70,15 @@ class OperatorFaultsIT {
     void reportsWhatARecoveryLosesWithoutFailing() throws IOException {
         for (String source : List.of("force-new-cluster", "snapshot")) {
             RunOutcome outcome =
-                    WholeRun.of(run("3.7", "register", 3, fault(1, "recover", source, "\"target\":\"follower\"")));
+                    untilFaultEnds(run("3.7", "register", 120, fault(1, "recover", source, "\"target\":\"follower\"")));
 
             assertThat(outcome.result().verdict()).as(outcome.result().reason()).isNotEqualTo(Verdict.INVALID);
             assertThat(outcome.record().faults())
                     .singleElement()
                     .extracting(FaultPeriod::evidence)
                     .asString()
-                    .containsPattern("so it lost \\d+ writes?, up to revision \\d+, and used revision \\d+ again");
+                    .containsPattern(
+                            "so it lost [\\d,]+ writes?, up to revision [\\d,]+, and used revision [\\d,]+ again");
         }
     }
 
@@ -99,6 +102,18 @@ class OperatorFaultsIT {
 
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isNotEqualTo(Verdict.INVALID);
         assertThat(outcome.result().parts()).anyMatch(part -> part.checker().equals("admin-effects"));
+    }
+
+    /** Keeps the clients writing for as long as the only fault takes, and then stops the run. */
+    private static RunOutcome untilFaultEnds(RunOptions options) {
+        TestRun run = new TestRun(options.build(), line -> {});
+        run.events().subscribe(RunEvent.FaultChanged.class, event -> {
+            FaultEvent.Details step = event.fault().what();
+            if (step instanceof FaultEvent.Healed || step instanceof FaultEvent.Skipped) {
+                run.stop();
+            }
+        });
+        return run.execute();
     }
 
     private static void assertDetected(String bug, RunOptions options) {
