@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.etcd.internal.release.EtcdReleases;
+import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(1800)
 class TwoNodeCampaignIT {
     /** Run 1 is a search in lock-step, and run 2 is in real time. */
-    private static final String NIGHTLY = "nightly --on kubernetes --image " + KubernetesCluster.IMAGE
-            + " --pod-cpu 1 --system etcd --seed 1 --max-runs 2";
+    private static final String NIGHTLY =
+            "nightly --on kubernetes --image " + KubernetesCluster.IMAGE + " --pod-cpu 1 --system etcd --seed 1";
 
     private static final String SPREAD = """
             topologySpreadConstraints:
@@ -76,8 +79,12 @@ class TwoNodeCampaignIT {
     @Test
     void healthyBuildPassesWhileANodeIsCutOff() throws Exception {
         Files.writeString(directory.resolve("pod.yaml"), SPREAD);
+        // The runs would otherwise grow with the budget, which is only to leave room for retries.
+        Files.writeString(directory.resolve("short.yaml"), "time-limit: 35s\n");
         Process caller = callers.start(
-                cluster, NIGHTLY + " --binary bin/etcd --shards 2 --budget 4m --name cut --pod-spec pod.yaml");
+                cluster,
+                NIGHTLY + " --binary bin/etcd --shards 2 --max-runs 2 --budget 6m --matrix short.yaml"
+                        + " --name cut --pod-spec pod.yaml");
         callers.awaitOutput("] pod (\\S+)", 1);
         String pod = cluster.kubectl(
                         "get",
@@ -111,7 +118,7 @@ class TwoNodeCampaignIT {
         Files.writeString(build, "#!/bin/sh\nexec etcd \"$@\" --force-new-cluster\n");
 
         Process caller = callers.start(
-                cluster, NIGHTLY + " --binary bin/etcd --against etcd --shards 2 --budget 150s --name seeded");
+                cluster, NIGHTLY + " --binary bin/etcd --against etcd --max-runs 1 --budget 150s --name seeded");
 
         assertThat(caller.waitFor()).as(callers::output).isEqualTo(1);
         assertThat(runsOf("seeded")).anyMatch(run -> run.exploration() && run.hasFailure());
@@ -123,7 +130,8 @@ class TwoNodeCampaignIT {
     void cronJobTestsTheBuildOnItsVolume() throws Exception {
         Path runs = Files.createDirectory(directory.resolve("runs"));
         assertThat(runs.toFile().setWritable(true, false)).isTrue();
-        Process dryRun = callers.start(cluster, NIGHTLY + " --binary /runs/etcd --against none --budget 2m --dry-run");
+        Process dryRun = callers.start(
+                cluster, NIGHTLY + " --binary /runs/etcd --against none --max-runs 2 --budget 2m --dry-run");
         assertThat(dryRun.waitFor()).as(callers::output).isZero();
         Path manifests =
                 Files.writeString(directory.resolve("cronjob.yaml"), VOLUME.formatted(runs) + callers.output());
@@ -132,14 +140,27 @@ class TwoNodeCampaignIT {
             copyBuildToVolume();
 
             cluster.kubectl("create", "job", "first-night", "--from=cronjob/schism-nightly");
-            cluster.kubectl("wait", "job/first-night", "--for=jsonpath={.status.conditions[0].type}", "--timeout=9m");
+            String conditions = Polling.until(
+                    found -> !found.isBlank(),
+                    () -> conditionsOf("job/first-night"),
+                    Duration.ofSeconds(2),
+                    Duration.ofMinutes(9));
 
-            assertThat(cluster.kubectl("get", "job/first-night", "--output=jsonpath={.status.conditions[*].type}"))
+            assertThat(conditions)
                     .as(cluster.kubectl("logs", "job/first-night"))
                     .contains("SuccessCriteriaMet");
             assertThat(runsOf("first-night")).isNotEmpty();
         } finally {
             cluster.kubectl("delete", "--filename=" + manifests);
+        }
+    }
+
+    /** Returns the conditions of a Job, which has none until it succeeds or fails. */
+    private static String conditionsOf(String job) {
+        try {
+            return cluster.kubectl("get", job, "--output=jsonpath={.status.conditions[*].type}");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.api.system.Binaries;
 import io.schism.api.system.BuildFiles;
 import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
@@ -54,6 +55,28 @@ class PortableBuildTest {
         CommandRun shard = CommandRun.of(command.arguments("--matrix=" + matrix, "--list", "--runs=" + pod)
                 .toArray(String[]::new));
         assertThat(shard.out()).as(shard.err()).contains("--binary " + paths.get(0), "--against " + paths.get(1));
+    }
+
+    @Test
+    void podFindsTheJarsOfARatisTreeAndGetsNothingElse() throws IOException {
+        List<String> modules = List.of("client", "common", "grpc", "metrics-api", "proto", "server", "server-api");
+        for (String module : modules) {
+            Path target = Files.createDirectories(caller.resolve("ratis-" + module + "/target"));
+            Files.writeString(target.resolve("ratis-" + module + "-3.4.0-SNAPSHOT.jar"), module);
+        }
+        Path matrix = Files.writeString(
+                caller.resolve("nightly.yaml"), "{system: ratis, binary: %s, against: none}".formatted(caller));
+        LocalBuilds.of(Plugins.installed(), MatrixOptions.of(Optional.of(matrix)), line -> {})
+                .forEach(command::addBuild);
+
+        receive(sent());
+
+        Path build = pod.resolve(List.copyOf(command.originals().keySet()).get(0));
+        BuildFiles found = Binaries.of(Plugins.installed().system("ratis"))
+                .filesOf(build.toString())
+                .orElseThrow();
+        assertThat(found.files()).map(jar -> Files.readString(jar)).containsExactlyElementsOf(modules);
+        assertThat(ShardFiles.list(build, build)).hasSameSizeAs(modules);
     }
 
     @Test
