@@ -1,6 +1,6 @@
 # Packages the release archive, so build that first:
 #
-#   mvn -Prelease -Dmaven.test.skip=true package
+#   scripts/release
 #   docker build -t schism .
 #   docker run --rm --init -v schism-runs:/work schism test
 #

@@ -116,6 +116,8 @@ step_environments() {
 }
 
 step_outside() {
+  has gradle || install_from_conda gradle gradle=9
+  PATH=$PATH:$conda/gradle/bin
   start_docker
   .ci/outside
 }

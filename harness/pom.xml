@@ -37,6 +37,7 @@
     <module>tools/maelstrom-cli</module>
     <module>cli</module>
     <module>distribution</module>
+    <module>bom</module>
   </modules>
 
   <profiles>

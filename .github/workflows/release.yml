@@ -15,24 +15,28 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "17"}
-      - name: Build and test
-        run: mvn -B --no-transfer-progress -Prelease deploy "-DaltDeploymentRepository=release::file://$RUNNER_TEMP/maven-repository"
+      - name: Run the unit tests
+        run: mvn -B --no-transfer-progress verify
+      - name: Build the release
+        run: scripts/release
       - name: Test the archive and the image
         run: |
           # Also fails if the tag differs from the version in the POMs.
-          .ci/archive "harness/distribution/target/schism-${GITHUB_REF_NAME#v}.tar.gz"
+          .ci/archive "target/release/schism-${GITHUB_REF_NAME#v}.tar.gz"
           .ci/image
-      - name: Collect the files and the release notes
+      - name: Test the Maven repository
+        run: gradle --no-daemon -p examples/state-machine test --tests '*.withoutCluster'
+      - name: Extract the release notes
         run: |
-          version=${GITHUB_REF_NAME#v}
-          mkdir release
-          cp "harness/distribution/target/schism-$version.tar.gz" release/
-          tar -czf "release/schism-$version-maven-repository.tar.gz" -C "$RUNNER_TEMP" maven-repository
-          (cd release && sha256sum -- *.tar.gz >SHA256SUMS)
-          awk -v version="$version" '/^## / { selected = ($2 == version); next } selected' CHANGELOG.md >release/notes.md
-          test -s release/notes.md
+          awk -v version="${GITHUB_REF_NAME#v}" '/^## / { selected = ($2 == version); next } selected' CHANGELOG.md >target/release/notes.md
+          test -s target/release/notes.md
       - uses: actions/upload-artifact@v4
-        with: {name: release, path: release}
+        with:
+          name: release
+          path: |
+            target/release/*.tar.gz
+            target/release/SHA256SUMS
+            target/release/notes.md
 
   # A separate job, so that the build and its dependencies never see a token that can write.
   publish:

@@ -11,6 +11,18 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-bom</artifactId>
+        <version>0.1.0</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -21,21 +33,18 @@
       <!-- The check without a cluster needs only this module. -->
       <groupId>io.schism</groupId>
       <artifactId>schism-ratis</artifactId>
-      <version>0.1.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <!-- Adds real time. -->
       <groupId>io.schism</groupId>
       <artifactId>schism-junit</artifactId>
-      <version>0.1.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <!-- Adds lock-step. -->
       <groupId>io.schism</groupId>
       <artifactId>schism-explore</artifactId>
-      <version>0.1.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

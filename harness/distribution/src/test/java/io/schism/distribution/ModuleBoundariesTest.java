@@ -50,7 +50,7 @@ class ModuleBoundariesTest {
             }
         }
 
-        assertThat(dependents).contains("distribution").isSubsetOf("distribution", "it", plugin + "-cli");
+        assertThat(dependents).contains("distribution").isSubsetOf("distribution", "bom", "it", plugin + "-cli");
     }
 
     @ParameterizedTest
