@@ -1,7 +1,7 @@
 package io.schism.nemesis.control;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.schism.nemesis.internal.Plurals;
+import io.schism.nemesis.internal.text.Plurals;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
 import io.schism.nemesis.family.SharedClocks;
-import io.schism.nemesis.internal.Plurals;
+import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.plan.Target;

@@ -14,7 +14,7 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
-import io.schism.nemesis.internal.Plurals;
+import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.internal.verification.Readings;
 import io.schism.nemesis.internal.verification.Readings.Reading;
 import io.schism.nemesis.plan.Intensity;

@@ -10,7 +10,7 @@ import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.internal.Plurals;
+import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.thread.RecurringTask;

@@ -6,7 +6,7 @@ import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.control.ProbeResults;
-import io.schism.nemesis.internal.Plurals;
+import io.schism.nemesis.internal.text.Plurals;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;

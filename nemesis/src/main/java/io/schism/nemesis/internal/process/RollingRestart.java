@@ -8,7 +8,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.Recovery;
-import io.schism.nemesis.internal.Plurals;
+import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.spi.thread.RecurringTask;

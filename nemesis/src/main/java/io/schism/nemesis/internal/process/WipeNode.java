@@ -15,7 +15,7 @@ import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.Recovery;
 import io.schism.nemesis.family.SharedProcesses.Hold;
-import io.schism.nemesis.internal.Plurals;
+import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.Target;
 import io.schism.nemesis.spi.thread.Uninterrupted;

@@ -1,7 +1,7 @@
 package io.schism.nemesis.spi.run;
 
 import io.schism.nemesis.event.Problem;
-import io.schism.nemesis.internal.Plurals;
+import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.plan.PlannedFault;
 import java.time.Duration;
 import java.util.Collections;

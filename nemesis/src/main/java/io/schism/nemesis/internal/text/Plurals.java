@@ -1,4 +1,4 @@
-package io.schism.nemesis.internal;
+package io.schism.nemesis.internal.text;
 
 import java.util.Locale;
 
