@@ -1,5 +1,8 @@
 package io.schism.tune.internal;
 
+import io.schism.tune.internal.InjectedStall.Kind;
+import java.util.EnumMap;
+import java.util.Map;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
@@ -53,13 +56,13 @@ public record FailoverTrials(
         List<Event> events = new ArrayList<>();
         boolean blocksSyncs = !slowSync.isZero() && conditions.canBlockSyncs();
         TrialRun run = new TrialRun(blocksSyncs ? conditions.withFsyncStalls() : conditions, timeouts, directory, seed);
-        List<Predicate<Node>> stalls = new ArrayList<>();
+        Map<Kind, Duration> stalls = new EnumMap<>(Kind.class);
         Duration frozen = blocksSyncs ? pause : silence();
         if (!frozen.isZero()) {
-            stalls.add(leader -> run.stall(leader, frozen));
+            stalls.put(Kind.PAUSE, frozen);
         }
         if (blocksSyncs) {
-            stalls.add(leader -> run.blockSyncs(leader, slowSync));
+            stalls.put(Kind.FSYNC, slowSync);
         }
         TrialRun.Ending ending = run.execute(() -> {
             TrialRun.Leader before = run.awaitHealthy();
@@ -68,15 +71,16 @@ public record FailoverTrials(
                         "cannot detect elections, because no term is logged; implement roles() or omit --pause");
             }
             do {
-                for (Predicate<Node> stall : stalls) {
+                for (Map.Entry<Kind, Duration> stall : stalls.entrySet()) {
+Duration length = stall.getValue();
                     long from = run.now();
                     TrialRun.sleep(randomPhase(random));
-                    boolean onTime = stall.test(before.node());
+                    boolean onTime = stall.getKey() == Kind.PAUSE ? run.stall(before.node(), length) : run.blockSyncs(before.node(), length);
                     TrialRun.Leader after = run.awaitHealthy();
                     if (!onTime && !after.equals(before)) {
                         throw new EnvironmentException("a pause lasted much longer than requested; use idle machines");
                     }
-                    events.add(new Event(from, run.now(), false, !after.equals(before)));
+                    events.add(new Event(from, run.now(), stall.getKey(), length.toNanos(), !after.equals(before)));
                     before = after;
                 }
                 TrialRun.sleep(randomPhase(random));
@@ -131,8 +135,7 @@ public record FailoverTrials(
                 found.outages().stream()
                         .map(outage -> new Measurement.Failover(outage, Optional.empty(), Optional.empty()))
                         .toList(),
-                found.pauses().size(),
-                Collections.frequency(found.pauses(), true),
+                List.of(new InjectedStall(Kind.PAUSE, silence(), found.pauses().size(), Collections.frequency(found.pauses(), true))),
                 0,
                 Optional.empty(),
                 new Measurement.Consistency(found.verdict(), found.reason() + " (on the virtual clock)", 0));

@@ -1,5 +1,6 @@
 package io.schism.tune.internal;
 
+import java.util.stream.Stream;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
@@ -15,18 +16,13 @@ import java.util.function.Function;
  *
  * @param timeouts the setting
  * @param lost one entry for each failover
- * @param pauses the number of injected leader pauses
- * @param pausesWithElection the number of pauses that led to a new term
+ * @param stalls the injected leader stalls; the constructor adds up equal ones
  * @param spuriousElections the number of elections without a fault
  * @param problem the reason the measurement was aborted, if any
  * @param consistency the result of checking the client history
  * @param virtual the same trials with real servers on a virtual clock, if they were possible
  */
-public record Measurement(
-        Timeouts timeouts,
-        List<Failover> lost,
-        int pauses,
-        int pausesWithElection,
+public record Measurement(Timeouts timeouts, List<Failover> lost, List<InjectedStall> stalls,
         int spuriousElections,
         Optional<String> problem,
         Consistency consistency,
@@ -39,18 +35,18 @@ public record Measurement(
 
     public Measurement {
         lost = List.copyOf(lost);
+stalls = InjectedStall.totals(stalls);
     }
 
     /** Creates a measurement on a single clock. */
     public Measurement(
             Timeouts timeouts,
             List<Failover> lost,
-            int pauses,
-            int pausesWithElection,
+            List<InjectedStall> stalls,
             int spuriousElections,
             Optional<String> problem,
             Consistency consistency) {
-        this(timeouts, lost, pauses, pausesWithElection, spuriousElections, problem, consistency, Optional.empty());
+        this(timeouts, lost, stalls, spuriousElections, problem, consistency, Optional.empty());
     }
 
     /**
@@ -67,17 +63,14 @@ public record Measurement(
                 .toList();
         return new Measurement(
                 timeouts,
-                lost,
-                pauses,
-                pausesWithElection,
+                lost, stalls,
                 spuriousElections,
                 problem,
                 consistency.and(trials.consistency),
                 Optional.of(new Measurement(
                         timeouts,
                         lengthened,
-                        trials.pauses,
-                        trials.pausesWithElection,
+                        trials.stalls,
                         0,
                         trials.problem,
                         trials.consistency)));
@@ -144,10 +137,16 @@ public record Measurement(
 
     /** Returns an empty measurement. */
     static Measurement none(Timeouts timeouts, Optional<String> problem) {
-        return new Measurement(timeouts, List.of(), 0, 0, 0, problem, Consistency.NONE);
+        return new Measurement(timeouts, List.of(), List.of(), 0, problem, Consistency.NONE);
     }
 
-    /** Returns whether the run is invalid. */
+    /** Returns the number of injected stalls of all kinds. */
+public int pauses() { return stalls.stream().mapToInt(InjectedStall::trials).sum(); }
+
+/** Returns how many of the {@link #pauses} led to a new term. */
+public int pausesWithElection() { return stalls.stream().mapToInt(InjectedStall::elections).sum(); }
+
+/** Returns whether the run is invalid. */
     public boolean violatesConsistency() {
         return consistency.verdict() == Verdict.INVALID;
     }
@@ -176,8 +175,7 @@ public record Measurement(
         return new Measurement(
                 timeouts,
                 all,
-                pauses + later.pauses,
-                pausesWithElection + later.pausesWithElection,
+                Stream.concat(stalls.stream(), later.stalls.stream()).toList(),
                 spuriousElections + later.spuriousElections,
                 later.problem,
                 consistency.and(later.consistency));

@@ -1,5 +1,7 @@
 package io.schism.tune.internal;
 
+import java.util.stream.Stream;
+import java.util.List;
 import static io.schism.api.system.timeouts.Timeouts.format;
 
 import io.schism.checkers.Verdict;
@@ -47,11 +49,7 @@ final class NeedlessElections {
         if (measured.isEmpty() || predicted.onlyReports()) {
             return predicted;
         }
-        FailoverTrials trials = trials(setting);
-        Duration stall = conditions.syncsInBackground() && !trials.pause().isZero()
-                ? trials.pause()
-                : Grid.max(trials.pause(), trials.slowSync());
-        return withTrials(predicted, measured.get(), stall);
+        return withTrials(predicted, measured.get());
     }
 
     /** Evaluates a system that cannot be simulated. */
@@ -59,7 +57,7 @@ final class NeedlessElections {
         Duration pause = deployment.mandatoryPause();
         return pause.isZero()
                 ? unchecked("no stall is known")
-                : withTrials(afterPause("", "real time"), measured, pause);
+                : withTrials(afterPause("", "real time"), measured);
     }
 
     /** Aims the longest stalls at the leader, except those for which the limit allows an election. */
@@ -80,33 +78,30 @@ final class NeedlessElections {
                 conditions, setting.timeouts(), deployment.way(), Grid.min(pause, cap), Grid.min(slowSync, cap), seed);
     }
 
-    private Requirement withTrials(Requirement predicted, Measurement real, Duration stall) {
-        Optional<Measurement> virtual = real.virtual().filter(trials -> trials.pauses() > 0);
-        int trials = real.pauses() + virtual.map(Measurement::pauses).orElse(0);
-        int elections = real.pausesWithElection()
-                + virtual.map(Measurement::pausesWithElection).orElse(0);
-        if (trials == 0) {
-            return predicted;
-        }
-        Requirement row = new Requirement(
-                predicted.name(),
-                predicted.limit(),
-                predicted.value(),
-                predicted.interval(),
-                predicted.source() + "; " + elections + " in " + Formats.count(trials, "injected stall"),
-                predicted.verdict(),
-                predicted.finding());
-        if (elections == 0) {
-            return row;
-        }
-        String finding = "A leader stall of up to " + format(stall) + " caused an election in " + elections + " of "
-                + trials + " trials.";
-        if (virtual.filter(other -> other.pausesWithElection() == 0).isPresent()) {
-            return row.and(Verdict.UNKNOWN, finding + " None was on the virtual clock; repeat on an idle machine.");
-        }
-        // For a stall with a known frequency, the trials refute the predicted rate, but give no other.
-        return row.and(stall.compareTo(deployment.mandatoryPause()) <= 0 ? Verdict.INVALID : Verdict.UNKNOWN, finding);
-    }
+    private Requirement withTrials(Requirement predicted, Measurement real) {
+List<InjectedStall> virtual = real.virtual().map(Measurement::stalls).orElse(List.of());
+List<InjectedStall> all = InjectedStall.totals(Stream.concat(real.stalls().stream(), virtual.stream()).toList());
+if (all.isEmpty()) { return predicted; }
+Requirement row = predicted.withSource(predicted.source() + "; " + Formats.count(all.stream().mapToInt(InjectedStall::trials).sum(), "injected stall"));
+boolean onlyInRealTime = !virtual.isEmpty() && virtual.stream().allMatch(stall -> stall.elections() == 0);
+for (InjectedStall stall : all) {
+if (stall.elections() > 0) { row = refute(row, stall, onlyInRealTime); }
+}
+return row;
+}
+
+private Requirement refute(Requirement row, InjectedStall stall, boolean onlyInRealTime) {
+String finding = "A leader's " + stall.describe() + " caused an election in " + stall.elections() + " of " + Formats.count(stall.trials(), "trial") + ".";
+if (stall.kind() == InjectedStall.Kind.FSYNC && conditions.syncsInBackground()) {
+return row.and(Verdict.UNKNOWN, finding + " The simulation assumes that it causes none.");
+}
+if (onlyInRealTime) {
+return row.and(Verdict.UNKNOWN, finding + " None was on the virtual clock; repeat on an idle machine.");
+}
+// For a stall with a known frequency, the trials refute the predicted rate, but give no other.
+boolean mandatory = stall.length().compareTo(deployment.mandatoryPause()) <= 0;
+return row.and(mandatory ? Verdict.INVALID : Verdict.UNKNOWN, finding);
+}
 
     private Requirement predict(Forecast setting) {
         String tolerates = "tolerates " + format(setting.toleratedPause());

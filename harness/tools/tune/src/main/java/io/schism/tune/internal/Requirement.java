@@ -54,7 +54,9 @@ public record Requirement(
                 name, limit, value, interval, source, verdict.and(other), (finding + " " + sentence).strip());
     }
 
-    /** Returns the row with the worse verdict; this one if they are equal. */
+    Requirement withSource(String other) { return new Requirement(name, limit, value, interval, other, verdict, finding); }
+
+/** Returns the row with the worse verdict; this one if they are equal. */
     Requirement orWorse(Requirement other) {
         return verdict.and(other.verdict) == verdict ? this : other;
     }

@@ -1,5 +1,7 @@
 package io.schism.tune.internal;
 
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.nemesis.spi.thread.Uninterrupted;
 import io.schism.results.RoleChange;
@@ -21,8 +23,20 @@ import java.util.Optional;
 record TrialLog(List<Event> events, List<RoleChange> roles, boolean over, String problem, Consistency consistency) {
     private static final String NAME = "trials.json";
 
-    /** A leader failure ({@code lost}) or pause on the clock of the run, and whether it caused an election. */
-    record Event(long from, long until, boolean lost, boolean election) {}
+    /**
+     * A leader fault on the clock of the run, and whether it caused an election.
+     *
+     * @param stall the kind of stall; null for a failure
+     * @param stallNanos the requested length of the stall
+     */
+record Event(long from, long until, InjectedStall.@Nullable Kind stall, long stallNanos, boolean election) {
+
+static Event failure(long from, long until) { return new Event(from, until, null, 0, true); }
+
+Stream<InjectedStall> asStall() {
+return stall == null ? Stream.empty() : Stream.of(new InjectedStall(stall, Duration.ofNanos(stallNanos), 1, election ? 1 : 0));
+}
+}
 
     void write(Path directory) {
         Uninterrupted.run(() -> JsonLines.add(directory.resolve(NAME), this));
@@ -40,7 +54,7 @@ record TrialLog(List<Event> events, List<RoleChange> roles, boolean over, String
 
     Measurement measurement(Timeouts timeouts) {
         List<Failover> lost = events.stream()
-                .filter(Event::lost)
+                .filter(event -> event.stall == null)
                 .map(event -> new Failover(
                         Duration.ofNanos(event.until - event.from),
                         first(event, Role.CANDIDATE),
@@ -50,7 +64,7 @@ record TrialLog(List<Event> events, List<RoleChange> roles, boolean over, String
         int spurious = Math.max(0, elections(roles) - caused);
         Optional<String> aborted = Optional.of(problem).filter(reason -> !reason.isEmpty());
         return new Measurement(
-                timeouts, lost, events.size() - lost.size(), caused - lost.size(), spurious, aborted, consistency);
+                timeouts, lost, events.stream().flatMap(Event::asStall).toList(), spurious, aborted, consistency);
     }
 
     /** Returns the number of terms in which a leader was elected. */

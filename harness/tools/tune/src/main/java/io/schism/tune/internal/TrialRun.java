@@ -236,7 +236,7 @@ final class TrialRun {
                         .findFirst());
         sleep(extraTime);
         heal(fault);
-        return new TrialLog.Event(fault.from, first.completed(), true, true);
+        return TrialLog.Event.failure(fault.from, first.completed());
     }
 
     private Injected inject(String family, String variant, List<Node> nodes, Map<String, String> parameters) {

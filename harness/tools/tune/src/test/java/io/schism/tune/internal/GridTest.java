@@ -72,7 +72,7 @@ class GridTest {
         List<Failover> all = millis.mapToObj(
                         each -> new Failover(Duration.ofMillis(each), Optional.empty(), Optional.empty()))
                 .toList();
-        return new Measurement(BEST.timeouts(), all, 0, 0, 0, Optional.empty(), LINEARIZABLE);
+        return new Measurement(BEST.timeouts(), all, List.of(), 0, Optional.empty(), LINEARIZABLE);
     }
 
     private static Forecast forecast(int heartbeat, int election, int median, int toleratedPause) {

@@ -49,7 +49,7 @@ class MeasurementTest {
         var failover =
                 new Measurement.Failover(Duration.ofMillis(5200), Optional.empty(), Optional.of(Duration.ofSeconds(5)));
         Measurement real = new Measurement(
-                virtual.timeouts(), List.of(failover), 0, 0, 0, Optional.empty(), virtual.consistency());
+                virtual.timeouts(), List.of(failover), List.of(), 0, Optional.empty(), virtual.consistency());
 
         assertThat(real.withVirtual(virtual, Duration.ofMillis(roundTrip))
                         .virtual()
@@ -64,9 +64,7 @@ class MeasurementTest {
                 new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1)),
                 Collections.nCopies(
                         count, new Measurement.Failover(Duration.ofMillis(millis), Optional.empty(), Optional.empty())),
-                count,
-                elections,
-                0,
+                SampleDeployments.pauses(count, elections), 0,
                 Optional.empty(),
                 new Measurement.Consistency(verdict, "a reason", 1));
     }

@@ -59,14 +59,18 @@ public final class SampleDeployments {
         return new Measurement(
                 setting,
                 failovers,
-                failovers.size(),
-                elections,
+                pauses(failovers.size(), elections),
                 0,
                 Optional.empty(),
                 new Measurement.Consistency(consistency, "read 3 on key 1", 100));
     }
 
-    public static Evaluation evaluate(Evaluator evaluator, Measurement measured) {
+    /** Returns trials with a pause of 500 ms. */
+public static List<InjectedStall> pauses(int trials, int elections) {
+return List.of(new InjectedStall(InjectedStall.Kind.PAUSE, Duration.ofMillis(500), trials, elections));
+}
+
+public static Evaluation evaluate(Evaluator evaluator, Measurement measured) {
         return evaluator.evaluate(measured.timeouts(), Optional.of(measured), Optional.empty());
     }
 

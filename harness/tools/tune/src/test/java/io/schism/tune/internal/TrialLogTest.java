@@ -33,7 +33,7 @@ class TrialLogTest {
 
     @Test
     void keepsTrialsOfAnInterruptedMeasurement() throws IOException {
-        List<Event> events = List.of(new Event(1, 5, false, false), new Event(10, 20, true, true));
+        List<Event> events = List.of(new Event(1, 5, InjectedStall.Kind.FSYNC, 3, false), Event.failure(10, 20));
         List<RoleChange> roles =
                 List.of(new RoleChange("n2", 17, 17, Role.LEADER, 2), new RoleChange("n3", 30, 30, Role.LEADER, 3));
         new TrialLog(events, roles, false, "interrupted", new Consistency(Verdict.INVALID, "stale read", 9))
@@ -44,8 +44,7 @@ class TrialLogTest {
         assertThat(measured.lost())
                 .containsExactly(new Measurement.Failover(
                         Duration.ofNanos(10), Optional.empty(), Optional.of(Duration.ofNanos(7))));
-        assertThat(measured.pauses()).isOne();
-        assertThat(measured.pausesWithElection()).isZero();
+        assertThat(measured.stalls()).containsExactly(new InjectedStall(InjectedStall.Kind.FSYNC, Duration.ofNanos(3), 1, 0));
         assertThat(measured.spuriousElections()).isOne();
         assertThat(measured.problem()).contains("interrupted");
         assertThat(measured.violatesConsistency()).isTrue();
@@ -66,7 +65,7 @@ class TrialLogTest {
         Path previous = Files.createDirectory(directory.resolve("1-100-1000"));
         List<Event> events = new ArrayList<>();
         for (int i = 1; i <= 6; i++) {
-            events.add(new Event(i, budget.toNanos() * i / 6, true, true));
+            events.add(Event.failure(i, budget.toNanos() * i / 6));
         }
         new TrialLog(events, List.of(), false, "interrupted", new Consistency(Verdict.UNKNOWN, "out of time", 9))
                 .write(previous);

@@ -1,5 +1,6 @@
 package io.schism.tune.internal.command;
 
+import java.util.stream.Collectors;
 import static io.schism.api.system.timeouts.Timeouts.format;
 
 import io.schism.checkers.spi.Formats;
@@ -80,6 +81,6 @@ record MeasurementText(TunedDeployment deployment, Recommendation result) {
                 Formats.count(outages.count()),
                 format(outages.median()) + " (" + outages.interval(50) + ")",
                 format(outages.percentile(90)),
-                measured.pauses() == 0 ? "not tested" : measured.pausesWithElection() + " of " + measured.pauses());
+                measured.pauses() == 0 ? "not tested" : measured.stalls().stream().map(stall -> stall.describe() + ": " + stall.elections() + " of " + stall.trials()).collect(Collectors.joining("; ")));
     }
 }

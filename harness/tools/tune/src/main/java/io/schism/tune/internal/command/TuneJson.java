@@ -31,14 +31,16 @@ final class TuneJson {
             int failovers,
             @JsonUnwrapped @Nullable Times times,
             int pauses,
-            @Nullable Integer pausesWithElection,
+            @Nullable Integer pausesWithElection, List<Stall> stalls,
             int spuriousElections,
             @Nullable String problem,
             String consistency,
             String consistencyReason,
             int operationsChecked) {}
 
-    record Times(
+    record Stall(String kind, double lengthMs, int trials, int elections) {}
+
+record Times(
             double failoverP50Ms,
             Interval failoverP50IntervalMs,
             double failoverP90Ms,
@@ -110,7 +112,7 @@ final class TuneJson {
                 measured.lost().size(),
                 measured.isEmpty() ? null : times(measured),
                 measured.pauses(),
-                measured.pauses() == 0 ? null : measured.pausesWithElection(),
+                measured.pauses() == 0 ? null : measured.pausesWithElection(), measured.stalls().stream().map(stall -> new Stall(id(stall.kind()), millis(stall.length()), stall.trials(), stall.elections())).toList(),
                 measured.spuriousElections(),
                 measured.problem().orElse(null),
                 measured.consistency().verdict().id(),

@@ -47,7 +47,7 @@ class TuneReportTest {
         assertThat(report.verdict()).isEqualTo(verdict);
         assertThat(report.text(false))
                 .startsWith(verdict.name())
-                .contains(reason, "0 in " + failovers + " injected stalls");
+                .contains(reason, "pause of 500 ms: 0 of " + failovers);
         assertThat(Files.readString(directory.resolve("junit.xml"))).contains(counts);
         assertThat(Files.readString(directory.resolve("summary.md"))).startsWith("## Timeouts: " + verdict);
         assertThat(Files.readString(directory.resolve("tune.json"))).startsWith("{\"verdict\":\"" + verdict.id());
@@ -78,10 +78,7 @@ class TuneReportTest {
         Measurement virtual = measured(ETCD.defaultTimeouts(), IntStream.range(1300, 1400), 0, Verdict.VALID);
         Measurement both = new Measurement(
                 virtual.timeouts(),
-                virtual.lost().subList(0, count),
-                0,
-                0,
-                0,
+                virtual.lost().subList(0, count), List.of(), 0,
                 Optional.empty(),
                 virtual.consistency(),
                 Optional.of(virtual));
