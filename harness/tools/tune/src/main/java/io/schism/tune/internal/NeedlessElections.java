@@ -27,6 +27,9 @@ final class NeedlessElections {
     private static final Duration DAY = Duration.ofDays(1);
     private static final int DAYS_PER_WEEK = 7;
 
+/** The upper bound of the expected number of events, with 99% confidence, in a period that had none. */
+private static final double UNSEEN_EVENTS = -Math.log(0.01);
+
     /** No follower waits for this many election timeouts, so a longer stall would show nothing more. */
     private static final int MAX_INJECTED_TIMEOUTS = 3;
 
@@ -121,22 +124,26 @@ return row.and(mandatory ? Verdict.INVALID : Verdict.UNKNOWN, finding);
                     "A leader pause of " + format(pause) + " can cause an election; pauses up to "
                             + format(setting.toleratedPause()) + " cause none (simulated).");
         }
-        if (stalls.longest().compareTo(setting.toleratedPause()) <= 0) {
-            return stalls.hasRates() || pause.isZero() ? weekly(0, 0, 0, Requirement.SIMULATED) : afterPause;
-        }
+        // Without a stated pause, only the data rules out longer stalls.
+boolean restsOnData = !stalls.observed().isEmpty() && deployment.pause().isEmpty();
+if (stalls.longest().compareTo(setting.toleratedPause()) <= 0) {
+if (restsOnData) { return noneInTheData(Requirement.SIMULATED, ", or state your longest stall with --pause."); }
+return stalls.hasRates() || pause.isZero() ? weekly(0, 0, 0, Requirement.SIMULATED) : afterPause;
+}
         ClusterModel model =
                 conditions.model(setting.timeouts(), conditions.sync()).withClients(stalls.disk());
         StallTimeline timeline = stalls.timeline().orElseThrow().longerThan(setting.toleratedPause());
-        if (survivedEveryStall(setting, model, timeline)) {
-            return weekly(
-                    0,
-                    0,
-                    0,
-                    "observed for " + Formats.count(stalls.observed().span().toMinutes(), "minute"));
-        }
+        
         StallForecast.Estimate daily = StallForecast.meanElections(model, timeline.withAnyLeader(), DAY, seed);
         Requirement simulated = weekly(daily.mean(), daily.low(), daily.high(), Requirement.SIMULATED);
-        int seen = stalls.observed().elections(ClusterLogs.Cause.STALL).size();
+        if (simulated.verdict() != Verdict.VALID && survivedEveryStall(setting, model, timeline)) {
+return noneInTheData("observed", ".");
+}
+if (simulated.verdict() == Verdict.VALID && restsOnData) {
+Requirement unseen = noneInTheData(Requirement.SIMULATED, ".");
+simulated = daily.mean() == 0 ? unseen : simulated.orWorse(unseen);
+}
+int seen = stalls.observed().elections(ClusterLogs.Cause.STALL).size();
         if (seen == 0
                 || setting.timeouts().election().compareTo(deployment.current().election()) > 0) {
             return simulated;
@@ -168,7 +175,26 @@ return row.and(mandatory ? Verdict.INVALID : Verdict.UNKNOWN, finding);
                         == 0;
     }
 
-    /** Compares a daily rate and its bounds with the weekly limit. */
+    /**
+     * Evaluates a setting with which the stalls in the data cause no election. If the data is too short to show the
+     * weekly limit, a stated limit is unknown, and the default one gives way to a claim about the observed time alone.
+     *
+     * @param alternative ends the sentence that asks for more data
+     */
+private Requirement noneInTheData(String source, String alternative) {
+Duration span = stalls.observed().span();
+double mostPerDay = UNSEEN_EVENTS * DAY.toSeconds() / Math.max(1, span.toSeconds());
+Requirement row = weekly(0, 0, mostPerDay, source);
+if (row.verdict() == Verdict.VALID) { return row; }
+if (!deployment.limits().electionsStated()) {
+return new Requirement(Requirement.ELECTIONS, "0 in the data", "0", "", source + "; too short for a weekly rate", Verdict.VALID, "");
+}
+double limit = deployment.limits().elections().orElseThrow();
+String remedy = limit == 0 ? "Raise --max-elections" : "Collect " + Formats.count((long) Math.ceil(UNSEEN_EVENTS * DAYS_PER_WEEK / limit), "day");
+return new Requirement(row.name(), row.limit(), row.value(), row.interval(), source, Verdict.UNKNOWN, "The data is too short to show that needless elections stay within " + row.limit() + ". " + remedy + alternative);
+}
+
+/** Compares a daily rate and its bounds with the weekly limit. */
     private Requirement weekly(double daily, double low, double high, String source) {
         double limit = deployment.limits().elections().orElseThrow();
         String most = number(limit) + " per week";

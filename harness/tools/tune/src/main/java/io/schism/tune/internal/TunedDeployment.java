@@ -30,13 +30,14 @@ public record TunedDeployment(
      *
      * @param failover the highest p90 failover time
      * @param elections the most elections per week that stalls may cause
+     * @param electionsStated whether that limit is the user's, and so applies even if the data is too short for it
      * @param writeLatency the highest p99 commit latency, whichever member leads
      * @param zoneLoss whether the cluster must fail over after the loss of any one zone
      * @param session a lease TTL with which no live client may lose its lease
      */
     public record Limits(
             Optional<Duration> failover,
-            Optional<Double> elections,
+            Optional<Double> elections, boolean electionsStated,
             Optional<Duration> writeLatency,
             boolean zoneLoss,
             Optional<Duration> session) {

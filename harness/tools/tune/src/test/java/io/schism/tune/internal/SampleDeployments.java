@@ -20,7 +20,7 @@ public final class SampleDeployments {
     public static Evaluator evaluator(Conditions conditions, int pauseMillis, int maxOutageMillis, String... spikes) {
         TunedDeployment.Limits limits = new TunedDeployment.Limits(
                 unlessZero(maxOutageMillis),
-                Optional.of(TunedDeployment.Limits.DEFAULT_ELECTIONS),
+                Optional.of(TunedDeployment.Limits.DEFAULT_ELECTIONS), false,
                 Optional.empty(),
                 false,
                 Optional.empty());

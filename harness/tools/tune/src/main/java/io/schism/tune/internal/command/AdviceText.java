@@ -171,7 +171,7 @@ final class AdviceText {
         switch (advice.reason()) {
             case TOLERATES_STALLS -> reasons.add("No setting that tolerates " + required + " fails over much faster.");
             case RARE_ELECTIONS ->
-                reasons.add("The elections that this triggers are within the limit (--max-elections).");
+                reasons.add("Such a stall can trigger an election; see the row on needless elections.");
             case TOO_LITTLE_TO_SHORTEN, UNSAFE_TO_SHORTEN ->
                 reasons.add("A shorter timeout would fail over faster, but " + missingFact());
             case LIMITS_UNMET -> {

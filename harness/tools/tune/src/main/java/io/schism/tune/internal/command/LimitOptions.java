@@ -48,7 +48,7 @@ final class LimitOptions {
                 elections == null && !onlySession
                         ? Optional.of(TunedDeployment.Limits.DEFAULT_ELECTIONS)
                         : Optional.ofNullable(elections),
-                Optional.ofNullable(writeLatency),
+                elections != null, Optional.ofNullable(writeLatency),
                 zoneLoss,
                 session);
     }

@@ -47,6 +47,11 @@ class PlannedDeploymentTest {
             --from-metrics @wal-fsync-p99-of-227ms --max-outage 3s | 2 | does not state your setting
             --from-metrics @wal-fsync-p99-of-227ms --check | 2 | does not state your setting
             --rtt 70ms --current 100ms/1s --max-elections 0 | 0 | without stalls: --max-elections
+            --from-logs @entrypoint-banner --current 100ms/1s | 0 | KEEP & 0 in the data & too short for a weekly rate
+            --from-logs @entrypoint-banner --current 100ms/1s --max-elections 1 | 2 | too short to show & Collect 33 days
+            --from-logs @entrypoint-banner --current 100ms/1s --max-elections 1 --pause 500ms | 0 | KEEP & 1 per week
+            --from-logs @../recorded/harmless/logs --max-elections 1 | 2 | too short to show
+            --from-logs @follower-stall-is-no-election.log --current 100ms/1s --max-elections 2 | 0 | KEEP & 2 per week
             --from-logs @single-member-log.log --max-outage 1s | 64 | at least three members
             ../../../examples/three-regions.yaml | 0 | KEEP & loss of zone west
             ../../../examples/three-regions.yaml --max-outage 500ms | 1 | the limit is 500 ms
