@@ -54,12 +54,13 @@ final class AdviceText {
 
     /** Returns the decision, and what it trades. */
     String decision() {
-        boolean isDefault = !assumed && advice.current().timeouts().equals(conditions.defaultTimeouts());
+        boolean guessed = assumed && !stalls.observed().isEmpty();
+boolean isDefault = !guessed && advice.current().timeouts().equals(conditions.defaultTimeouts());
         return switch (advice.decision()) {
             case KEEP ->
                 "Keep the " + (isDefault ? "default, " : "current setting, ") + name(advice.current())
-                        + (assumed ? " (assumed)." : ".");
-            case CHANGE -> "Change to " + name(advice.proposed()) + "." + tradeOff();
+                        + (assumed && !isDefault ? " (assumed)." : ".");
+            case CHANGE -> assumed ? "Use " + name(advice.proposed()) + " for a new cluster. For a running one, state its setting with --current." : "Change to " + name(advice.proposed()) + "." + tradeOff();
             case FIX -> remedy();
         };
     }
@@ -252,13 +253,16 @@ final class AdviceText {
                         ? "After a leader crash, writes fail for " + format(proposed.p90()) + " instead of "
                                 + format(current.p90()) + " (p90)."
                         : "A leader stall above " + format(proposed.toleratedPause())
-                                + " can trigger an election; now it takes " + format(current.toleratedPause()) + ".");
+                                + " can trigger an election; with " + name(current) + ", it takes " + format(current.toleratedPause()) + ".");
         if (advice.reason() != Reason.FASTER_FAILOVER) {
             costs.add("Writes still wait for a stalled leader. Only "
                     + (stalls.disk() ? "a faster disk" : "fewer pauses")
                     + stalls.slowNode().map(node -> " on " + node).orElse("") + " can change that.");
         }
-        costs.addAll(conditions.timeouts().sideEffects(current.timeouts(), proposed.timeouts()));
+        if (assumed) {
+return costs; // a new cluster needs no rollout
+}
+costs.addAll(conditions.timeouts().sideEffects(current.timeouts(), proposed.timeouts()));
         costs.add("All members need the same values, so restart them one at a time.");
         if (!Advisor.canFollow(current.timeouts(), proposed.timeouts())
                 || !Advisor.canFollow(proposed.timeouts(), current.timeouts())) {

@@ -78,10 +78,7 @@ record Conclusion(Evaluation evaluation, Optional<Advice> decided, Optional<Obje
         return evaluation.verdict();
     }
 
-    /** Returns the decision, or else the verdict. */
-    String label() {
-        return decided.map(advice -> advice.decision().name()).orElse(verdict().name());
-    }
+    
 
     boolean decides(Advice.Decision decision) {
         return decided.filter(advice -> advice.decision() == decision).isPresent();

@@ -68,7 +68,7 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
         return new CurrentSetting(
                 deployment.defaults(),
                 deployment,
-                !observed.isEmpty(),
+                true,
                 "the default of " + name + " was assumed; see --current");
     }
 

@@ -107,12 +107,18 @@ final class TuneReport {
         Files.writeString(directory.resolve("junit.xml"), conclusion.junitXml(conditions.system(), started));
         Files.writeString(
                 directory.resolve("summary.md"),
-                "## Timeouts: " + conclusion.label() + "\n\n" + text(false).indent(4) + "\n- Report: [" + PAGE + "](./"
+                "## Timeouts: " + label() + "\n\n" + text(false).indent(4) + "\n- Report: [" + PAGE + "](./"
                         + PAGE + ")\n");
         AtomicFile.write(directory.resolve(TuneCommand.RESULT), json());
     }
 
-    private String setting() {
+    /** Returns the decision, or else the verdict. An assumed setting is never changed: the advice is for a new cluster. */
+private String label() {
+if (changes() && provenance.current().assumed()) { return "USE"; }
+return conclusion.decided().map(advice -> advice.decision().name()).orElse(verdict().name());
+}
+
+private String setting() {
         return conditions.describe(conclusion.evaluation().setting());
     }
 
@@ -134,7 +140,7 @@ final class TuneReport {
                 .map(advice -> advice.evaluation(advice.current()))
                 .filter(current -> current.verdict() == Verdict.INVALID)
                 .ifPresent(current -> reasons.add(
-                        "The current setting fails. " + current.findings().get(0)));
+                        (provenance.current().assumed() ? "The default" : "The current setting") + " fails. " + current.findings().get(0)));
         reasons.addAll(conclusion.evaluation().findings());
         reasons.remove(headline());
         if (conclusion.decided().isPresent()) {
@@ -150,8 +156,7 @@ final class TuneReport {
                 && result.advice().isPresent()
                 && conclusion.decisive().isEmpty()) {
             reasons.add("This advice is simulated. Add --confirm to test it on a real cluster.");
-        } else if (changes()
-                && conclusion.evaluation().rows().stream()
+        } else if (changes() && !provenance.current().assumed() && conclusion.evaluation().rows().stream()
                         .noneMatch(row -> row.name().equals(Requirement.ROLLOUT))) {
             reasons.add("The rollout was not tested.");
         }
@@ -247,7 +252,7 @@ final class TuneReport {
      */
     String text(boolean verbose) {
         List<String> blocks = new ArrayList<>();
-        blocks.add(block(conclusion.label() + "  " + headline(), reasons()));
+        blocks.add(block(label() + "  " + headline(), reasons()));
         blocks.add(conclusion.table(setting()).text());
         measured.table().ifPresent(table -> blocks.add(table.text()));
         List<String> input =
@@ -305,7 +310,7 @@ final class TuneReport {
         data.put("verdict", verdict().id());
         data.put(
                 "decision",
-                conclusion.decided().map(Advice::decision).map(TuneJson::id).orElse(null));
+                conclusion.decided().map(any -> label().toLowerCase(Locale.ROOT)).orElse(null));
         data.put(
                 "decisionReason",
                 conclusion.decided().map(Advice::reason).map(TuneJson::id).orElse(null));
@@ -391,7 +396,7 @@ final class TuneReport {
         String[] sentences = headline().split("(?<=\\.) ", 2);
         Model model = new Model(
                 verdict().id(),
-                conclusion.label().toLowerCase(Locale.ROOT),
+                label().toLowerCase(Locale.ROOT),
                 sentences[0],
                 sentences.length > 1 ? sentences[1] : conditions(),
                 setting(),

@@ -59,7 +59,7 @@ class OperatorDataTest {
             --from-logs @managers-and-datanodes --group 1E1F | 0 | KEEP & min 5 s/max 5.2 s (as logged)
             --from-logs @managers-and-datanodes --group 77 | 64 | is not in the logs
             --from-logs @loki-response.json --current @manifest-with-defaults.yaml | 1 | FIX & (the default of etcd)
-            --pause 1500ms --no-confirm --deployment openshift | 0 | Change to 500 ms/2.5 s & "Slower"
+            --pause 1500ms --no-confirm --deployment openshift | 0 | Use 500 ms/2.5 s & "Slower"
             --pause 1s --no-confirm --deployment openshift --try 200ms/2s | 64 | cannot be configured in openshift
             --pause 1s --no-confirm --system ratis --deployment ozone-om --current 500ms/700ms | 0 | CHANGE & <name>ozone.om.ratis.minimum.timeout
             --pause 2s --no-confirm --current @manifest-with-defaults.yaml | 0 | sets no timeout & 100 ms/1 s tolerates
@@ -253,7 +253,7 @@ class OperatorDataTest {
                 out.split("next one: schism tune ", -1)[1].lines().findFirst().orElseThrow();
 
         assertThat(CommandRun.of(("tune " + arguments).split(" ")).out())
-                .contains("CHANGE", "5 nodes", "round trip 20 ms", "extraArgs");
+                .contains("USE", "5 nodes", "round trip 20 ms", "extraArgs");
     }
 
     @Test

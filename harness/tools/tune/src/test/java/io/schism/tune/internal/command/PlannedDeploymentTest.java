@@ -38,6 +38,8 @@ class PlannedDeploymentTest {
             --system ratis --rtt 70ms --fsync-spikes 20s/1m --current 1s/2s | 0 | KEEP & Slow fsyncs block writes
             --system ratis --rtt 70ms --fsync-spikes 20s/1m --current 1s/2s --max-write-latency 1s | 1 | write latency
             --rtt 70ms --deployment k3s --current 500ms/5s | 0 | KEEP & State it with --pause
+            --rtt 70ms --deployment k3s --pause 300ms | 0 | USE & for a new cluster & state its setting with --current
+            --current 100ms/1s --pause 500ms --max-write-latency 20ms | 2 | depends on the round trip
             --current 100ms/1s --pause 100ms | 0 | KEEP & State it with --rtt
             --zones a,a,a,b,b --rtt 1ms,20ms --pause 500ms | 0 | zone a leaves no quorum & slower under a leader in zone b
             --zones a,a,a,b,b --rtt 1ms,20ms --pause 500ms --survive-zone-loss | 1 | fails on loss of zone a.
