@@ -49,7 +49,11 @@ public interface Delay {
     static Delay atLeast(Duration min, Duration mean) {
         long from = requireNonNegative(min);
         double meanNanos = requireNonNegative(mean);
-        return random -> from - (long) (meanNanos * StrictMath.log(1 - random.nextDouble()));
+        return random -> {
+            // Always draw, so that a mean of zero does not change the course of a seed. The logarithm is a native call.
+            double drawn = random.nextDouble();
+            return meanNanos == 0 ? from : from - (long) (meanNanos * StrictMath.log(1 - drawn));
+        };
     }
 
     private static long requireNonNegative(Duration time) {

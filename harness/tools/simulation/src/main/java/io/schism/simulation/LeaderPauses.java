@@ -2,7 +2,7 @@ package io.schism.simulation;
 
 import java.time.Duration;
 import java.util.SplittableRandom;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Simulates whether a leader pause, such as a long garbage collection, triggers an election. */
 public final class LeaderPauses {
@@ -27,20 +27,35 @@ public final class LeaderPauses {
     /** Returns the longest pause that caused no election in any trial, to within 1% of the election timeout. */
     public static Duration longestToleratedPause(ClusterModel model, int trials, long seed) {
         long step = Math.max(1, model.electionTimeout().toNanos() / 100);
-        long harmless = 0;
-        long harmful = 2 * model.longestTimeout() / step;
-        while (harmful - harmless > 1) {
-            long middle = (harmless + harmful) / 2;
-            Duration pause = Duration.ofNanos(middle * step);
-            SplittableRandom random = new SplittableRandom(seed);
-            if (IntStream.range(0, trials)
-                    .noneMatch(i -> causesElection(model, model.leaderOfTrial(i), pause, random.split()))) {
-                harmless = middle;
-            } else {
-                harmful = middle;
+        Duration unit = Duration.ofNanos(step);
+        long tolerated = 2 * model.longestTimeout() / step - 1;
+        SplittableRandom random = new SplittableRandom(seed);
+        // Few trials lower the minimum so far, and only those need a search.
+        for (int i = 0; i < trials && tolerated > 0; i++) {
+            if (causesElection(model, model.leaderOfTrial(i), unit.multipliedBy(tolerated), random.split())) {
+                tolerated = toleratedUnits(model, i, seed, unit, tolerated);
             }
         }
-        return Duration.ofNanos(harmless * step);
+        return unit.multipliedBy(tolerated);
+    }
+
+    /** Bisects the length of the pause in one trial, in which {@code tooMany} units cause an election. */
+    private static long toleratedUnits(ClusterModel model, int trial, long seed, Duration unit, long tooMany) {
+        long harmless = 0;
+        long harmful = tooMany;
+        while (harmful - harmless > 1) {
+            long middle = (harmless + harmful) / 2;
+            SplittableRandom random = Stream.generate(new SplittableRandom(seed)::split)
+                    .skip(trial)
+                    .findFirst()
+                    .orElseThrow();
+            if (causesElection(model, model.leaderOfTrial(trial), unit.multipliedBy(middle), random)) {
+                harmful = middle;
+            } else {
+                harmless = middle;
+            }
+        }
+        return harmless;
     }
 
     /**

@@ -5,7 +5,6 @@ import static io.schism.simulation.StallTimeline.UNKNOWN;
 import io.schism.simulation.StallTimeline.Stall;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.stream.IntStream;
 
 /**
  * Plays one sequence of stalls against a cluster. Times are in seconds. Single use; not thread-safe.
@@ -105,12 +104,16 @@ final class StallSimulation {
     }
 
     private void elect() {
-        int[] candidates = IntStream.range(0, model.nodes)
-                .filter(node -> stalledUntil[node] <= now)
-                .toArray();
+        int[] candidates = new int[model.nodes];
+        int count = 0;
+        for (int node = 0; node < model.nodes; node++) {
+            if (stalledUntil[node] <= now) {
+                candidates[count++] = node;
+            }
+        }
         elections++;
         deposed = leader;
-        lead(candidates[random.nextInt(candidates.length)]);
+        lead(candidates[random.nextInt(count)]);
     }
 
     private void lead(int node) {

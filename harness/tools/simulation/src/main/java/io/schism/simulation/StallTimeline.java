@@ -51,7 +51,9 @@ public record StallTimeline(List<Stall> dated, Duration span, List<Undated> unda
 
         /** Samples a length in seconds. */
         double length(SplittableRandom random) {
-            return seconds(shortest) * StrictMath.pow(seconds(longest) / seconds(shortest), random.nextDouble());
+            double drawn = random.nextDouble();
+            double ratio = seconds(longest) / seconds(shortest);
+            return seconds(shortest) * (ratio == 1 ? 1 : StrictMath.pow(ratio, drawn));
         }
 
         /** Returns the mean length in seconds. */

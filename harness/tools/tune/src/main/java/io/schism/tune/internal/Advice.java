@@ -3,7 +3,6 @@ package io.schism.tune.internal;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.simulation.StallForecast;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,7 +14,6 @@ import java.util.Optional;
  * @param proposed the setting to change to, or that was rejected for {@link Reason#WAITING_COSTS_MORE} or
  *     {@link Reason#SHARED_STALLS}; otherwise {@code current}
  * @param stall the longest stall that the decision provides for
- * @param options the settings to show side by side, by ascending election timeout
  * @param evaluations the evaluation of each setting in the grid
  */
 public record Advice(
@@ -23,7 +21,7 @@ public record Advice(
         Forecast current,
         Forecast proposed,
         Duration stall,
-        List<Option> options,
+
         Grid grid,
         Map<Timeouts, Evaluation> evaluations) {
     /** What the user should do, unless the evaluation of the {@link Advice#subject} is unknown. */
@@ -79,7 +77,7 @@ public record Advice(
     public record Option(Forecast forecast, Optional<StallForecast> outlook, Optional<StallForecast> ifCoinciding) {}
 
     public Advice {
-        options = List.copyOf(options);
+
         evaluations = Map.copyOf(evaluations);
     }
 
@@ -95,17 +93,5 @@ public record Advice(
     /** Returns the evaluation of a setting in the grid. */
     public Evaluation evaluation(Forecast setting) {
         return Objects.requireNonNull(evaluations.get(setting.timeouts()));
-    }
-
-    /** Returns the outlook with the given setting, if it is one of the {@link #options}. */
-    public Optional<StallForecast> outlook(Forecast setting) {
-        return option(setting).flatMap(Option::outlook);
-    }
-
-    /** Returns the option with the given setting. */
-    public Optional<Option> option(Forecast setting) {
-        return options.stream()
-                .filter(option -> option.forecast.timeouts().equals(setting.timeouts()))
-                .findFirst();
     }
 }

@@ -306,8 +306,18 @@ public final class Advisor {
         return leader.heartbeat().compareTo(follower.election().dividedBy(2)) <= 0;
     }
 
-    /** Returns the advice for a decision, with the settings worth comparing. */
     private Advice advice(Reason reason, Forecast current, Forecast proposed, Duration stall, Grid grid) {
+        Map<Timeouts, Evaluation> evaluations =
+                grid.settings().parallelStream().collect(Collectors.toMap(Forecast::timeouts, this::evaluate));
+        return new Advice(reason, current, proposed, stall, grid, evaluations);
+    }
+
+    /** Replays the stalls with the settings that are worth comparing, and returns them by ascending election timeout. */
+    public List<Advice.Option> options(Advice advice) {
+        Forecast current = advice.current();
+        Forecast proposed = advice.proposed();
+        Duration stall = advice.stall();
+        Grid grid = advice.grid();
         Map<Duration, Forecast> shown = new TreeMap<>();
         // Show the settings that tolerate half, once, twice … the stall, as far as they were simulated.
         Duration pause = Grid.max(stall, SearchPreferences.UNSEEN_STALL).dividedBy(2);
@@ -321,16 +331,12 @@ public final class Advisor {
         }
         shown.put(current.timeouts().election(), current);
         shown.put(proposed.timeouts().election(), proposed);
-        List<Advice.Option> options = Stream.concat(
-                        Stream.of(current), (hasFewChoices(grid) ? grid.settings() : shown.values()).stream())
+        return Stream.concat(Stream.of(current), (hasFewChoices(grid) ? grid.settings() : shown.values()).stream())
                 .distinct()
                 .sorted(Comparator.comparing(each -> each.timeouts().election()))
                 .parallel()
                 .map(this::option)
                 .toList();
-        Map<Timeouts, Evaluation> evaluations =
-                grid.settings().parallelStream().collect(Collectors.toMap(Forecast::timeouts, this::evaluate));
-        return new Advice(reason, current, proposed, stall, options, grid, evaluations);
     }
 
     /** Simulates the failovers and the pause tolerance of one setting. */

@@ -6,7 +6,6 @@ import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
-import io.schism.simulation.FailoverStatistics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -215,9 +214,8 @@ public final class Evaluator {
         if (!required) {
             return quorum;
         }
-        FailoverStatistics outages = FailoverStatistics.simulateLoss(
-                conditions.model(setting, conditions.sync()), lost, Forecast.FAILOVERS, seed);
-        if (!Forecast.converges(outages)) {
+        Forecast.AfterLoss outages = Forecast.afterLoss(conditions, setting, lost, seed);
+        if (!outages.works()) {
             return quorum.and(Verdict.INVALID, "After the " + name + ", simulated elections do not converge.");
         }
         return deployment.limits().failover().isEmpty()
@@ -226,8 +224,8 @@ public final class Evaluator {
                         name,
                         FAILOVER_TIME + " after the " + name,
                         deployment.limits().failover(),
-                        outages.served().percentile(90),
-                        Forecast.p90Interval(outages),
+                        outages.p90(),
+                        outages.p90Interval(),
                         Requirement.SIMULATED);
     }
 

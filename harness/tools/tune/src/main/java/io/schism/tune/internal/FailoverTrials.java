@@ -1,21 +1,20 @@
 package io.schism.tune.internal;
 
-import io.schism.tune.internal.InjectedStall.Kind;
-import java.util.EnumMap;
-import java.util.Map;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.run.Replayer.Stepwise;
-import io.schism.nemesis.control.Node;
 import io.schism.simulation.FailoverStatistics.Way;
+import io.schism.tune.internal.InjectedStall.Kind;
 import io.schism.tune.internal.TrialLog.Event;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
@@ -72,10 +71,12 @@ public record FailoverTrials(
             }
             do {
                 for (Map.Entry<Kind, Duration> stall : stalls.entrySet()) {
-Duration length = stall.getValue();
+                    Duration length = stall.getValue();
                     long from = run.now();
                     TrialRun.sleep(randomPhase(random));
-                    boolean onTime = stall.getKey() == Kind.PAUSE ? run.stall(before.node(), length) : run.blockSyncs(before.node(), length);
+                    boolean onTime = stall.getKey() == Kind.PAUSE
+                            ? run.stall(before.node(), length)
+                            : run.blockSyncs(before.node(), length);
                     TrialRun.Leader after = run.awaitHealthy();
                     if (!onTime && !after.equals(before)) {
                         throw new EnvironmentException("a pause lasted much longer than requested; use idle machines");
@@ -135,7 +136,8 @@ Duration length = stall.getValue();
                 found.outages().stream()
                         .map(outage -> new Measurement.Failover(outage, Optional.empty(), Optional.empty()))
                         .toList(),
-                List.of(new InjectedStall(Kind.PAUSE, silence(), found.pauses().size(), Collections.frequency(found.pauses(), true))),
+                List.of(new InjectedStall(
+                        Kind.PAUSE, silence(), found.pauses().size(), Collections.frequency(found.pauses(), true))),
                 0,
                 Optional.empty(),
                 new Measurement.Consistency(found.verdict(), found.reason() + " (on the virtual clock)", 0));

@@ -7,6 +7,7 @@ import io.schism.simulation.FailoverStatistics;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.simulation.LeaderPauses;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,7 +29,7 @@ public record Forecast(
         Distribution.Interval p90Interval,
         Duration toleratedPause,
         boolean works) {
-    static final int FAILOVERS = 600;
+    private static final int FAILOVERS = 600;
 
     /** The half-width of the 99% confidence interval of the p90 of that many failovers, in percentiles. */
     private static final double P90_ERROR = 3.2;
@@ -38,7 +39,14 @@ public record Forecast(
     /** A forecast is small and takes thousands of trials, so each one is simulated once per process. */
     private static final Map<Inputs, Forecast> CACHE = new ConcurrentHashMap<>();
 
+    private static final Map<Loss, AfterLoss> LOSSES = new ConcurrentHashMap<>();
+
     private record Inputs(Conditions conditions, Timeouts timeouts, Way way, Duration disk, long seed) {}
+
+    private record Loss(Conditions conditions, Timeouts timeouts, List<Integer> lost, long seed) {}
+
+    /** The failover after several nodes fall silent at once. */
+    record AfterLoss(Duration p90, Distribution.Interval p90Interval, boolean works) {}
 
     /**
      * Simulates one setting. Equal seeds give equal results.
@@ -66,14 +74,23 @@ public record Forecast(
                 converges(outages));
     }
 
-    static Distribution.Interval p90Interval(FailoverStatistics outages) {
+    /** Simulates the loss of these nodes, one of which leads. */
+    static AfterLoss afterLoss(Conditions conditions, Timeouts timeouts, List<Integer> lost, long seed) {
+        return LOSSES.computeIfAbsent(new Loss(conditions, timeouts, lost, seed), any -> {
+            FailoverStatistics outages = FailoverStatistics.simulateLoss(
+                    conditions.model(timeouts, conditions.sync()), lost, FAILOVERS, seed);
+            return new AfterLoss(outages.served().percentile(90), p90Interval(outages), converges(outages));
+        });
+    }
+
+    private static Distribution.Interval p90Interval(FailoverStatistics outages) {
         return new Distribution.Interval(
                         Optional.of(outages.served().percentile(90 - P90_ERROR)),
                         Optional.of(outages.served().percentile(90 + P90_ERROR)))
                 .withModelError();
     }
 
-    static boolean converges(FailoverStatistics outages) {
+    private static boolean converges(FailoverStatistics outages) {
         return outages.givenUp() < 0.01;
     }
 }

@@ -1,6 +1,5 @@
 package io.schism.tune.internal;
 
-import java.util.stream.Stream;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The measured failovers of one setting (heartbeat interval and election timeout). Immutable.
@@ -22,7 +22,10 @@ import java.util.function.Function;
  * @param consistency the result of checking the client history
  * @param virtual the same trials with real servers on a virtual clock, if they were possible
  */
-public record Measurement(Timeouts timeouts, List<Failover> lost, List<InjectedStall> stalls,
+public record Measurement(
+        Timeouts timeouts,
+        List<Failover> lost,
+        List<InjectedStall> stalls,
         int spuriousElections,
         Optional<String> problem,
         Consistency consistency,
@@ -35,7 +38,7 @@ public record Measurement(Timeouts timeouts, List<Failover> lost, List<InjectedS
 
     public Measurement {
         lost = List.copyOf(lost);
-stalls = InjectedStall.totals(stalls);
+        stalls = InjectedStall.totals(stalls);
     }
 
     /** Creates a measurement on a single clock. */
@@ -63,17 +66,13 @@ stalls = InjectedStall.totals(stalls);
                 .toList();
         return new Measurement(
                 timeouts,
-                lost, stalls,
+                lost,
+                stalls,
                 spuriousElections,
                 problem,
                 consistency.and(trials.consistency),
-                Optional.of(new Measurement(
-                        timeouts,
-                        lengthened,
-                        trials.stalls,
-                        0,
-                        trials.problem,
-                        trials.consistency)));
+                Optional.of(
+                        new Measurement(timeouts, lengthened, trials.stalls, 0, trials.problem, trials.consistency)));
     }
 
     /**
@@ -141,12 +140,16 @@ stalls = InjectedStall.totals(stalls);
     }
 
     /** Returns the number of injected stalls of all kinds. */
-public int pauses() { return stalls.stream().mapToInt(InjectedStall::trials).sum(); }
+    public int pauses() {
+        return stalls.stream().mapToInt(InjectedStall::trials).sum();
+    }
 
-/** Returns how many of the {@link #pauses} led to a new term. */
-public int pausesWithElection() { return stalls.stream().mapToInt(InjectedStall::elections).sum(); }
+    /** Returns how many of the {@link #pauses} led to a new term. */
+    public int pausesWithElection() {
+        return stalls.stream().mapToInt(InjectedStall::elections).sum();
+    }
 
-/** Returns whether the run is invalid. */
+    /** Returns whether the run is invalid. */
     public boolean violatesConsistency() {
         return consistency.verdict() == Verdict.INVALID;
     }

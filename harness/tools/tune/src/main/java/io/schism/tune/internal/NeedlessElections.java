@@ -1,9 +1,8 @@
 package io.schism.tune.internal;
 
-import java.util.stream.Stream;
-import java.util.List;
 import static io.schism.api.system.timeouts.Timeouts.format;
 
+import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.simulation.ClusterModel;
@@ -14,10 +13,12 @@ import io.schism.tune.internal.observation.Observations;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Evaluates the elections that stalls cause. A stall of unknown frequency must cause none, and the others must stay
@@ -27,11 +28,16 @@ final class NeedlessElections {
     private static final Duration DAY = Duration.ofDays(1);
     private static final int DAYS_PER_WEEK = 7;
 
-/** The upper bound of the expected number of events, with 99% confidence, in a period that had none. */
-private static final double UNSEEN_EVENTS = -Math.log(0.01);
+    /** The upper bound of the expected number of events, with 99% confidence, in a period that had none. */
+    private static final double UNSEEN_EVENTS = -Math.log(0.01);
 
     /** No follower waits for this many election timeouts, so a longer stall would show nothing more. */
     private static final int MAX_INJECTED_TIMEOUTS = 3;
+
+    /** Replays take most of the time of a search, and depend neither on the limits nor on the harmless stalls. */
+    private static final Map<Replay, StallForecast.Estimate> DAILY_ELECTIONS = new ConcurrentHashMap<>();
+
+    private record Replay(Conditions conditions, Timeouts setting, boolean clients, StallTimeline stalls, long seed) {}
 
     private final TunedDeployment deployment;
     private final Conditions conditions;
@@ -58,9 +64,7 @@ private static final double UNSEEN_EVENTS = -Math.log(0.01);
     /** Evaluates a system that cannot be simulated. */
     Requirement measuredOnly(Measurement measured) {
         Duration pause = deployment.mandatoryPause();
-        return pause.isZero()
-                ? unchecked("no stall is known")
-                : withTrials(afterPause("", "real time"), measured);
+        return pause.isZero() ? unchecked("no stall is known") : withTrials(afterPause("", "real time"), measured);
     }
 
     /** Aims the longest stalls at the leader, except those for which the limit allows an election. */
@@ -82,29 +86,36 @@ private static final double UNSEEN_EVENTS = -Math.log(0.01);
     }
 
     private Requirement withTrials(Requirement predicted, Measurement real) {
-List<InjectedStall> virtual = real.virtual().map(Measurement::stalls).orElse(List.of());
-List<InjectedStall> all = InjectedStall.totals(Stream.concat(real.stalls().stream(), virtual.stream()).toList());
-if (all.isEmpty()) { return predicted; }
-Requirement row = predicted.withSource(predicted.source() + "; " + Formats.count(all.stream().mapToInt(InjectedStall::trials).sum(), "injected stall"));
-boolean onlyInRealTime = !virtual.isEmpty() && virtual.stream().allMatch(stall -> stall.elections() == 0);
-for (InjectedStall stall : all) {
-if (stall.elections() > 0) { row = refute(row, stall, onlyInRealTime); }
-}
-return row;
-}
+        List<InjectedStall> virtual = real.virtual().map(Measurement::stalls).orElse(List.of());
+        List<InjectedStall> all = InjectedStall.totals(
+                Stream.concat(real.stalls().stream(), virtual.stream()).toList());
+        if (all.isEmpty()) {
+            return predicted;
+        }
+        Requirement row = predicted.withSource(predicted.source() + "; "
+                + Formats.count(all.stream().mapToInt(InjectedStall::trials).sum(), "injected stall"));
+        boolean onlyInRealTime = !virtual.isEmpty() && virtual.stream().allMatch(stall -> stall.elections() == 0);
+        for (InjectedStall stall : all) {
+            if (stall.elections() > 0) {
+                row = refute(row, stall, onlyInRealTime);
+            }
+        }
+        return row;
+    }
 
-private Requirement refute(Requirement row, InjectedStall stall, boolean onlyInRealTime) {
-String finding = "A leader's " + stall.describe() + " caused an election in " + stall.elections() + " of " + Formats.count(stall.trials(), "trial") + ".";
-if (stall.kind() == InjectedStall.Kind.FSYNC && conditions.syncsInBackground()) {
-return row.and(Verdict.UNKNOWN, finding + " The simulation assumes that it causes none.");
-}
-if (onlyInRealTime) {
-return row.and(Verdict.UNKNOWN, finding + " None was on the virtual clock; repeat on an idle machine.");
-}
-// For a stall with a known frequency, the trials refute the predicted rate, but give no other.
-boolean mandatory = stall.length().compareTo(deployment.mandatoryPause()) <= 0;
-return row.and(mandatory ? Verdict.INVALID : Verdict.UNKNOWN, finding);
-}
+    private Requirement refute(Requirement row, InjectedStall stall, boolean onlyInRealTime) {
+        String finding = "A leader's " + stall.describe() + " caused an election in " + stall.elections() + " of "
+                + Formats.count(stall.trials(), "trial") + ".";
+        if (stall.kind() == InjectedStall.Kind.FSYNC && conditions.syncsInBackground()) {
+            return row.and(Verdict.UNKNOWN, finding + " The simulation assumes that it causes none.");
+        }
+        if (onlyInRealTime) {
+            return row.and(Verdict.UNKNOWN, finding + " None was on the virtual clock; repeat on an idle machine.");
+        }
+        // For a stall with a known frequency, the trials refute the predicted rate, but give no other.
+        boolean mandatory = stall.length().compareTo(deployment.mandatoryPause()) <= 0;
+        return row.and(mandatory ? Verdict.INVALID : Verdict.UNKNOWN, finding);
+    }
 
     private Requirement predict(Forecast setting) {
         String tolerates = "tolerates " + format(setting.toleratedPause());
@@ -125,25 +136,29 @@ return row.and(mandatory ? Verdict.INVALID : Verdict.UNKNOWN, finding);
                             + format(setting.toleratedPause()) + " cause none (simulated).");
         }
         // Without a stated pause, only the data rules out longer stalls.
-boolean restsOnData = !stalls.observed().isEmpty() && deployment.pause().isEmpty();
-if (stalls.longest().compareTo(setting.toleratedPause()) <= 0) {
-if (restsOnData) { return noneInTheData(Requirement.SIMULATED, ", or state your longest stall with --pause."); }
-return stalls.hasRates() || pause.isZero() ? weekly(0, 0, 0, Requirement.SIMULATED) : afterPause;
-}
+        boolean restsOnData = !stalls.observed().isEmpty() && deployment.pause().isEmpty();
+        if (stalls.longest().compareTo(setting.toleratedPause()) <= 0) {
+            if (restsOnData) {
+                return noneInTheData(Requirement.SIMULATED, ", or state your longest stall with --pause.");
+            }
+            return stalls.hasRates() || pause.isZero() ? weekly(0, 0, 0, Requirement.SIMULATED) : afterPause;
+        }
         ClusterModel model =
                 conditions.model(setting.timeouts(), conditions.sync()).withClients(stalls.disk());
         StallTimeline timeline = stalls.timeline().orElseThrow().longerThan(setting.toleratedPause());
-        
-        StallForecast.Estimate daily = StallForecast.meanElections(model, timeline.withAnyLeader(), DAY, seed);
+
+        StallForecast.Estimate daily = DAILY_ELECTIONS.computeIfAbsent(
+                new Replay(conditions, setting.timeouts(), stalls.disk(), timeline, seed),
+                any -> StallForecast.meanElections(model, timeline.withAnyLeader(), DAY, seed));
         Requirement simulated = weekly(daily.mean(), daily.low(), daily.high(), Requirement.SIMULATED);
         if (simulated.verdict() != Verdict.VALID && survivedEveryStall(setting, model, timeline)) {
-return noneInTheData("observed", ".");
-}
-if (simulated.verdict() == Verdict.VALID && restsOnData) {
-Requirement unseen = noneInTheData(Requirement.SIMULATED, ".");
-simulated = daily.mean() == 0 ? unseen : simulated.orWorse(unseen);
-}
-int seen = stalls.observed().elections(ClusterLogs.Cause.STALL).size();
+            return noneInTheData("observed", ".");
+        }
+        if (simulated.verdict() == Verdict.VALID && restsOnData) {
+            Requirement unseen = noneInTheData(Requirement.SIMULATED, ".");
+            simulated = daily.mean() == 0 ? unseen : simulated.orWorse(unseen);
+        }
+        int seen = stalls.observed().elections(ClusterLogs.Cause.STALL).size();
         if (seen == 0
                 || setting.timeouts().election().compareTo(deployment.current().election()) > 0) {
             return simulated;
@@ -181,20 +196,39 @@ int seen = stalls.observed().elections(ClusterLogs.Cause.STALL).size();
      *
      * @param alternative ends the sentence that asks for more data
      */
-private Requirement noneInTheData(String source, String alternative) {
-Duration span = stalls.observed().span();
-double mostPerDay = UNSEEN_EVENTS * DAY.toSeconds() / Math.max(1, span.toSeconds());
-Requirement row = weekly(0, 0, mostPerDay, source);
-if (row.verdict() == Verdict.VALID) { return row; }
-if (!deployment.limits().electionsStated()) {
-return new Requirement(Requirement.ELECTIONS, "0 in the data", "0", "", source + "; too short for a weekly rate", Verdict.VALID, "");
-}
-double limit = deployment.limits().elections().orElseThrow();
-String remedy = limit == 0 ? "Raise --max-elections" : "Collect " + Formats.count((long) Math.ceil(UNSEEN_EVENTS * DAYS_PER_WEEK / limit), "day");
-return new Requirement(row.name(), row.limit(), row.value(), row.interval(), source, Verdict.UNKNOWN, "The data is too short to show that needless elections stay within " + row.limit() + ". " + remedy + alternative);
-}
+    private Requirement noneInTheData(String source, String alternative) {
+        Duration span = stalls.observed().span();
+        double mostPerDay = UNSEEN_EVENTS * DAY.toSeconds() / Math.max(1, span.toSeconds());
+        Requirement row = weekly(0, 0, mostPerDay, source);
+        if (row.verdict() == Verdict.VALID) {
+            return row;
+        }
+        if (!deployment.limits().electionsStated()) {
+            return new Requirement(
+                    Requirement.ELECTIONS,
+                    "0 in the data",
+                    "0",
+                    "",
+                    source + "; too short for a weekly rate",
+                    Verdict.VALID,
+                    "");
+        }
+        double limit = deployment.limits().elections().orElseThrow();
+        String remedy = limit == 0
+                ? "Raise --max-elections"
+                : "Collect " + Formats.count((long) Math.ceil(UNSEEN_EVENTS * DAYS_PER_WEEK / limit), "day");
+        return new Requirement(
+                row.name(),
+                row.limit(),
+                row.value(),
+                row.interval(),
+                source,
+                Verdict.UNKNOWN,
+                "The data is too short to show that needless elections stay within " + row.limit() + ". " + remedy
+                        + alternative);
+    }
 
-/** Compares a daily rate and its bounds with the weekly limit. */
+    /** Compares a daily rate and its bounds with the weekly limit. */
     private Requirement weekly(double daily, double low, double high, String source) {
         double limit = deployment.limits().elections().orElseThrow();
         String most = number(limit) + " per week";

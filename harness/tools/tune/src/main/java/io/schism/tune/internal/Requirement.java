@@ -54,9 +54,11 @@ public record Requirement(
                 name, limit, value, interval, source, verdict.and(other), (finding + " " + sentence).strip());
     }
 
-    Requirement withSource(String other) { return new Requirement(name, limit, value, interval, other, verdict, finding); }
+    Requirement withSource(String other) {
+        return new Requirement(name, limit, value, interval, other, verdict, finding);
+    }
 
-/** Returns the row with the worse verdict; this one if they are equal. */
+    /** Returns the row with the worse verdict; this one if they are equal. */
     Requirement orWorse(Requirement other) {
         return verdict.and(other.verdict) == verdict ? this : other;
     }

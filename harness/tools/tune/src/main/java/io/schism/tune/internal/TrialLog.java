@@ -1,7 +1,5 @@
 package io.schism.tune.internal;
 
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.nemesis.spi.thread.Uninterrupted;
 import io.schism.results.RoleChange;
@@ -13,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leader faults of one run. They are stored once it has a verdict, so that an interrupted search can resume.
@@ -29,14 +29,18 @@ record TrialLog(List<Event> events, List<RoleChange> roles, boolean over, String
      * @param stall the kind of stall; null for a failure
      * @param stallNanos the requested length of the stall
      */
-record Event(long from, long until, InjectedStall.@Nullable Kind stall, long stallNanos, boolean election) {
+    record Event(long from, long until, InjectedStall.@Nullable Kind stall, long stallNanos, boolean election) {
 
-static Event failure(long from, long until) { return new Event(from, until, null, 0, true); }
+        static Event failure(long from, long until) {
+            return new Event(from, until, null, 0, true);
+        }
 
-Stream<InjectedStall> asStall() {
-return stall == null ? Stream.empty() : Stream.of(new InjectedStall(stall, Duration.ofNanos(stallNanos), 1, election ? 1 : 0));
-}
-}
+        Stream<InjectedStall> asStall() {
+            return stall == null
+                    ? Stream.empty()
+                    : Stream.of(new InjectedStall(stall, Duration.ofNanos(stallNanos), 1, election ? 1 : 0));
+        }
+    }
 
     void write(Path directory) {
         Uninterrupted.run(() -> JsonLines.add(directory.resolve(NAME), this));

@@ -37,7 +37,8 @@ public record TunedDeployment(
      */
     public record Limits(
             Optional<Duration> failover,
-            Optional<Double> elections, boolean electionsStated,
+            Optional<Double> elections,
+            boolean electionsStated,
             Optional<Duration> writeLatency,
             boolean zoneLoss,
             Optional<Duration> session) {

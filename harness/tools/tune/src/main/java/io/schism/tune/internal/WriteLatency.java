@@ -78,10 +78,12 @@ final class WriteLatency {
                 worst.times.percentile(99),
                 interval,
                 Requirement.SIMULATED);
-        if (!row.onlyReports() && row.verdict() == Verdict.VALID && conditions.roundTrip().isZero()) {
-row = row.and(Verdict.UNKNOWN, "The write latency depends on the round trip. State it with --rtt.");
-}
-if (worst.stalled >= NOTABLE_SHARE && !deployment.spikes().isEmpty()) {
+        if (!row.onlyReports()
+                && row.verdict() == Verdict.VALID
+                && conditions.roundTrip().isZero()) {
+            row = row.and(Verdict.UNKNOWN, "The write latency depends on the round trip. State it with --rtt.");
+        }
+        if (worst.stalled >= NOTABLE_SHARE && !deployment.spikes().isEmpty()) {
             row = row.and(
                     Verdict.VALID,
                     "Slow fsyncs block writes for up to " + Math.round(100 * worst.stalled) + "% of the time"

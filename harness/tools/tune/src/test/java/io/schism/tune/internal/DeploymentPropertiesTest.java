@@ -136,13 +136,15 @@ class DeploymentPropertiesTest {
         return List.of(
                 new TunedDeployment.Limits(
                         Optional.of(failover),
-                        limits.elections(), true,
+                        limits.elections(),
+                        true,
                         limits.writeLatency(),
                         limits.zoneLoss(),
                         limits.session()),
                 new TunedDeployment.Limits(
                         limits.failover(),
-                        limits.elections().map(most -> most / 4), true,
+                        limits.elections().map(most -> most / 4),
+                        true,
                         limits.writeLatency().map(most -> most.dividedBy(2)),
                         limits.zoneLoss(),
                         limits.session()));
@@ -164,7 +166,8 @@ class DeploymentPropertiesTest {
                 .toList();
         TunedDeployment.Limits limits = new TunedDeployment.Limits(
                 unlessZero(random.nextBoolean() ? 0 : random.nextInt(1_000, 15_000)),
-                Optional.of(oneOf(random, List.of(0.2, 1.0, 1.0, 20.0))), true,
+                Optional.of(oneOf(random, List.of(0.2, 1.0, 1.0, 20.0))),
+                true,
                 unlessZero(oneOf(random, List.of(0, 0, 0, 50, 400))),
                 random.nextInt(4) == 0 && !conditions.topology().isUniform(),
                 Optional.empty());

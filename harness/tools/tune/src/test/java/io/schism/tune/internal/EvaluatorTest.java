@@ -69,7 +69,9 @@ class EvaluatorTest {
         Measurement aborted = exceeding(60, 0)
                 .and(new Measurement(
                         DEFAULTS,
-                        List.of(), List.of(), 0,
+                        List.of(),
+                        List.of(),
+                        0,
                         Optional.of("no write succeeded"),
                         exceeding(1, 0).consistency()));
 
@@ -85,18 +87,23 @@ class EvaluatorTest {
     }
 
     @ParameterizedTest
-@CsvSource({"1, 0, INVALID, pause of 500 ms", "0, 1, UNKNOWN, fsync of 700 ms"})
-void attributesAnElectionToTheStallThatCausedIt(int afterPause, int afterFsync, Verdict expected, String stall) {
-Measurement failovers = exceeding(6, 0);
-List<InjectedStall> stalls = List.of(new InjectedStall(InjectedStall.Kind.PAUSE, Duration.ofMillis(500), 6, afterPause), new InjectedStall(InjectedStall.Kind.FSYNC, Duration.ofMillis(700), 6, afterFsync));
+    @CsvSource({"1, 0, INVALID, pause of 500 ms", "0, 1, UNKNOWN, fsync of 700 ms"})
+    void attributesAnElectionToTheStallThatCausedIt(int afterPause, int afterFsync, Verdict expected, String stall) {
+        Measurement failovers = exceeding(6, 0);
+        List<InjectedStall> stalls = List.of(
+                new InjectedStall(InjectedStall.Kind.PAUSE, Duration.ofMillis(500), 6, afterPause),
+                new InjectedStall(InjectedStall.Kind.FSYNC, Duration.ofMillis(700), 6, afterFsync));
 
-Evaluation result = evaluate(evaluator(ETCD, 500, 0, "700ms/1h"), new Measurement(DEFAULTS, failovers.lost(), stalls, 0, Optional.empty(), failovers.consistency()));
+        Evaluation result = evaluate(
+                evaluator(ETCD, 500, 0, "700ms/1h"),
+                new Measurement(DEFAULTS, failovers.lost(), stalls, 0, Optional.empty(), failovers.consistency()));
 
-assertThat(result.verdict()).isEqualTo(expected);
-assertThat(result.findings()).containsExactly("A leader's " + stall + " caused an election in 1 of 6 trials.");
-}
+        assertThat(result.verdict()).isEqualTo(expected);
+        assertThat(result.findings()).containsExactly("A leader's " + stall + " caused an election in 1 of 6 trials.");
+    }
 
-@Test void aimsBothKindsOfStallAtTheLeaderExceptThoseThatMayCauseAnElection() {
+    @Test
+    void aimsBothKindsOfStallAtTheLeaderExceptThoseThatMayCauseAnElection() {
         FailoverTrials trials = evaluator(ETCD, 500, 0, "300ms/10s", "5s/2000h").trials(DEFAULTS);
 
         assertThat(trials.pause()).hasMillis(500);

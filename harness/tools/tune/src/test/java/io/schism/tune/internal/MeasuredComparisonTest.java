@@ -50,7 +50,8 @@ class MeasuredComparisonTest {
                         ETCD.defaultTimeouts(),
                         Collections.nCopies(
                                 failovers, new Measurement.Failover(outage, Optional.empty(), Optional.empty())),
-                        SampleDeployments.pauses(failovers, elections), 0,
+                        SampleDeployments.pauses(failovers, elections),
+                        0,
                         Optional.empty(),
                         new Measurement.Consistency(consistency, "reason", 100)));
     }

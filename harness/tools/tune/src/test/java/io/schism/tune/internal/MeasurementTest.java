@@ -64,7 +64,8 @@ class MeasurementTest {
                 new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1)),
                 Collections.nCopies(
                         count, new Measurement.Failover(Duration.ofMillis(millis), Optional.empty(), Optional.empty())),
-                SampleDeployments.pauses(count, elections), 0,
+                SampleDeployments.pauses(count, elections),
+                0,
                 Optional.empty(),
                 new Measurement.Consistency(verdict, "a reason", 1));
     }

@@ -20,7 +20,8 @@ public final class SampleDeployments {
     public static Evaluator evaluator(Conditions conditions, int pauseMillis, int maxOutageMillis, String... spikes) {
         TunedDeployment.Limits limits = new TunedDeployment.Limits(
                 unlessZero(maxOutageMillis),
-                Optional.of(TunedDeployment.Limits.DEFAULT_ELECTIONS), false,
+                Optional.of(TunedDeployment.Limits.DEFAULT_ELECTIONS),
+                false,
                 Optional.empty(),
                 false,
                 Optional.empty());
@@ -66,11 +67,11 @@ public final class SampleDeployments {
     }
 
     /** Returns trials with a pause of 500 ms. */
-public static List<InjectedStall> pauses(int trials, int elections) {
-return List.of(new InjectedStall(InjectedStall.Kind.PAUSE, Duration.ofMillis(500), trials, elections));
-}
+    public static List<InjectedStall> pauses(int trials, int elections) {
+        return List.of(new InjectedStall(InjectedStall.Kind.PAUSE, Duration.ofMillis(500), trials, elections));
+    }
 
-public static Evaluation evaluate(Evaluator evaluator, Measurement measured) {
+    public static Evaluation evaluate(Evaluator evaluator, Measurement measured) {
         return evaluator.evaluate(measured.timeouts(), Optional.of(measured), Optional.empty());
     }
 

@@ -44,7 +44,8 @@ class TrialLogTest {
         assertThat(measured.lost())
                 .containsExactly(new Measurement.Failover(
                         Duration.ofNanos(10), Optional.empty(), Optional.of(Duration.ofNanos(7))));
-        assertThat(measured.stalls()).containsExactly(new InjectedStall(InjectedStall.Kind.FSYNC, Duration.ofNanos(3), 1, 0));
+        assertThat(measured.stalls())
+                .containsExactly(new InjectedStall(InjectedStall.Kind.FSYNC, Duration.ofNanos(3), 1, 0));
         assertThat(measured.spuriousElections()).isOne();
         assertThat(measured.problem()).contains("interrupted");
         assertThat(measured.violatesConsistency()).isTrue();

@@ -39,6 +39,7 @@ final class AdviceText {
     private final Conditions conditions;
     private final Advisor advisor;
     private final Advice advice;
+    private final List<Advice.Option> compared;
     private final StallProfile stalls;
 
     /** Whether the current setting is only a guess. */
@@ -48,19 +49,39 @@ final class AdviceText {
         this.assumed = assumed;
         this.advisor = advisor;
         this.advice = advice;
+        compared = advisor.options(advice);
         conditions = advisor.evaluator().deployment().conditions();
         stalls = advisor.evaluator().deployment().stalls();
+    }
+
+    /** Returns the settings to show side by side. */
+    List<Advice.Option> options() {
+        return compared;
+    }
+
+    private Optional<Advice.Option> option(Forecast setting) {
+        return compared.stream()
+                .filter(option -> option.forecast().timeouts().equals(setting.timeouts()))
+                .findFirst();
+    }
+
+    private Optional<StallForecast> outlook(Forecast setting) {
+        return option(setting).flatMap(Advice.Option::outlook);
     }
 
     /** Returns the decision, and what it trades. */
     String decision() {
         boolean guessed = assumed && !stalls.observed().isEmpty();
-boolean isDefault = !guessed && advice.current().timeouts().equals(conditions.defaultTimeouts());
+        boolean isDefault = !guessed && advice.current().timeouts().equals(conditions.defaultTimeouts());
         return switch (advice.decision()) {
             case KEEP ->
                 "Keep the " + (isDefault ? "default, " : "current setting, ") + name(advice.current())
                         + (assumed && !isDefault ? " (assumed)." : ".");
-            case CHANGE -> assumed ? "Use " + name(advice.proposed()) + " for a new cluster. For a running one, state its setting with --current." : "Change to " + name(advice.proposed()) + "." + tradeOff();
+            case CHANGE ->
+                assumed
+                        ? "Use " + name(advice.proposed())
+                                + " for a new cluster. For a running one, state its setting with --current."
+                        : "Change to " + name(advice.proposed()) + "." + tradeOff();
             case FIX -> remedy();
         };
     }
@@ -102,11 +123,11 @@ boolean isDefault = !guessed && advice.current().timeouts().equals(conditions.de
     private String tradeOff() {
         Forecast current = advice.current();
         Forecast other = advice.proposed();
-        return advice.outlook(current)
+        return outlook(current)
                 .map(now -> (advice.decision() == Decision.CHANGE
                                 ? " Writes are then"
                                 : " With " + name(other) + ", writes would be")
-                        + " blocked for " + compare(advice.outlook(other).orElseThrow(), now)
+                        + " blocked for " + compare(outlook(other).orElseThrow(), now)
                         + ", and for " + format(other.median()) + " instead of " + format(current.median())
                         + " per leader crash.")
                 .orElse("");
@@ -122,7 +143,7 @@ boolean isDefault = !guessed && advice.current().timeouts().equals(conditions.de
     private Optional<String> ifCoinciding() {
         return Stream.of(advice.current(), advice.proposed())
                 .distinct()
-                .flatMap(setting -> advice.option(setting).stream())
+                .flatMap(setting -> option(setting).stream())
                 .flatMap(option -> option.ifCoinciding().stream()
                         .map(together -> "with " + name(option.forecast()) + " for "
                                 + seconds(option.outlook()
@@ -205,11 +226,11 @@ boolean isDefault = !guessed && advice.current().timeouts().equals(conditions.de
                         + format(current.median()) + ".");
             case FEWER_ELECTIONS, FEWER_ELECTIONS_BUT_OUTLIERS -> {
                 reasons.add(name(proposed) + " tolerates " + format(proposed.toleratedPause())
-                        + advice.outlook(current)
+                        + outlook(current)
                                 .map(outlook -> ", which in the simulation cuts needless elections from "
                                         + number(outlook.elections().mean())
                                         + " to "
-                                        + number(advice.outlook(proposed)
+                                        + number(outlook(proposed)
                                                 .orElseThrow()
                                                 .elections()
                                                 .mean())
@@ -253,16 +274,17 @@ boolean isDefault = !guessed && advice.current().timeouts().equals(conditions.de
                         ? "After a leader crash, writes fail for " + format(proposed.p90()) + " instead of "
                                 + format(current.p90()) + " (p90)."
                         : "A leader stall above " + format(proposed.toleratedPause())
-                                + " can trigger an election; with " + name(current) + ", it takes " + format(current.toleratedPause()) + ".");
+                                + " can trigger an election; with " + name(current) + ", it takes "
+                                + format(current.toleratedPause()) + ".");
         if (advice.reason() != Reason.FASTER_FAILOVER) {
             costs.add("Writes still wait for a stalled leader. Only "
                     + (stalls.disk() ? "a faster disk" : "fewer pauses")
                     + stalls.slowNode().map(node -> " on " + node).orElse("") + " can change that.");
         }
         if (assumed) {
-return costs; // a new cluster needs no rollout
-}
-costs.addAll(conditions.timeouts().sideEffects(current.timeouts(), proposed.timeouts()));
+            return costs; // a new cluster needs no rollout
+        }
+        costs.addAll(conditions.timeouts().sideEffects(current.timeouts(), proposed.timeouts()));
         costs.add("All members need the same values, so restart them one at a time.");
         if (!Advisor.canFollow(current.timeouts(), proposed.timeouts())
                 || !Advisor.canFollow(proposed.timeouts(), current.timeouts())) {
@@ -282,7 +304,7 @@ costs.addAll(conditions.timeouts().sideEffects(current.timeouts(), proposed.time
 
     /** Returns the simulated settings, and the zones if there are several. */
     List<Table> tables(boolean changes) {
-        List<Table> tables = new ArrayList<>(List.of(settings(changes, advice.options())));
+        List<Table> tables = new ArrayList<>(List.of(settings(changes, compared)));
         Map<String, Forecast> zones = advisor.byLeaderZone(advice.proposed().timeouts());
         if (!zones.isEmpty()) {
             Topology topology = conditions.topology();
@@ -301,9 +323,9 @@ costs.addAll(conditions.timeouts().sideEffects(current.timeouts(), proposed.time
 
     /** Returns the user's own choices, or else three settings: the current one, the proposed one, and their neighbors. */
     Table tradeOffs(boolean changes) {
-        List<Advice.Option> all = advice.options();
-        int current = advice.option(advice.current()).map(all::indexOf).orElse(0);
-        int proposed = advice.option(advice.proposed()).map(all::indexOf).orElse(0);
+        List<Advice.Option> all = compared;
+        int current = option(advice.current()).map(all::indexOf).orElse(0);
+        int proposed = option(advice.proposed()).map(all::indexOf).orElse(0);
         return settings(
                 changes,
                 IntStream.range(0, all.size())
@@ -335,7 +357,7 @@ costs.addAll(conditions.timeouts().sideEffects(current.timeouts(), proposed.time
                     List<String> cells = row(option.forecast(), name(option.forecast()));
                     option.outlook().ifPresent(outlook -> {
                         cells.add(estimate(outlook.elections(), Diagnosis::number));
-                        double now = advice.outlook(advice.current())
+                        double now = outlook(advice.current())
                                 .orElseThrow()
                                 .elections()
                                 .mean();

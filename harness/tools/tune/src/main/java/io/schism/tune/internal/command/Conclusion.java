@@ -78,8 +78,6 @@ record Conclusion(Evaluation evaluation, Optional<Advice> decided, Optional<Obje
         return evaluation.verdict();
     }
 
-    
-
     boolean decides(Advice.Decision decision) {
         return decided.filter(advice -> advice.decision() == decision).isPresent();
     }

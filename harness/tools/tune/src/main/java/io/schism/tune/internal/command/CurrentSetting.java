@@ -66,10 +66,7 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
             return new CurrentSetting(deployment.defaults(), deployment, false, "the default of " + name);
         }
         return new CurrentSetting(
-                deployment.defaults(),
-                deployment,
-                true,
-                "the default of " + name + " was assumed; see --current");
+                deployment.defaults(), deployment, true, "the default of " + name + " was assumed; see --current");
     }
 
     /** Returns this setting, which is no longer a guess if the user asks to check the same timeouts. */

@@ -48,7 +48,8 @@ final class LimitOptions {
                 elections == null && !onlySession
                         ? Optional.of(TunedDeployment.Limits.DEFAULT_ELECTIONS)
                         : Optional.ofNullable(elections),
-                elections != null, Optional.ofNullable(writeLatency),
+                elections != null,
+                Optional.ofNullable(writeLatency),
                 zoneLoss,
                 session);
     }

@@ -1,6 +1,5 @@
 package io.schism.tune.internal.command;
 
-import java.util.stream.Collectors;
 import static io.schism.api.system.timeouts.Timeouts.format;
 
 import io.schism.checkers.spi.Formats;
@@ -11,6 +10,7 @@ import io.schism.tune.internal.TunedDeployment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Describes the trials with real servers. */
@@ -81,6 +81,10 @@ record MeasurementText(TunedDeployment deployment, Recommendation result) {
                 Formats.count(outages.count()),
                 format(outages.median()) + " (" + outages.interval(50) + ")",
                 format(outages.percentile(90)),
-                measured.pauses() == 0 ? "not tested" : measured.stalls().stream().map(stall -> stall.describe() + ": " + stall.elections() + " of " + stall.trials()).collect(Collectors.joining("; ")));
+                measured.pauses() == 0
+                        ? "not tested"
+                        : measured.stalls().stream()
+                                .map(stall -> stall.describe() + ": " + stall.elections() + " of " + stall.trials())
+                                .collect(Collectors.joining("; ")));
     }
 }

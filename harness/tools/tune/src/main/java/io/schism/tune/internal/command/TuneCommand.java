@@ -406,8 +406,8 @@ public final class TuneCommand extends Subcommand {
                 new ArrayList<>(List.of("schism", "tune", "--no-confirm", "--system", conditions.system()));
         words.addAll(List.of("--deployment", setting.deployment().id()));
         if (!setting.assumed()) {
-words.addAll(List.of("--current", TimeoutArguments.spell(setting.timeouts(), conditions.timeouts())));
-}
+            words.addAll(List.of("--current", TimeoutArguments.spell(setting.timeouts(), conditions.timeouts())));
+        }
         for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
             if (!OF_STALLS.matcher(option.longestName()).matches()) {
                 option.originalStringValues()

@@ -31,7 +31,8 @@ final class TuneJson {
             int failovers,
             @JsonUnwrapped @Nullable Times times,
             int pauses,
-            @Nullable Integer pausesWithElection, List<Stall> stalls,
+            @Nullable Integer pausesWithElection,
+            List<Stall> stalls,
             int spuriousElections,
             @Nullable String problem,
             String consistency,
@@ -40,7 +41,7 @@ final class TuneJson {
 
     record Stall(String kind, double lengthMs, int trials, int elections) {}
 
-record Times(
+    record Times(
             double failoverP50Ms,
             Interval failoverP50IntervalMs,
             double failoverP90Ms,
@@ -112,7 +113,11 @@ record Times(
                 measured.lost().size(),
                 measured.isEmpty() ? null : times(measured),
                 measured.pauses(),
-                measured.pauses() == 0 ? null : measured.pausesWithElection(), measured.stalls().stream().map(stall -> new Stall(id(stall.kind()), millis(stall.length()), stall.trials(), stall.elections())).toList(),
+                measured.pauses() == 0 ? null : measured.pausesWithElection(),
+                measured.stalls().stream()
+                        .map(stall ->
+                                new Stall(id(stall.kind()), millis(stall.length()), stall.trials(), stall.elections()))
+                        .toList(),
                 measured.spuriousElections(),
                 measured.problem().orElse(null),
                 measured.consistency().verdict().id(),

@@ -107,18 +107,23 @@ final class TuneReport {
         Files.writeString(directory.resolve("junit.xml"), conclusion.junitXml(conditions.system(), started));
         Files.writeString(
                 directory.resolve("summary.md"),
-                "## Timeouts: " + label() + "\n\n" + text(false).indent(4) + "\n- Report: [" + PAGE + "](./"
-                        + PAGE + ")\n");
+                "## Timeouts: " + label() + "\n\n" + text(false).indent(4) + "\n- Report: [" + PAGE + "](./" + PAGE
+                        + ")\n");
         AtomicFile.write(directory.resolve(TuneCommand.RESULT), json());
     }
 
     /** Returns the decision, or else the verdict. An assumed setting is never changed: the advice is for a new cluster. */
-private String label() {
-if (changes() && provenance.current().assumed()) { return "USE"; }
-return conclusion.decided().map(advice -> advice.decision().name()).orElse(verdict().name());
-}
+    private String label() {
+        if (changes() && provenance.current().assumed()) {
+            return "USE";
+        }
+        return conclusion
+                .decided()
+                .map(advice -> advice.decision().name())
+                .orElse(verdict().name());
+    }
 
-private String setting() {
+    private String setting() {
         return conditions.describe(conclusion.evaluation().setting());
     }
 
@@ -139,8 +144,9 @@ private String setting() {
                         .equals(conclusion.evaluation().setting()))
                 .map(advice -> advice.evaluation(advice.current()))
                 .filter(current -> current.verdict() == Verdict.INVALID)
-                .ifPresent(current -> reasons.add(
-                        (provenance.current().assumed() ? "The default" : "The current setting") + " fails. " + current.findings().get(0)));
+                .ifPresent(
+                        current -> reasons.add((provenance.current().assumed() ? "The default" : "The current setting")
+                                + " fails. " + current.findings().get(0)));
         reasons.addAll(conclusion.evaluation().findings());
         reasons.remove(headline());
         if (conclusion.decided().isPresent()) {
@@ -156,7 +162,9 @@ private String setting() {
                 && result.advice().isPresent()
                 && conclusion.decisive().isEmpty()) {
             reasons.add("This advice is simulated. Add --confirm to test it on a real cluster.");
-        } else if (changes() && !provenance.current().assumed() && conclusion.evaluation().rows().stream()
+        } else if (changes()
+                && !provenance.current().assumed()
+                && conclusion.evaluation().rows().stream()
                         .noneMatch(row -> row.name().equals(Requirement.ROLLOUT))) {
             reasons.add("The rollout was not tested.");
         }
@@ -310,7 +318,10 @@ private String setting() {
         data.put("verdict", verdict().id());
         data.put(
                 "decision",
-                conclusion.decided().map(any -> label().toLowerCase(Locale.ROOT)).orElse(null));
+                conclusion
+                        .decided()
+                        .map(any -> label().toLowerCase(Locale.ROOT))
+                        .orElse(null));
         data.put(
                 "decisionReason",
                 conclusion.decided().map(Advice::reason).map(TuneJson::id).orElse(null));
@@ -353,7 +364,9 @@ private String setting() {
         data.put("current", TuneJson.of(advice.current()));
         data.put("chosen", verdict() == Verdict.VALID ? TuneJson.of(advice.subject()) : null);
         data.put("horizonSeconds", deployment.stalls().horizon().toSeconds());
-        data.put("options", advice.options().stream().map(TuneJson::of).toList());
+        data.put(
+                "options",
+                adviceText.orElseThrow().options().stream().map(TuneJson::of).toList());
         data.put(
                 "flags",
                 snippets().stream()

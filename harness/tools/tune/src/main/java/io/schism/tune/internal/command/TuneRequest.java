@@ -126,7 +126,8 @@ record TuneRequest(
         List<String> remarks = new ArrayList<>();
         Conditions conditions = deployment().conditions();
         if (deployment().stalls().observed().isEmpty()
-                && current.assumed() && checked.map(current.timeouts()::equals).orElse(true)) {
+                && current.assumed()
+                && checked.map(current.timeouts()::equals).orElse(true)) {
             remarks.add("Setting: " + conditions.describe(current.timeouts()) + " (" + current.source() + ").");
         }
         if (conditions.roundTrip().isZero() && !given.test("--rtt")) {

@@ -78,7 +78,9 @@ class TuneReportTest {
         Measurement virtual = measured(ETCD.defaultTimeouts(), IntStream.range(1300, 1400), 0, Verdict.VALID);
         Measurement both = new Measurement(
                 virtual.timeouts(),
-                virtual.lost().subList(0, count), List.of(), 0,
+                virtual.lost().subList(0, count),
+                List.of(),
+                0,
                 Optional.empty(),
                 virtual.consistency(),
                 Optional.of(virtual));
