@@ -179,6 +179,15 @@ public final class Evaluator {
         if (limit.map(measured.outages().strictInterval(90)::atMost).equals(Optional.of(Verdict.INVALID))) {
             return row.and(Verdict.UNKNOWN, "The failovers in real time exceed the limit; repeat on an idle machine.");
         }
+        Duration slowest = measured.outages().max();
+        if (measured.hasSlowerTailInRealTime()
+                && limit.filter(most -> slowest.compareTo(most) > 0).isPresent()) {
+            return row.and(
+                    Verdict.UNKNOWN,
+                    "A failover in real time took " + format(slowest)
+                            + ", but none on the virtual clock took more than " + format(outages.max())
+                            + ". See the logs of the nodes, or repeat on an idle machine.");
+        }
         return row.verdict() == Verdict.UNKNOWN || outages.count() < MIN_FAILOVERS
                 ? row.and(
                         Verdict.UNKNOWN,

@@ -90,6 +90,11 @@ public record Measurement(
                 .orElse(this);
     }
 
+    /** Returns whether a failover in real time took clearly longer than any in the {@link #sample}. */
+    boolean hasSlowerTailInRealTime() {
+        return outages().max().toNanos() > sample().outages().max().toNanos() * TOLERANCE;
+    }
+
     /** Returns whether the interval of the median lies wholly below that of a baseline, and the p90 is no higher. */
     boolean isSignificantlyFasterThan(Measurement baseline) {
         if (isEmpty() || baseline.isEmpty()) {

@@ -102,6 +102,15 @@ class EvaluatorTest {
         assertThat(result.findings()).containsExactly("A leader's " + stall + " caused an election in 1 of 6 trials.");
     }
 
+    @ParameterizedTest
+    @CsvSource({"1900, VALID", "2500, VALID", "9000, UNKNOWN"})
+    void virtualFailoversDoNotOutvoteARealOneThatTheyCannotExplain(int slowest, Verdict expected) {
+        Measurement both = measured(DEFAULTS, IntStream.of(1300, 1300, slowest), 0, Verdict.VALID)
+                .withVirtual(exceeding(200, 1), Duration.ZERO);
+
+        assertThat(evaluate(evaluator(ETCD, 500, 2000), both).verdict()).isEqualTo(expected);
+    }
+
     @Test
     void aimsBothKindsOfStallAtTheLeaderExceptThoseThatMayCauseAnElection() {
         FailoverTrials trials = evaluator(ETCD, 500, 0, "300ms/10s", "5s/2000h").trials(DEFAULTS);
