@@ -57,8 +57,14 @@ class DeploymentPropertiesTest {
 
     @ParameterizedTest
     @MethodSource("few")
-    @Tag("slow")
     void holdOnAFewDeployments(int seed) {
+        assertProperties(generate(seed, NETWORKS.subList(0, 2)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("few")
+    @Tag("slow")
+    void holdAcrossZones(int seed) {
         assertProperties(generate(seed, NETWORKS.subList(0, 3)));
     }
 
