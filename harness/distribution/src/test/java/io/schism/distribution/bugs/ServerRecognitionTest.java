@@ -48,7 +48,7 @@ class ServerRecognitionTest {
                     txn | {"if":[["a","modified","=",1]],"then":[["put",{"key":"a","value":"y"}]]} | {"at":3,"succeeded":true,"responses":[{}]} | true | ''
                     txn | {"then":[["get",{"key":"a"}],["delete",{"key":"a"}]]} | {"at":2,"succeeded":false} | false | kine-unguarded-delete
                     txn | {"then":[["get",{"key":"a"}]]} | {"at":2,"succeeded":false} | false | ''
-                    txn | {"if":[["b","modified","=",0]],"then":[["put",{"key":"b","value":"y"}]]} | {"at":2,"succeeded":false} | false | kine-stuck-progress
+                    txn | {"if":[["b","modified","=",0]],"then":[["put",{"key":"b","value":"y"}]]} | {"at":2,"succeeded":false} | false | kine-stale-revision
                     txn | {"if":[["a","modified","=",2]],"then":[["put",{"key":"a","value":"y"}]]} | {"at":2,"succeeded":false} | false | ''
                     changes | {"key":"a","from":2,"only":"deletes"} | {"at":2,"changes":[["a",2,"x",1,2]]} | false | kine-watch-filters-ignored
             changes | {"key":"a","from":2,"only":"puts"} | {"at":2,"changes":[["a",2,"z",1,2]]} | false | ''

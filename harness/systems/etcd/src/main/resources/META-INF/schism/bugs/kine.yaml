@@ -39,6 +39,17 @@
   control: {system: etcd, binary: 3.7, nodes: 1, faults: none, time-limit: 30s}
   reproduced: 3 of 5
 
+- id: kine-stale-revision
+  reason: Some responses report an old revision
+  versions: [0.17.8]
+  match:
+    - anomaly: stale-read
+      request: {f: compact}
+    - anomaly: [stale-read, wrong-response]
+      request: {f: txn, if: 0, then: put}
+      response: {succeeded: [false, absent]}
+  workaround: take the current revision from a read
+
 - id: kine-txn-prev-kv
   reason: A guarded write that asks for prev_kv returns none, or the wrong revision
   description: See [the report](../found/kine-transactions.md).
@@ -71,16 +82,11 @@
   reproduced: 1 of 5
 
 - id: kine-stuck-progress
-  reason: Progress notifications and some responses report an old revision
+  reason: Progress notifications keep reporting an old revision
   versions: [0.17.8]
   match:
     - anomaly: progress-stuck
-    - anomaly: stale-read
-      request: {f: compact}
-    - anomaly: [stale-read, wrong-response]
-      request: {f: txn, if: 0, then: put}
-      response: {succeeded: [false, absent]}
-  workaround: write any key, which refreshes the revision
+  workaround: give every wait for progress a timeout
 
 - id: kine-watch-filters-ignored
   reason: A watch with the NOPUT or NODELETE filter delivers both types of events

@@ -271,7 +271,7 @@
       logged: {event: snapshot-installed, within: 3m}
 
 - id: ratis-stuck-after-snapshot
-  reason: A follower installs a snapshot and never applies another entry
+  reason: A follower never applies another entry
   description: The nodes work around it by default.
   versions: [3.3.0]
   settings: {snapshot-install: plain}
@@ -283,7 +283,7 @@
     - anomaly: crash (*IllegalStateException*.SegmentedRaftLogWorker$*)
       settings: {build: release}
       logged: {event: snapshot-installed, within: 3m}
-  workaround: give raft.server.log.purge.upto.snapshot.index its default value, false
+  workaround: leave out --set snapshot-install=plain
 
 - id: ratis-stuck-first-leader
   reason: The first leader of a group never catches up with its successors

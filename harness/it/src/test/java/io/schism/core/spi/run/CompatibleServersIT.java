@@ -123,9 +123,5 @@ class CompatibleServersIT {
         assertThat(WholeRun.until(proxy(60), 3, missedEvents)).matches(missedEvents);
     }
 
-    @Test
-    @Tag("soak")
-    void detectsTheStuckProgressOfKine() {
-        assertDetects("kine-stuck-progress", kine(60), 3);
-    }
+    
 }

@@ -152,10 +152,7 @@ public final class EtcdProvider
                 : space;
     }
 
-    /**
-     * Enables etcd's assertions and retains enough log entries that no member needs a snapshot, because one assertion
-     * can fail spuriously when a snapshot arrives (etcd #20426).
-     */
+    /** Enables etcd's assertions, with settings under which they are reliable. */
     @Override
     public Map<String, String> selfCheckSettings() {
         return Map.of(EtcdSettings.VERIFY.name(), "on", EtcdSettings.CATCH_UP_ENTRIES.name(), "1000000");

@@ -54,8 +54,8 @@ final class RatisSettings {
     static final Parameter<SnapshotInstall> SNAPSHOT_INSTALL = Parameter.choice(
             "snapshot-install",
             SnapshotInstall.GUARDED,
-            "With `guarded`, the state machine works around known bugs by which installing a snapshot or recovering"
-                    + " the log can disable a server. With `plain`, it leaves both to Ratis.");
+            "With `guarded`, the state machine works around known bugs in Ratis' storage. With `plain`, it"
+ + " does not.");
     static final Parameter<Boolean> SPARES = Parameter.onOff(
             "spares", false, "Whether each local node has two warmed-up JVMs that take over at its next restarts.");
     static final Parameter<Boolean> PRE_VOTE = Parameter.onOff(

@@ -18,7 +18,7 @@ import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes installed snapshots and the recovered log durable, for {@code --set snapshot-install=guarded}. Not thread-safe.
+ * Works around known bugs in Ratis' storage, for {@code --set snapshot-install=guarded}. Not thread-safe.
  */
 final class SnapshotGuard {
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
@@ -27,7 +27,6 @@ final class SnapshotGuard {
     /** The last entry that was awaited, so that none is awaited twice. */
     private @Nullable TermIndex flushed;
 
-    /** Syncs the received files, and lets the log finish its writes. */
     void beforeInstall(RaftStorageDirectory directory, RaftLog log) throws IOException {
         if (Files.isDirectory(directory.getTmpDir().toPath())) {
             try (Stream<Path> files = Files.walk(directory.getTmpDir().toPath())) {
@@ -47,12 +46,10 @@ final class SnapshotGuard {
         }
     }
 
-    /** Syncs the new name of the snapshot directory. */
     static void afterInstall(RaftStorageDirectory directory) throws IOException {
         sync(directory.getRoot().toPath());
     }
 
-    /** Syncs the log that Ratis is about to rely on, and restores the previous snapshot if an installation did not complete. */
     static void recover(RaftStorageDirectory directory) throws IOException {
         for (Path file : entries(directory.getCurrentDir().toPath())) {
             if (file.getFileName().toString().startsWith("log_inprogress_")) {

@@ -114,7 +114,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void restoresTheSnapshotsThatAnInstallationMovedAway(@TempDir Path directory) throws IOException {
+    void guardRecoversTheSnapshotDirectory(@TempDir Path directory) throws IOException {
         Files.writeString(Files.createDirectories(directory.resolve("sm.tmp1")).resolve("snapshot.1_5"), "old");
         try (RaftStorage storage = storageIn(directory)) {
             SnapshotGuard.recover(storage.getStorageDir());
@@ -128,7 +128,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void doesNotWaitAgainForEntriesBehindWhichASnapshotMovedTheFlushIndex(@TempDir Path directory) throws IOException {
+    void guardAwaitsNoEntryTwice(@TempDir Path directory) throws IOException {
         Deque<Long> flushIndexes = new ArrayDeque<>(List.of(22L, 23L));
         RaftLog log = (RaftLog) Proxy.newProxyInstance(
                 RaftLog.class.getClassLoader(),

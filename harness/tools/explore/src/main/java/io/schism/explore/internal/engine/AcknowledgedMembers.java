@@ -39,11 +39,8 @@ public final class AcknowledgedMembers {
                         || succeeded(call -> call.removedMember().equals(Optional.of(other.name()))));
     }
 
-    /**
-     * Returns whether the last voter still waits for a member that has applied its own removal and left for good. A
-     * system whose changes take effect when they are applied cannot avoid that in a removal from two voters.
-     */
-    boolean lastVoterMissedRemoval() throws IOException {
+    /** Returns whether only one voter stays, and the members that it lists can no longer give it a quorum. */
+    boolean lastVoterLacksQuorum() throws IOException {
         List<SteppedNode> staying = stayingVoters();
         if (staying.size() != 1 || !staying.get(0).running()) {
             return false;

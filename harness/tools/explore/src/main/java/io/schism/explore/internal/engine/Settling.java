@@ -123,7 +123,7 @@ final class Settling {
         }
         if (stalls.isEmpty()
                 || rounds.count() - stableSince < STABLE_ROUNDS
-                || cluster.membership.lastVoterMissedRemoval()) {
+                || cluster.membership.lastVoterLacksQuorum()) {
             cluster.log.unsettled++;
         } else {
             for (Stall stall : stalls) {
