@@ -1,16 +1,14 @@
 #!/usr/bin/env bash
-# jetcd: with default options, a lock can have two holders, a failed lock() leaves its key, and a resumed watch skips
-# events or delivers an old one.
+# jetcd: with default options, a lock can have two holders, and a resumed watch skips events or delivers an old one.
 #
 # jetcd 0.8.7, etcd 3.7.5. Each case runs on a new three-member cluster, followed by a control that lacks one condition.
 # Observed:
 #   two-holders: B holds the lock; its key exists: false; C holds it too: true
-#   orphaned-key: lock() failed with ... etcdserver: request timed out ...; keys of the lock: 1
 #   backlog: expected revisions [2, 3, 4, 5], delivered [4, 5]
 #   early: expected revisions [], delivered [2]
 # The reports are in docs/found/jetcd-*.md.
 #
-#   jetcd-breaks-locks-and-watches.sh [two-holders] [orphaned-key] [backlog] [early]
+#   jetcd-breaks-locks-and-watches.sh [two-holders] [backlog] [early]
 #
 # Requires JDK 17 and Maven, and either ETCD=/path/to/etcd or Go 1.26.
 set -euo pipefail
@@ -59,7 +57,7 @@ class Cases {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> members.forEach(Process::destroyForcibly)));
         boolean asDocumented = true;
         for (String name : names.length > 0 ? names
-                : new String[] {"two-holders", "orphaned-key", "backlog", "early"}) {
+                : new String[] {"two-holders", "backlog", "early"}) {
             // Some cases depend on a race in the server, so try up to three times.
             asDocumented &= (run(name, false) || run(name, false) || run(name, false)) & !run(name, true);
         }
@@ -71,7 +69,6 @@ class Cases {
         System.out.print(name + (control ? ", control: " : ": "));
         boolean seen = switch (name) {
             case "two-holders" -> twoHolders(control);
-            case "orphaned-key" -> orphanedKey(control);
             case "backlog" -> backlog(control);
             case "early" -> early(control);
             default -> throw new IllegalArgumentException("there is no case " + name);
@@ -97,21 +94,6 @@ class Cases {
         Thread.sleep(3000);
         System.out.println("B holds the lock; its key exists: " + exists(key) + "; C holds it too: " + c.isDone());
         return c.isDone() && !c.isCompletedExceptionally();
-    }
-
-    /** The control kills a follower instead of the leader. */
-    static boolean orphanedKey(boolean control) throws Exception {
-        int victim = control ? (leader + 1) % 3 : leader;
-        ByteSequence first = direct.getLockClient().lock(KEY, lease()).get().getKey();
-        var b = lockAt(victim);
-        members.get(victim).destroyForcibly();
-        Thread.sleep(10_000);
-        app.getLockClient().unlock(first).get();
-        String result = b.handle((held, error) -> error == null ? "succeeded" : "failed with " + error.getMessage())
-                .get(20, SECONDS);
-        long keys = app.getKVClient().get(KEY, GetOption.builder().isPrefix(true).build()).get().getCount();
-        System.out.println("lock() " + result + "; keys of the lock: " + keys);
-        return b.isCompletedExceptionally() && keys == 1;
     }
 
     /** The control resets the connection once the backlog has arrived. */

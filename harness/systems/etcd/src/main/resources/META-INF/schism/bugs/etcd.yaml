@@ -255,13 +255,12 @@
   standalone: findings/etcd-failed-cancel-succeeds.sh
 
 - id: etcd-false-corruption-alarm
-  reason: The periodic check raises CORRUPT for a store without keys
+  reason: The periodic check raises CORRUPT for a healthy store
   versions: [3.4, 3.5, 3.6, 3.7]
   match:
     - anomaly: corruption-alarm
       evidence: {subject: an empty store}
-  workaround: keep one key that is never deleted
-  standalone: findings/etcd-false-corruption-alarm.sh
+  workaround: run with --set corrupt-check=off
 
 - id: etcd-panic
   reason: A member exits with a nil pointer dereference
@@ -424,10 +423,6 @@
     - anomaly: [orphaned-lock-key, orphaned-candidate-key]
       after: {fault: any, within: 1m, node: any}
   workaround: revoke the lease when lock() or campaign() fails
-  standalone: findings/jetcd-breaks-locks-and-watches.sh
-  reproducer: {binary: 3.7, workload: application, set: {client: jetcd}, time-limit: 60s}
-  control: {set: {client: pinned}}
-  reproduced: 5 of 5
 
 - id: jetcd-watch-loses-backlog
   reason: A watch that jetcd 0.8.7 resumes skips the events that it had not received

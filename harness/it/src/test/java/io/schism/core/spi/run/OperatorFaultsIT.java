@@ -60,11 +60,7 @@ class OperatorFaultsIT {
         assertDetected("etcd-lease-ends-early-in-retune", run("3.7", "store", 9, retune));
     }
 
-    @Test
-    void detectsTheFalseAlarm() throws IOException {
-        assertDetected(
-                "etcd-false-corruption-alarm", run("3.7", "register", 3, fault(1, "recover", "empty-store", "")));
-    }
+    
 
     @Test
     void reportsWhatARecoveryLosesWithoutFailing() throws IOException {

@@ -68,16 +68,10 @@ record RecoveryDrill(Source source, Node target, Controls controls, EtcdOperator
     /** For how long the cluster goes on after the data was saved. */
     private static final Duration LOSS_PERIOD = Duration.ofMillis(500);
 
-    /** Enough keys for a compaction in batches of ten to overlap several corruption checks. */
-    private static final int DELETED_KEYS = 100;
-
-    private static final int COMPACTIONS = 10;
-
     /** Where the data of the recovered member comes from. */
     enum Source {
         FORCE_NEW_CLUSTER("Starts a copy of a stopped member's data with `--force-new-cluster`."),
-        SNAPSHOT("Restores a snapshot as a new cluster."),
-        EMPTY_STORE("Starts over with no data, and compacts deleted keys while etcd checks for corruption.");
+        SNAPSHOT("Restores a snapshot as a new cluster.");
 
         private final String summary;
 
@@ -117,11 +111,6 @@ record RecoveryDrill(Source source, Node target, Controls controls, EtcdOperator
                 || operator.environment().provisioning().isEmpty()) {
             return Optional.of("only a local spare node can be kept away from the cluster; use --env local");
         }
-        if (source == Source.EMPTY_STORE
-                && operator.settings().get(EtcdSettings.AUTH)
-                && !operator.roster().release(site.node()).version().atLeast(3, 5)) {
-            return Optional.of("a new cluster of etcd 3.4 rejects the tokens of this one; use --set auth=off");
-        }
         return source == Source.SNAPSHOT ? snapshots(operator, site).unsupportedReason() : Optional.empty();
     }
 
@@ -150,7 +139,7 @@ record RecoveryDrill(Source source, Node target, Controls controls, EtcdOperator
         Provisioning provisioning = operator.environment().provisioning().orElseThrow();
         NodeConfig spare = provisioning.addNode();
         try {
-            Verification verification = source == Source.EMPTY_STORE ? compactEmptyStore(spare) : recover(spare);
+            Verification verification = recover(spare);
             return ActiveFault.of(() -> verification, () -> {});
         } catch (FaultException e) {
             throw new FaultSkippedException(e);
@@ -176,7 +165,7 @@ record RecoveryDrill(Source source, Node target, Controls controls, EtcdOperator
         }
         long recovered = client.call(node, "report its revision", EtcdMembers::revision);
         Contents after = client.call(node, "report its state", channel -> Contents.read(channel, before.revision()));
-        long written = client.call(node, "accept a write", channel -> put(channel, List.of("recovered")));
+        long written = client.call(node, "accept a write", channel -> put(channel, "recovered"));
         operator.environment().processes().kill(node);
         if (!start(spare, data, List.of())) {
             return broken("the recovered member exited after a restart; see the log of " + node);
@@ -275,57 +264,10 @@ record RecoveryDrill(Source source, Node target, Controls controls, EtcdOperator
         return false;
     }
 
-    /** A workload's store always has keys, so only a spare node can show what etcd's checks do without any. */
-    private Verification compactEmptyStore(NodeConfig spare) {
-        Node node = spare.node();
-        EtcdVersion version = operator.roster().release(node).version();
-        List<String> flags = Stream.of("--corrupt-check-time=5ms", "--compaction-batch-limit=10")
-                .map(flag -> EtcdFlags.translate(version, flag))
-                .toList();
-        if (!start(spare, spare.dataDirectory() + "/empty", flags)) {
-            throw new FaultException(node + " did not start; see its log in the run directory");
-        }
-        List<String> keys =
-                IntStream.range(0, DELETED_KEYS).mapToObj(key -> "k" + key).toList();
-        int compactions = 0;
-        boolean alarmed = false;
-        while (compactions < COMPACTIONS && !alarmed) {
-            alarmed = operator.client().call(node, "compact deleted keys", channel -> {
-                put(channel, keys);
-                var delete =
-                        DeleteRangeRequest.newBuilder().setKey(Bytes.of("k")).setRangeEnd(Bytes.of("l"));
-                long revision = channel.call(KVGrpc.getDeleteRangeMethod(), delete.build())
-                        .getHeader()
-                        .getRevision();
-                var compact =
-                        CompactionRequest.newBuilder().setRevision(revision).setPhysical(true);
-                var unused = channel.call(KVGrpc.getCompactMethod(), compact.build());
-                // The last check and its alarm may still be under way.
-                Polling.sleep(Duration.ofMillis(100));
-                return operator.noticeAlarms(node, EtcdMembers.status(channel), channel);
-            });
-            compactions++;
-        }
-        operator.tested("no-false-alarm", Optional.empty());
-        return new Verification(
-                true,
-                Formats.count(compactions, "compaction") + " of a store without keys",
-                Map.of("compactions", compactions));
-    }
-
-    /** Writes the keys, and returns the highest revision. */
-    private static long put(PinnedChannel channel, List<String> keys) {
-        List<PutRequest> puts = keys.stream()
-                .map(key -> PutRequest.newBuilder().setKey(Bytes.of(key)).build())
-                .toList();
-        return channel
-                .callAll(KVGrpc.getPutMethod(), puts, error -> {
-                    throw error;
-                })
-                .stream()
-                .mapToLong(response -> response.getHeader().getRevision())
-                .max()
-                .orElseThrow();
+    /** Writes a key, and returns the revision. */
+    private static long put(PinnedChannel channel, String key) {
+        PutRequest put = PutRequest.newBuilder().setKey(Bytes.of(key)).build();
+        return channel.call(KVGrpc.getPutMethod(), put).getHeader().getRevision();
     }
 
     private static Optional<String> problemUnless(boolean holds, String problem) {

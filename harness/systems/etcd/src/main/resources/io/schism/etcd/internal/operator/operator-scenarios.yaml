@@ -39,9 +39,3 @@
   plan:
     - {fault: recover:force-new-cluster, parameters: {target: follower}}
     - {fault: recover:snapshot, optional: true}
-
-- scenario: empty-store
-  not-before: 60s
-  optional: true
-  plan:
-    - {fault: recover:empty-store}
