@@ -167,6 +167,7 @@ public final class Main implements Runnable, Subcommand.Root {
      */
     private static int execute(ParseResult parsed) {
         HelpRequests.requireAlone(parsed);
+        IntendedArguments.rejectValueInPlaceOfFile(parsed);
         try {
             return new CommandLine.RunLast().execute(parsed);
         } catch (Error e) {
@@ -203,14 +204,14 @@ public final class Main implements Runnable, Subcommand.Root {
 
     private static int handleUsageError(ParameterException e, String[] arguments) {
         String command = e.getCommandLine().getCommandSpec().qualifiedName(" ");
-        String problem = problem(e);
+        String problem = problem(e, List.of(arguments));
         printError(
                 e.getCommandLine().getErr(),
                 problem + (problem.endsWith("?") ? " See " : "; see ") + command + " --help");
         return ExitCode.USAGE.number();
     }
 
-    private static String problem(ParameterException e) {
+    private static String problem(ParameterException e, List<String> typed) {
         if (!(e instanceof UnmatchedArgumentException unmatched)
                 || unmatched.getUnmatched().isEmpty()) {
             return String.valueOf(e.getMessage())
@@ -226,7 +227,8 @@ public final class Main implements Runnable, Subcommand.Root {
                     + e.getCommandLine().getCommandName();
         }
         String kind = argument.startsWith("-") ? "option" : command ? "command" : "argument";
-        List<String> suggestions = unmatched.getSuggestions();
+        List<String> intended = IntendedArguments.of(argument, e.getCommandLine(), typed);
+        List<String> suggestions = intended.isEmpty() ? unmatched.getSuggestions() : intended;
         return "there is no " + kind + " " + argument
                 + (suggestions.isEmpty() ? "" : "; did you mean " + String.join(" or ", suggestions) + "?");
     }

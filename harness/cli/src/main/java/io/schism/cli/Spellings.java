@@ -26,8 +26,6 @@ final class Spellings extends CommandLine {
         if (command.equals("help")) {
             tokens.remove(index);
             tokens.add("--help");
-        } else if (command.equals("run")) {
-            throw new ParameterException(this, "there is no command run; did you mean test?");
         } else if (!command.equals("maelstrom")) {
             for (int i = index + 1; i < tokens.size() && !tokens.get(i).equals("--"); i++) {
                 for (String limit : LIMITS) {
@@ -37,11 +35,6 @@ final class Spellings extends CommandLine {
                 }
                 if (isOption("--nemesis", typed, i)) {
                     tokens.set(i, typed.get(i).replaceFirst("--nemesis", "--faults"));
-                }
-                if (isOption("--node", typed, i)) {
-                    throw new ParameterException(
-                            getSubcommands().getOrDefault(command, this),
-                            "there is no option --node; did you mean --nodes (the cluster size) or --binary (the program)?");
                 }
             }
         }

@@ -31,6 +31,20 @@ class SpellingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             run                              | did you mean test?
+            analyze                          | did you mean check?
+            test-all                         | did you mean nightly?
+            test etcd                        | did you mean --system etcd?
+            explore etcd                     | did you mean --system etcd?
+            nightly etcd                     | did you mean --system etcd?
+            test append                      | did you mean --workload append?
+            test --faults partition kill     | did you mean --faults partition,kill?
+            test --faults kill pause clock   | did you mean --faults kill,pause,clock?
+            test --db etcd                   | did you mean --system?
+            test --docker                    | did you mean --env docker?
+            test --duration=60s              | did you mean --time-limit?
+            nightly --duration 1h            | did you mean --budget?
+            test --test-count 3              | did you mean --repeat?
+            test --faults kill missing.yaml  | is not a readable test file
             test --node 3                    | did you mean --nodes
             test --node=n1                   | did you mean --nodes
             test --node                      | did you mean --nodes
