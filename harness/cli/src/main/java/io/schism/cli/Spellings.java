@@ -6,8 +6,8 @@ import picocli.CommandLine;
 
 /**
  * A command-line parser that also accepts the conventions of other tools: {@code help COMMAND}, and Jepsen's
- * {@code --nemesis} and {@code --time-limit SECONDS}. Arguments are translated before they are parsed, so subcommands
- * and the command line recorded with a run see only Schism's spellings.
+ * {@code --nemesis}, {@code --time-limit SECONDS} and {@code --workload list-append}. Arguments are translated before
+ * they are parsed, so subcommands and the command line recorded with a run see only Schism's spellings.
  */
 final class Spellings extends CommandLine {
     private static final List<String> LIMITS = List.of("--time-limit", "--shrink-limit");
@@ -32,6 +32,9 @@ final class Spellings extends CommandLine {
                     if (valueOf(limit, typed, i).matches(SECONDS)) {
                         tokens.set(i, tokens.get(i) + "s");
                     }
+                }
+                if (valueOf("--workload", typed, i).equals("list-append")) {
+                    tokens.set(i, typed.get(i).replace("list-append", "append"));
                 }
                 if (isOption("--nemesis", typed, i)) {
                     tokens.set(i, typed.get(i).replaceFirst("--nemesis", "--faults"));

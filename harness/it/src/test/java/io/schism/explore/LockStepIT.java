@@ -49,7 +49,7 @@ class LockStepIT {
     void shrinksAFailureToAScheduleThatFailsOnlyWithTheBug() throws IOException {
         JsonNode found = run(
                 1,
-                "explore --system etcd --nodes 3 --seed 2 --workload list-append --set read=serializable --shrink-limit 20s");
+                "explore --system etcd --nodes 3 --seed 2 --workload append --set read=serializable --shrink-limit 20s");
         Path reproducer = Path.of(found.get("reproducer").asText());
 
         assertThat(found.get("confirmedReplays").asInt()).isEqualTo(3);
@@ -80,7 +80,7 @@ class LockStepIT {
     @Test
     void continuesPastWhatTheBaselineAccepts() throws IOException {
         String search =
-                "explore --system etcd --nodes 3 --seed 2 --workload list-append --set read=serializable --shrink-limit 0s";
+                "explore --system etcd --nodes 3 --seed 2 --workload append --set read=serializable --shrink-limit 0s";
         String id = run(1, search).get("rejected").get(0).get("id").asText();
         Path baseline =
                 Files.writeString(directory.resolve("baseline.yaml"), "- id: \"" + id + "\"\n  reason: a test\n");
@@ -304,7 +304,7 @@ class LockStepIT {
         assertUsageError("explore --system etcd --set tls=mutual", "--set tls is not supported in lock-step");
         assertUsageError("explore --system etcd --set-both colour=red", "--set-both colour is not a setting");
         assertUsageError("explore --system etcd --against ./missing", "the reference ./missing cannot be used");
-        assertUsageError("explore --system etcd --workload bank", "use store or list-append");
+        assertUsageError("explore --system etcd --workload bank", "use store or append");
         assertUsageError("explore --system etcd --extra-steps preemption", "etcd does not support preemption");
         assertUsageError("explore --system etcd --extra-steps threads", "must be none, or some of");
         assertUsageError("explore --system etcd --nodes 6", "must be from 1 to 5");

@@ -20,6 +20,7 @@ class SpellingsTest {
             test --nemesis kill@leader --time-limit 60           | test --faults kill@leader --time-limit 60s
             test --nemesis=pause --time-limit=1.5                | test --faults=pause --time-limit=1.5s
             test --binary sh --arg=--nemesis                     | test --binary sh --arg=--nemesis
+            explore --workload list-append                       | explore --workload append
             help nightly merge                                   | nightly merge --help
             maelstrom test --bin x --nemesis kill --time-limit 5 | maelstrom test --bin x --nemesis kill --time-limit 5
             """)

@@ -98,7 +98,7 @@ public final class Explorer {
     /**
      * Runs only one workload, as {@code --workload} does.
      *
-     * @throws UsageException unless it is {@code store} or {@code list-append}
+     * @throws UsageException unless it is {@code store} or {@code append}
      */
     public Explorer workload(String name) {
         focus = SearchFocus.of(Optional.of(name));

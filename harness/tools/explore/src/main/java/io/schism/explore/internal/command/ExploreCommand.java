@@ -95,7 +95,7 @@ public final class ExploreCommand extends LockStepCommand {
                 "Voters that each episode starts with (default: 1 to 5, sometimes with a learner).");
         TestOptions.add(
                 command, TestKey.TIME_LIMIT, "Duration of the search, such as 60 (seconds) or 5m (default: 60s).");
-        TestOptions.add(command, TestKey.WORKLOAD, "Run only store or only list-append (default: both).");
+        TestOptions.add(command, TestKey.WORKLOAD, "Run only store or only append (default: both).");
         TestOptions.add(command, TestKey.SET, "A setting of the tested build, for every episode; repeatable.");
         Stream.of(
                         TestKey.BINARY,

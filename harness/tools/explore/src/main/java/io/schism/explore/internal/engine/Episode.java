@@ -151,7 +151,7 @@ public record Episode(
                                 && history.operations().stream()
                                         .anyMatch(operation -> operation.f().equals("grant")))
                 : SteppedClients.isCheckable(history);
-        return checkable ? Optional.of(shape.kind().workload().id()) : Optional.empty();
+        return checkable ? Optional.of(shape.kind().store() ? "store" : "list-append") : Optional.empty();
     }
 
     /** Returns whether a thread has parked at each place at which one did in the first steps of another episode. */

@@ -37,7 +37,7 @@ public final class StoreLimits {
     /** Returns the simplest kind of episode that these servers can run. */
     public static EpisodeKind usualKind(LockStep.Servers servers) {
         return new EpisodeKind(
-                servers instanceof ApplicationServers ? EpisodeWorkload.APPLICATION : EpisodeWorkload.LIST_APPEND,
+                servers instanceof ApplicationServers ? EpisodeWorkload.APPLICATION : EpisodeWorkload.APPEND,
                 servers.needsSharedClock());
     }
 
@@ -73,7 +73,7 @@ public final class StoreLimits {
                             : "an application runs only its own commands; use the workload application");
         }
         if (kind.store() && servers.storeSupport().isEmpty()) {
-            throw new UsageException("this system has no store workload in lock-step; use list-append");
+            throw new UsageException("this system has no store workload in lock-step; use append");
         }
         for (int i = 0; i < steps.size(); i++) {
             Optional<String> problem = problem(servers, kind, steps.get(i));

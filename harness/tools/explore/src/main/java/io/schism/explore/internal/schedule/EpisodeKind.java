@@ -7,7 +7,7 @@ package io.schism.explore.internal.schedule;
  */
 public record EpisodeKind(EpisodeWorkload workload, boolean sharedClock) {
     /** The kind of a schedule that names none. */
-    public static final EpisodeKind DEFAULT = new EpisodeKind(EpisodeWorkload.LIST_APPEND, false);
+    public static final EpisodeKind DEFAULT = new EpisodeKind(EpisodeWorkload.APPEND, false);
 
     /** Returns whether the workload is {@code store}. */
     public boolean store() {

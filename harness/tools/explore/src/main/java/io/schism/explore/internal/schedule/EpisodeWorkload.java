@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /** What the clients of an episode send. */
 public enum EpisodeWorkload {
     /** Appends to one list, and reads of it. */
-    LIST_APPEND,
+    APPEND,
     /** Transactions, watches and leases. */
     STORE,
     /** The commands and queries of a user's state machine. */
@@ -23,11 +23,11 @@ public enum EpisodeWorkload {
                 .filter(workload -> workload.id().equals(id))
                 .findFirst()
                 .orElseThrow(() -> new UsageException(
-                        "--workload " + id + " does not run in lock-step; use store or list-append, or schism test"));
+                        "--workload " + id + " does not run in lock-step; use store or append, or schism test"));
     }
 
-    /** Returns the name in schedules and on the command line, such as {@code list-append}. */
+    /** Returns the name in schedules and on the command line, such as {@code append}. */
     public String id() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -32,7 +32,7 @@ public record ScheduleFile(
     private static final Pattern SYSTEM = Pattern.compile("system +([\\w.-]+)");
     private static final Pattern CLUSTER =
             Pattern.compile("cluster +voters=(\\d{1,3})(?: +learners=(\\d{1,3}))?(?: +disks=(on|off))?"
-                    + "(?: +workload=(store|list-append|application))?(?: +clock=(shared|independent))?");
+                    + "(?: +workload=(store|append|application))?(?: +clock=(shared|independent))?");
     private static final Pattern VIOLATION = Pattern.compile("(?:old|shows) +(\\d{1,6}) +(.+)");
     private static final Pattern SETTING = Pattern.compile("set +([\\w.-]+)=(.*)");
 
@@ -72,7 +72,7 @@ public record ScheduleFile(
         text.add("system " + system);
         text.add("cluster voters=" + shape.voters() + " learners=" + shape.learners() + " disks="
                 + (shape.disks() ? "on" : "off")
-                + (shape.kind().workload() == EpisodeWorkload.LIST_APPEND
+                + (shape.kind().workload() == EpisodeWorkload.APPEND
                         ? ""
                         : " workload=" + shape.kind().workload().id())
                 + (shape.kind().sharedClock() ? " clock=shared" : ""));
@@ -177,7 +177,7 @@ public record ScheduleFile(
                             Map.of(),
                             new EpisodeKind(
                                     shape.group(4) == null
-                                            ? EpisodeWorkload.LIST_APPEND
+                                            ? EpisodeWorkload.APPEND
                                             : EpisodeWorkload.named(shape.group(4)),
                                     "shared".equals(shape.group(5)))));
                 }

@@ -143,7 +143,7 @@ public final class ScheduleShrinker {
     private List<ShrinkTrial> simplerClusters() {
         ClusterShape shape = current.shape();
         List<ShrinkTrial> trials = new ArrayList<>();
-        if (shape.kind().workload() != EpisodeWorkload.LIST_APPEND) {
+        if (shape.kind().workload() != EpisodeWorkload.APPEND) {
             trials.add(current.onOneNode());
         } else {
             trials.add(current.replacing(StepKind.WRITE, StepKind.WRITE)); // without call IDs

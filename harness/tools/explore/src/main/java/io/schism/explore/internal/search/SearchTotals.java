@@ -41,7 +41,7 @@ public final class SearchTotals {
         episodes++;
         sharedClockEpisodes += episode.shape().kind().sharedClock() ? 1 : 0;
         storeEpisodes += episode.shape().kind().store() ? 1 : 0;
-        if (episode.shape().kind().workload() != EpisodeWorkload.LIST_APPEND) {
+        if (episode.shape().kind().workload() != EpisodeWorkload.APPEND) {
             episode.result().parts().stream()
                     .filter(part -> !part.checker().equals(ProtocolReport.NAME))
                     .flatMap(part -> part.allGuarantees().stream())

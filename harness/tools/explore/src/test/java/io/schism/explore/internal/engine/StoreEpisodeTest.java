@@ -138,7 +138,7 @@ class StoreEpisodeTest {
 
         assertThatThrownBy(() -> StoreLimits.require(
                         servers,
-                        new EpisodeKind(store ? EpisodeWorkload.STORE : EpisodeWorkload.LIST_APPEND, false),
+                        new EpisodeKind(store ? EpisodeWorkload.STORE : EpisodeWorkload.APPEND, false),
                         steps(step)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(hint);

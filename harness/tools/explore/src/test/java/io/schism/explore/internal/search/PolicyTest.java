@@ -33,7 +33,7 @@ class PolicyTest {
             }
             policy.apply(StepKind.READ, ClusterShape.node(1));
         };
-        EpisodeKind register = new EpisodeKind(EpisodeWorkload.LIST_APPEND, false);
+        EpisodeKind register = new EpisodeKind(EpisodeWorkload.APPEND, false);
 
         assertThat(anomalies(new ToyStore(), register, "amnesia", operate)).isNotEmpty();
         assertThat(anomalies(new ToyStore(), register, "none", operate)).isEmpty();
