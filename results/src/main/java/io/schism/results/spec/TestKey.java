@@ -82,8 +82,8 @@ public final class TestKey<T> {
     public static final TestKey<String> IMAGE = key(Section.CLUSTER, "image", ValueTypes.TEXT)
             .label("NAME")
             .withTraits(Trait.EXTERNAL)
-            .declare("Container image for the nodes (default: built from this machine, or the system's published image "
-                    + "if it is not installed).");
+            .declare("Container image for the nodes (default: the system's published image; if that cannot be "
+ + "pulled, one built from this machine's programs).");
 
     public static final TestKey<String> HELPER_IMAGE = key(Section.CLUSTER, "helper-image", ValueTypes.TEXT)
             .label("NAME")

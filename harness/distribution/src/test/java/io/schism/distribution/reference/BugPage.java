@@ -18,8 +18,8 @@ final class BugPage {
         StringBuilder page = new StringBuilder("""
                 # Known bugs
 
-                `./schism replay builtin:NAME` reproduces a known bug in released software. It then performs a control run, which lacks only the cause of the
-                bug and must pass. `./schism replay --list` lists the bugs, and with `builtin:NAME` shows the commands of one. As for any replay, the exit code is 1 if the bug was reproduced.
+                `./schism replay builtin:NAME` reproduces a known bug in released software. If the bug has a control run, that follows: it lacks only the cause of the
+                bug, and must pass. `./schism replay --list` lists the bugs, and with `builtin:NAME` shows the commands of one. As for any replay, the exit code is 1 if the bug was reproduced.
 
                 The reproduction rates were measured on two busy cores; `--repeat 10` measures them on your machine.
                 Each system lists its bugs in the [format of a baseline](baseline.md). A bug that crashes or hangs a server has no reproducer. [Further reports](../found/README.md) describe those that only `explore` meets.
@@ -42,6 +42,7 @@ final class BugPage {
 
     private static String section(String level, KnownBug bug) {
         String report = "../found/" + bug.id() + ".md";
+        boolean reproducible = bug.reproducer().isPresent() || bug.reproducerFile().isPresent();
         String summary = sentences(
                 bug.reason() + " (" + bug.software() + ").",
                 bug.description(),
@@ -50,7 +51,8 @@ final class BugPage {
                 bug.workaround().isEmpty() ? "" : "To avoid it, " + bug.workaround() + ".",
                 bug.matches().isEmpty() ? "A failed run does not name it." : "",
                 bug.corrupts() ? "A run with it is at best *unknown*." : "",
-                bug.reproducer().isEmpty() && bug.reproducerFile().isEmpty() ? "It has no reproducer." : "",
+                reproducible ? "" : "It has no reproducer.",
+                reproducible && bug.control().isEmpty() ? "It has no control run." : "",
                 bug.reproduced().isEmpty() ? "" : "Reproduced in " + bug.reproduced() + " runs.");
         return "\n" + level + " " + bug.id() + "\n\n" + summary + "\n";
     }
