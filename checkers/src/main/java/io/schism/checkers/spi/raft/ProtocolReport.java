@@ -200,20 +200,23 @@ public record ProtocolReport(
         List<String> parts = new ArrayList<>();
         Optional<Finding> alarm =
                 findings.stream().filter(finding -> !finding.excused()).findFirst();
-        if (alarm.isPresent()) {
-            parts.add(alarm.get().describe() + " With --protocol advisory, this leaves the verdict alone");
-        } else if (elections > 0) {
-            parts.add((findings.isEmpty() ? "no violation in " : "no new violation in ")
-                    + Formats.count(messages, "message") + ", " + Formats.count(elections, "election")
-                    + (syncs == 0 ? " (syncs not seen)" : ", " + Formats.count(syncs, "sync"))
-                    + (excused == 0 ? "" : ", " + Formats.count(excused, "case") + " excused"));
-        }
-        List<String> known = findings.stream()
+        String known = findings.stream()
                 .flatMap(finding -> finding.knownBug().stream())
                 .distinct()
-                .toList();
-        if (!known.isEmpty()) {
-            parts.add("known: " + String.join(", ", known));
+                .collect(Collectors.joining(", "));
+        String checked = Formats.count(messages, "message") + ", " + Formats.count(elections, "election")
+                + (syncs == 0 ? " (syncs not seen)" : ", " + Formats.count(syncs, "sync"))
+                + (excused == 0 ? "" : ", " + Formats.count(excused, "case") + " excused");
+        if (alarm.isPresent()) {
+            parts.add(alarm.get().describe() + " With --protocol advisory, this leaves the verdict alone");
+            if (!known.isEmpty()) {
+                parts.add("known issues: " + known);
+            }
+        } else if (!findings.isEmpty()) {
+            parts.add("Raft's rules were broken only by known issues, which do not fail a run: " + known);
+            parts.add(checked);
+        } else if (elections > 0) {
+            parts.add("no violation in " + checked);
         }
         gaps(mode).stream().findFirst().ifPresent(gap -> parts.add("not checked: " + gap));
         return String.join("; ", parts);

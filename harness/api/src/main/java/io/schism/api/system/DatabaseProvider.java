@@ -60,4 +60,15 @@ public interface DatabaseProvider {
     default Database createForCompose(SystemOptions options) {
         return create(options);
     }
+
+    /**
+     * Describes how the nodes differ from the system or application as it is deployed, for example by working around
+     * its bugs. Each sentence becomes a note of the run. Empty by default.
+     *
+     * @param settings the {@code --set} values
+     * @param lockStep whether the nodes run in lock-step rather than in real time
+     */
+    default List<String> deviations(Map<String, String> settings, boolean lockStep) {
+        return List.of();
+    }
 }

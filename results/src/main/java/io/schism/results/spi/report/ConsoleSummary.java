@@ -209,7 +209,7 @@ public final class ConsoleSummary {
         if (run.result() != null && !status.equals(Verdict.INVALID.id())) {
             Thoroughness.of(run.result())
                     .missedWithHint(CoverageSummary.unavailableFaults(run.result()))
-                    .ifPresent(missed -> paragraph("missed", missed, ""));
+                    .ifPresent(missed -> paragraph("scope", "Not tested: " + missed, ""));
         }
         RunDescription.caveats(run).forEach(concern -> paragraph(Priority.NOTE, "note", concern));
         blankLine();

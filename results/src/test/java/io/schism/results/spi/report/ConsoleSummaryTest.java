@@ -167,7 +167,7 @@ class ConsoleSummaryTest {
     @Test
     void saysWhenNoWritesRaced() {
         assertThat(summaryWithRacingWrites(0)).contains("note    No two writes to the same key overlapped");
-        assertThat(summaryWithRacingWrites(7)).doesNotContain("No two writes", "missed");
+        assertThat(summaryWithRacingWrites(7)).doesNotContain("No two writes", "Not tested");
     }
 
     @Test
@@ -186,7 +186,7 @@ class ConsoleSummaryTest {
                         .missedWithHint(List.of()))
                 .contains(
                         "reads at a stale leader, writes acknowledged just before a power failure and 1 more condition."
-                                + " Run for longer, or with --faults pause@leader,power@all");
+                                + " To test more, run for longer or with --faults pause@leader,power@all");
 
         CheckResult withoutDisks = CheckResult.compose(
                 "run", List.of(CoverageSummary.withUnavailableFaults(coverage, List.of("disk", "power"))));
@@ -227,7 +227,7 @@ class ConsoleSummaryTest {
                 new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of());
 
         assertThat(ConsoleSummary.of(run, "r", false).lines())
-                .contains("missed  guarantee expiry (skew). Run for longer.");
+                .contains("scope   Not tested: guarantee expiry (skew). To test more, run for longer.");
         assertThat(Report.html(run, "r"))
                 .contains("<b>Not tested:</b> expiry (skew)", "a &lt;clock&gt; jumped", "n2 from 1.000 s to 2.000 s");
     }
@@ -247,7 +247,7 @@ class ConsoleSummaryTest {
             String text = ConsoleSummary.of(run, "r", false);
 
             assertThat(text.lines()).hasSizeLessThanOrEqualTo(15).allMatch(line -> line.length() <= 80);
-            assertThat(text).contains("VALID", "missed  guarantee expiry", "Remark 1 ", "\nreport", "\nrepeat");
+            assertThat(text).contains("VALID", "scope   Not tested: guarantee expiry", "Remark 1 ", "\nreport", "\nrepeat");
             long hidden =
                     count - text.lines().filter(line -> line.contains("Remark")).count();
             if (hidden > 0) {
@@ -264,7 +264,7 @@ class ConsoleSummaryTest {
         }
         assertThat(summaryWith(findings).lines())
                 .hasSizeLessThanOrEqualTo(15)
-                .anyMatch(line -> line.startsWith("raft    no new violation"));
+                .anyMatch(line -> line.startsWith("raft    Raft's rules were broken only by known issues"));
 
         findings.add(finding(Optional.empty()));
         assertThat(summaryWith(findings)).contains("n1 voted twice", "--protocol advisory");

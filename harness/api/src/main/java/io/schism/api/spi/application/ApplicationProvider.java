@@ -17,15 +17,6 @@ public interface ApplicationProvider extends DatabaseProvider, SystemWorkloads, 
     /** Returns the application. */
     Application<?> application();
 
-    /**
-     * Describes how the nodes differ from a server that has only the application's settings. Runs show these notes.
-     *
-     * @param settings the {@code --set} values
-     */
-    default List<String> deviations(Map<String, String> settings, boolean lockStep) {
-        return List.of();
-    }
-
     @Override
     default String name() {
         return application().name();

@@ -101,7 +101,7 @@ interface CheckOutput {
                 }
             }
             if (checked.verdict().verdict() != Verdict.INVALID) {
-                Thoroughness.of(checked.result()).missed().ifPresent(missed -> detail("Missed: " + missed));
+                Thoroughness.of(checked.result()).missed().ifPresent(missed -> detail("Not tested: " + missed));
             }
             out.flush();
         }

@@ -117,9 +117,6 @@ final class RunConclusion {
 
     private void collectNotes(CheckResult result) {
         notes.addAll(run.problems().notes());
-        if (run.configuration().system() instanceof ApplicationProvider provider) {
-            notes.addAll(provider.deviations(run.configuration().settings(), false));
-        }
         Statistics.untested(result).ifPresent(notes::add);
         recorder.problem().ifPresent(notes::add);
         run.events().describeSlowdown().ifPresent(notes::add);
@@ -129,6 +126,7 @@ final class RunConclusion {
                 .ifPresent(missing -> notes.add(missing + "; the run cannot be checked again"));
         recording.cluster.resources().describeGrowth().forEach(notes::add);
         NodeLogScan.notes(directory.path()).forEach(notes::add);
+        notes.addAll(run.configuration().system().deviations(run.configuration().settings(), false));
     }
 
     /** Stores the result at once, so that it remains whatever follows, and then reaches the verdict. */

@@ -138,13 +138,7 @@ final class ApplicationSettings {
                 + ", and the timeouts and cache sizes that the application does not set"
                 + (lockStep ? "; entries are limited to 1 MiB" : "")
                 + (replaced.isEmpty() ? "" : "; it ignored " + String.join(", ", replaced)));
-        List<String> workarounds = Stream.of(
-                        Map.entry(RatisSettings.APPEND.name(), "composed"),
-                        Map.entry(RatisSettings.BOOTSTRAP.name(), "per-node"),
-                        Map.entry(RatisSettings.SNAPSHOT_INSTALL.name(), "plain"))
-                .filter(usual -> !usual.getValue().equals(settings.all().get(usual.getKey())))
-                .map(Object::toString)
-                .toList();
+        List<String> workarounds = RatisSettings.withoutWorkarounds(settings.all());
         if (!workarounds.isEmpty()) {
             notes.add("The nodes avoid known bugs of Ratis that your servers may have; for Ratis' own behavior, set "
                     + String.join(", ", workarounds));

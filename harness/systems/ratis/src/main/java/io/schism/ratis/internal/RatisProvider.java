@@ -98,10 +98,21 @@ public final class RatisProvider
                 - A leader that is partitioned from its followers can serve a stale linearizable read
                   (`ratis-linearizable-reads`). A `ratis` run is therefore occasionally *invalid*. `--set read=logged` does not
                   have this bug.
-                - Composed appends can lose entries (`ratis-composed-appends`). `--set append=composed` enables them.
-                - A server can diverge permanently (`ratis-stuck-first-leader`). The nodes work around this unless you use
-                  `--set bootstrap=per-node`.
+                - Composed appends can lose entries (`ratis-composed-appends`).
+                - Several bugs can disable a server.
+
+                By default, the nodes work around the lost entries and some of the bugs that disable a server, so that a run
+                can find new ones. Your own servers may have them. The settings `append`, `bootstrap` and `snapshot-install`
+                turn the workarounds off.
                 """;
+    }
+
+    /** Lock-step has no such note, because its episodes vary these settings. */
+    @Override
+    public List<String> deviations(Map<String, String> settings, boolean lockStep) {
+        return lockStep || RatisSettings.withoutWorkarounds(settings).isEmpty()
+                ? List.of()
+                : List.of("The nodes work around some Ratis bugs; see docs/reference/systems.md");
     }
 
     /** A {@code -SNAPSHOT} build is named after a future release, so the bundled release is taken as its base. */

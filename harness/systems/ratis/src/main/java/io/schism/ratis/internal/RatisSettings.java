@@ -1,5 +1,6 @@
 package io.schism.ratis.internal;
 
+import java.util.stream.Stream;
 import io.schism.api.system.Settings;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
@@ -72,8 +73,8 @@ final class RatisSettings {
     static final Parameter<Bootstrap> BOOTSTRAP = Parameter.choice(
             "bootstrap",
             Bootstrap.COMMON,
-            "Whether all nodes start with the same first log entry. With `per-node`, the Ratis default, a known"
-                    + " bug can disable a server (`ratis-stuck-first-leader`).");
+            "Whether all nodes start with the same first log entry. `common` works around a known bug, and"
+ + " `per-node` is the Ratis default.");
     static final Parameter<Append> APPEND = Parameter.choice(
             "append",
             Append.DIRECT,
@@ -169,5 +170,16 @@ final class RatisSettings {
                     + "), because Ratis picks a random timeout between these two bounds");
         }
         return settings;
+    }
+
+    /** Returns the further settings, each as {@code KEY=VALUE}, with which the nodes work around no bug of Ratis. */
+    static List<String> withoutWorkarounds(Map<String, String> settings) {
+        return Stream.of(
+                        Map.entry(APPEND.name(), "composed"),
+                        Map.entry(BOOTSTRAP.name(), "per-node"),
+                        Map.entry(SNAPSHOT_INSTALL.name(), "plain"))
+                .filter(usual -> !usual.getValue().equals(settings.get(usual.getKey())))
+                .map(Object::toString)
+                .toList();
     }
 }

@@ -33,9 +33,9 @@ public record LockStepTarget(
         return (LockStep) system;
     }
 
-    /** See {@link ApplicationProvider#deviations}. */
+    /** See {@link DatabaseProvider#deviations}. */
     List<String> deviations() {
-        return system instanceof ApplicationProvider provider ? provider.deviations(settings, true) : List.of();
+        return system.deviations(settings, true);
     }
 
     /** Returns the user's application, if that is what the system runs. */

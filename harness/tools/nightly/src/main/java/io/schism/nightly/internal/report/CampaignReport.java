@@ -388,7 +388,7 @@ public final class CampaignReport {
         List<String> lines = new ArrayList<>();
         byTarget.forEach((target, own) -> CampaignMetrics.thoroughness(own)
                 .missed()
-                .ifPresent(missed -> lines.add("Missed on " + target + ": " + missed)));
+                .ifPresent(missed -> lines.add("Not tested on " + target + ": " + missed)));
         lines.addAll(scope.summarizeUnavailable());
         scope.omitted().forEach(omitted -> lines.add("Left out of this short campaign: " + omitted));
         return lines;

@@ -57,7 +57,7 @@ class CampaignReportTest {
 
     @Test
     void namesGuaranteeUntilARunOtherThanTheCanaryTestsIt() {
-        String line = "Missed on etcd, local: guarantee expiry; compactions";
+        String line = "Not tested on etcd, local: guarantee expiry; compactions";
         add("store", Verdict.VALID, "", "kill@one");
 
         assertThat(CampaignExports.console(report())).contains(line);
@@ -65,7 +65,7 @@ class CampaignReportTest {
         assertThat(report().html()).contains(line);
 
         add("lease", Verdict.VALID, "", "kill@one");
-        assertThat(report().missed()).containsExactly("Missed on etcd, local: compactions");
+        assertThat(report().missed()).containsExactly("Not tested on etcd, local: compactions");
     }
 
     @Test
