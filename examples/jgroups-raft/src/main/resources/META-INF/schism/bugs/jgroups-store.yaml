@@ -2,7 +2,9 @@
 
 - id: jgroups-lost-writes
   reason: An isolated leader acknowledges writes that the next leader does not have
-  description: A read-only request makes the leader commit its next pending entry without a majority.
+  description: >-
+    A read-only request makes the leader commit its next pending entry without a majority.
+    See docs/found/jgroups-raft-lost-writes.md.
   versions: [1.1.4]
   settings: {read: get}
   corrupts: true # the cluster then has two histories

@@ -1,5 +1,6 @@
 package io.schism.distribution.commands;
 
+import io.schism.distribution.reference.FoundBugsPage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.Main;
@@ -77,6 +78,7 @@ class ReferencePageTest {
         pages.put(
                 "reference/schemas/nightly.schema.json",
                 TestSchema.matrix(schism.getSubcommands().get("test").getCommandSpec()));
+        pages.put("found/README.md", FoundBugsPage.text());
         LessonPages.all(DOCS.resolve("learn")).forEach((file, text) -> pages.put("learn/" + file, text));
         return pages;
     }

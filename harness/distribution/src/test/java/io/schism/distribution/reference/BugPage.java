@@ -42,7 +42,7 @@ final class BugPage {
 
     private static String section(String level, KnownBug bug) {
         String report = "../found/" + bug.id() + ".md";
-        boolean reproducible = bug.reproducer().isPresent() || bug.reproducerFile().isPresent();
+        boolean reproducible = hasReproducer(bug);
         String summary = sentences(
                 bug.reason() + " (" + bug.software() + ").",
                 bug.description(),
@@ -55,6 +55,10 @@ final class BugPage {
                 reproducible && bug.control().isEmpty() ? "It has no control run." : "",
                 bug.reproduced().isEmpty() ? "" : "Reproduced in " + bug.reproduced() + " runs.");
         return "\n" + level + " " + bug.id() + "\n\n" + summary + "\n";
+    }
+
+    static boolean hasReproducer(KnownBug bug) {
+        return bug.reproducer().isPresent() || bug.reproducerFile().isPresent();
     }
 
     private static String sentences(String... all) {

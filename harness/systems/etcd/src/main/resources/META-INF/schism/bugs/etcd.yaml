@@ -260,7 +260,7 @@
   match:
     - anomaly: corruption-alarm
       evidence: {subject: an empty store}
-  workaround: run with --set corrupt-check=off
+  workaround: run with --set corrupt-check=0s
 
 - id: etcd-panic
   reason: A member exits with a nil pointer dereference
