@@ -78,7 +78,7 @@ public final class ApplicationWorkload implements SessionWorkload {
                 "The library chooses the nodes, retries, resumes watches and renews leases, and the history records what"
                         + " its listeners hear. `--call-timeout` limits the wait for a lock; other calls give up after"
                         + " 2 s at most. Targeted faults hit the connections between clients and nodes. See"
-                        + " [Test jetcd as applications use it](../how-to/test-jetcd.md)",
+                        + " [Test jetcd as applications use it](../how-to/test-a-client-library.md#test-jetcd)",
                 "bugs in the retries, watches, keep-alives, locks and elections of a client library",
                 "most bugs of the store itself; use `store` for those",
                 "conditional transactions, sorted, paged and historical reads");

@@ -56,7 +56,7 @@ public final class PipelineWorkload implements SessionWorkload {
                 "no append is applied twice, and acknowledged appends are applied in the order of sending",
                 "The client library finds the leader and retries. One operation is " + APPENDS_PER_KEY
                         + " appends to a new key. Targeted faults drop responses, and then replace the leader or"
-                        + " restart all nodes from snapshots. See [Test Ratis' client](../how-to/test-ratis-client.md)",
+                        + " restart all nodes from snapshots. See [Test Ratis' client](../how-to/test-a-client-library.md#test-ratis-client)",
                 "retries that are applied twice or overtaken by later writes, and lost writes",
                 "stale reads, because reads go through the log",
                 "deletes, transactions, historical reads, leases, watches");

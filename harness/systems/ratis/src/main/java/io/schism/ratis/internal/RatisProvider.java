@@ -88,7 +88,7 @@ public final class RatisProvider
         return """
                 ### Which version is tested
 
-                Ratis 3.3.0 is bundled. `--binary DIRECTORY` tests [your own build](../how-to/test-your-ratis-build.md), and
+                Ratis 3.3.0 is bundled. `--binary DIRECTORY` tests [your own build](../how-to/test-your-build.md#test-a-build-of-ratis), and
                 `--binary VERSION` another release.
 
                 ### Known bugs of Ratis 3.3.0

@@ -35,7 +35,7 @@ public final class EtcdApiProvider extends CompatibleProvider {
     @Override
     public String summary() {
         return "Any server that speaks etcd's API, started from a command template. See"
-                + " [Test servers that speak etcd's API](../how-to/test-etcd-compatible-servers.md).";
+                + " [Test servers that speak etcd's API](../how-to/test-etcd.md#test-compatible-servers).";
     }
 
     @Override

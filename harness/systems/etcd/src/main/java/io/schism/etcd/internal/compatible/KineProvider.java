@@ -47,7 +47,7 @@ public final class KineProvider extends CompatibleProvider implements KnownBugs 
     @Override
     public String summary() {
         return "[kine](https://github.com/k3s-io/kine) on SQLite, which k3s uses in place of etcd. See"
-                + " [Test servers that speak etcd's API](../how-to/test-etcd-compatible-servers.md).";
+                + " [Test servers that speak etcd's API](../how-to/test-etcd.md#test-compatible-servers).";
     }
 
     @Override
