@@ -33,6 +33,11 @@ public class Bank extends BaseStateMachine {
     private final boolean buggy;
     private long transfers;
 
+    /** Creates a bank that is buggy if the JVM was started with {@code -Dbuggy}. */
+    public Bank() {
+        this(Boolean.getBoolean("buggy"));
+    }
+
     /** Creates a bank. A buggy one merges a snapshot into its accounts, instead of replacing them. */
     public Bank(boolean buggy) {
         this.buggy = buggy;
