@@ -37,10 +37,9 @@ final class IntendedArguments {
     static List<String> of(String argument, CommandLine command, List<String> typed) {
         List<String> candidates = SYNONYMS.get(argument.split("=", 2)[0]);
         if (candidates == null) {
-            candidates = asValue(argument.replaceFirst("^--", ""))
-                    .or(() -> asListItem(argument, command, typed))
-                    .stream()
-                    .toList();
+            candidates =
+                    asValue(argument.replaceFirst("^--", "")).or(() -> asListItem(argument, command, typed)).stream()
+                            .toList();
         }
         return candidates.stream()
                 .filter(candidate -> accepts(command, candidate.split(" ", 2)[0]))
@@ -72,7 +71,8 @@ final class IntendedArguments {
         if (plugins.systemNames().contains(name)) {
             return Optional.of("--system " + name);
         }
-        if (plugins.environments().stream().anyMatch(environment -> environment.name().equals(name))) {
+        if (plugins.environments().stream()
+                .anyMatch(environment -> environment.name().equals(name))) {
             return Optional.of("--env " + name);
         }
         if (plugins.workloads().stream().anyMatch(workload -> workload.name().equals(name))) {

@@ -83,7 +83,7 @@ public final class TestKey<T> {
             .label("NAME")
             .withTraits(Trait.EXTERNAL)
             .declare("Container image for the nodes (default: the system's published image; if that cannot be "
- + "pulled, one built from this machine's programs).");
+                    + "pulled, one built from this machine's programs).");
 
     public static final TestKey<String> HELPER_IMAGE = key(Section.CLUSTER, "helper-image", ValueTypes.TEXT)
             .label("NAME")

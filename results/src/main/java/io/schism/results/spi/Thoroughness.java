@@ -72,7 +72,8 @@ public record Thoroughness(List<Guarantee> guarantees, List<Coverage> conditions
                 .toList();
         String option = faults.isEmpty() ? "targeted" : String.join(",", faults);
         boolean needsFaults = !conditions.isEmpty() || raftRules > 0;
-        return missed().map(what -> what + ". To test more, run for longer" + (needsFaults ? " or with --faults " + option : "."));
+        return missed().map(what ->
+                what + ". To test more, run for longer" + (needsFaults ? " or with --faults " + option : "."));
     }
 
     private Stream<Coverage> named() {

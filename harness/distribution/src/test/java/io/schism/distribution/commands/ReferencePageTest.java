@@ -1,11 +1,11 @@
 package io.schism.distribution.commands;
 
-import io.schism.distribution.reference.FoundBugsPage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.Main;
 import io.schism.cli.TestHelp;
 import io.schism.distribution.reference.ElectionPlot;
+import io.schism.distribution.reference.FoundBugsPage;
 import io.schism.distribution.reference.LessonPages;
 import io.schism.distribution.reference.ReferencePage;
 import java.io.IOException;

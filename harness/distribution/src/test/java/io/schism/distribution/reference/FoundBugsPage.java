@@ -1,10 +1,9 @@
 package io.schism.distribution.reference;
 
-import java.util.Locale;
-import io.schism.core.spi.plugin.Plugins;
-import io.schism.nightly.internal.campaign.BugCatalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.nightly.internal.campaign.BugCatalog;
 import io.schism.results.spec.KnownBug;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -56,7 +56,8 @@ public final class FoundBugsPage {
     private static final Pattern TABLE = Pattern.compile("(?m)(^\\|.*\n)+");
     private static final Pattern TITLE = Pattern.compile("^# (.*)");
     private static final Pattern HARM = Pattern.compile("(?m)^- \\*\\*Harm\\*\\*: (.*)");
-    private static final Pattern STANDALONE_LINK = Pattern.compile("\\(\\.\\./\\.\\./findings/|\\(README\\.md#run-the-");
+    private static final Pattern STANDALONE_LINK =
+            Pattern.compile("\\(\\.\\./\\.\\./findings/|\\(README\\.md#run-the-");
 
     /** The kinds of evidence, from strongest to weakest. */
     private enum Strength {

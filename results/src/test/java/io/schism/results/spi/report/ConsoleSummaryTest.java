@@ -247,7 +247,8 @@ class ConsoleSummaryTest {
             String text = ConsoleSummary.of(run, "r", false);
 
             assertThat(text.lines()).hasSizeLessThanOrEqualTo(15).allMatch(line -> line.length() <= 80);
-            assertThat(text).contains("VALID", "scope   Not tested: guarantee expiry", "Remark 1 ", "\nreport", "\nrepeat");
+            assertThat(text)
+                    .contains("VALID", "scope   Not tested: guarantee expiry", "Remark 1 ", "\nreport", "\nrepeat");
             long hidden =
                     count - text.lines().filter(line -> line.contains("Remark")).count();
             if (hidden > 0) {

@@ -6,7 +6,6 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.workloads.SessionWorkload;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** A system whose nodes run a user's application. Its sessions are {@link ApplicationSession}s. */

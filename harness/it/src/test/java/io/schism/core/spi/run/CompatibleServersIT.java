@@ -122,6 +122,4 @@ class CompatibleServersIT {
 
         assertThat(WholeRun.until(proxy(60), 3, missedEvents)).matches(missedEvents);
     }
-
-    
 }

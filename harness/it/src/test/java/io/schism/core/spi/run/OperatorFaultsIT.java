@@ -60,8 +60,6 @@ class OperatorFaultsIT {
         assertDetected("etcd-lease-ends-early-in-retune", run("3.7", "store", 9, retune));
     }
 
-    
-
     @Test
     void reportsWhatARecoveryLosesWithoutFailing() throws IOException {
         for (String source : List.of("force-new-cluster", "snapshot")) {

@@ -1,6 +1,5 @@
 package io.schism.ratis.internal;
 
-import java.util.stream.Stream;
 import io.schism.api.system.Settings;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The {@code --set} options of the Ratis store. */
 final class RatisSettings {
@@ -56,7 +56,7 @@ final class RatisSettings {
             "snapshot-install",
             SnapshotInstall.GUARDED,
             "With `guarded`, the state machine works around known bugs in Ratis' storage. With `plain`, it"
- + " does not.");
+                    + " does not.");
     static final Parameter<Boolean> SPARES = Parameter.onOff(
             "spares", false, "Whether each local node has two warmed-up JVMs that take over at its next restarts.");
     static final Parameter<Boolean> PRE_VOTE = Parameter.onOff(
@@ -74,7 +74,7 @@ final class RatisSettings {
             "bootstrap",
             Bootstrap.COMMON,
             "Whether all nodes start with the same first log entry. `common` works around a known bug, and"
- + " `per-node` is the Ratis default.");
+                    + " `per-node` is the Ratis default.");
     static final Parameter<Append> APPEND = Parameter.choice(
             "append",
             Append.DIRECT,

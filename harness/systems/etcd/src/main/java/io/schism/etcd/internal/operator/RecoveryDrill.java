@@ -1,7 +1,5 @@
 package io.schism.etcd.internal.operator;
 
-import io.etcd.jetcd.api.CompactionRequest;
-import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.schism.api.environment.NodeConfig;
@@ -14,9 +12,7 @@ import io.schism.etcd.internal.admin.EtcdReplica;
 import io.schism.etcd.internal.admin.EtcdSnapshots;
 import io.schism.etcd.internal.client.Bytes;
 import io.schism.etcd.internal.client.EtcdMembers;
-import io.schism.etcd.internal.release.EtcdVersion;
 import io.schism.etcd.internal.settings.EtcdFlags;
-import io.schism.etcd.internal.settings.EtcdSettings;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
@@ -44,7 +40,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
