@@ -213,7 +213,7 @@ public record ProtocolReport(
                 parts.add("known issues: " + known);
             }
         } else if (!findings.isEmpty()) {
-            parts.add("Raft's rules were broken only by known issues, which do not fail a run: " + known);
+            parts.add("no violation except tolerated known issues: " + known);
             parts.add(checked);
         } else if (elections > 0) {
             parts.add("no violation in " + checked);

@@ -218,7 +218,7 @@ public final class ConsoleSummary {
     /** Known bugs may be cut short, but neither a new violation nor a gap in the check. */
     private void protocol(CheckResult result) {
         boolean routine = result.details(ProtocolReport.class)
-                .filter(report -> report.notChecked().isEmpty())
+                .filter(report -> report.notChecked().isEmpty() && report.syncs() > 0)
                 .filter(report -> report.findings().stream().allMatch(ProtocolReport.Finding::excused))
                 .isPresent();
         paragraph(routine ? Priority.NOTE : Priority.ESSENTIAL, "raft", result.reason());

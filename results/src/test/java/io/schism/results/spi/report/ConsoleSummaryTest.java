@@ -265,7 +265,7 @@ class ConsoleSummaryTest {
         }
         assertThat(summaryWith(findings).lines())
                 .hasSizeLessThanOrEqualTo(15)
-                .anyMatch(line -> line.startsWith("raft    Raft's rules were broken only by known issues"));
+                .anyMatch(line -> line.startsWith("raft    no violation except tolerated known issues"));
 
         findings.add(finding(Optional.empty()));
         assertThat(summaryWith(findings)).contains("n1 voted twice", "--protocol advisory");
