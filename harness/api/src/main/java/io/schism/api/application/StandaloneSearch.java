@@ -140,11 +140,7 @@ final class StandaloneSearch {
             Predicate<List<CaseStep>> fails = fewer -> System.nanoTime() - deadline < 0 && reproduces(original, fewer);
             List<CaseStep> steps =
                     original.steps().stream().filter(original.path()::takes).toList();
-            int before;
-            do {
-                before = steps.size();
-                steps = DeltaDebugging.of(steps, fails);
-            } while (steps.size() < before);
+            var unused = DeltaDebugging.minimal(steps, fails::test);
         }
     }
 

@@ -1,74 +1,100 @@
 package io.schism.api.spi.shrink;
 
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
- * Probabilistic delta debugging (Wang, Shen, Chen, Xiong and Zhang, "Probabilistic delta debugging", ESEC/FSE 2021).
- * Removes the subset with the highest expected gain, and updates the probability that each element is needed after
- * every test. Needs fewer tests than bisection.
+ * Delta debugging (Zeller and Hildebrandt, 2002) that only removes: it tries each chunk of an input once, and then
+ * halves the size of the chunks. It goes from the end to the start, because late elements rarely cause a failure.
  */
 public final class DeltaDebugging {
-    /** The prior probability that an element is needed. */
-    private static final double PRIOR = 0.2;
-
     private DeltaDebugging() {}
 
-    /**
-     * Returns the needed elements in their original order. The elements must be distinct.
-     *
-     * @param reproduces tests whether a subset still reproduces the failure
-     */
-    public static <T> List<T> of(List<T> elements, Predicate<List<T>> reproduces) {
-        List<T> remaining = new ArrayList<>(elements);
-        Map<T, Double> needed = new HashMap<>();
-        remaining.forEach(element -> needed.put(element, PRIOR));
-        while (true) {
-            List<T> removed = bestToRemove(remaining, needed);
-            if (removed.isEmpty()) {
-                return remaining;
-            }
-            List<T> rest = new ArrayList<>(remaining);
-            rest.removeAll(removed);
-            if (reproduces.test(rest)) {
-                remaining = rest;
-                continue;
-            }
-            double none = noneNeeded(removed, needed);
-            for (T element : removed) {
-                needed.merge(
-                        element, 0.0, (before, unused) -> removed.size() == 1 ? 1 : Math.min(1, before / (1 - none)));
+    /** Tests a part of a failing list. */
+    @FunctionalInterface
+    public interface SubsetTest<T, X extends Exception> {
+        /** Returns whether these elements still reproduce the failure. */
+        boolean reproduces(List<T> subset) throws X;
+    }
+
+    /** A failing input that runs its own trials, and can therefore run several at once. */
+    public interface Reducible<X extends Exception> {
+        /** Returns the indices of the elements that may be removed, in ascending order. */
+        List<Integer> removable();
+
+        /**
+         * Removes the first of these chunks without which the input still fails. Later elements may be removed with it,
+         * or get other indices.
+         *
+         * @return the index of that chunk in the list, or -1 if each is needed
+         */
+        int removeFirstUnneeded(List<List<Integer>> chunks) throws X;
+    }
+
+    /** Returns the needed elements in their original order. Runs one test at a time. */
+    public static <T, X extends Exception> List<T> of(List<T> elements, SubsetTest<T, X> test) throws X {
+        ReducibleList<T, X> list = new ReducibleList<>(elements, test);
+        reduce(list);
+        return list.remaining;
+    }
+
+    /** Repeats {@link #of} until it removes nothing, because one removal can make another possible. */
+    public static <T, X extends Exception> List<T> minimal(List<T> elements, SubsetTest<T, X> test) throws X {
+        List<T> fewer = of(elements, test);
+        return fewer.size() < elements.size() ? minimal(fewer, test) : fewer;
+    }
+
+    /** Reduces an input, starting with chunks of up to a quarter of it. */
+    public static <X extends Exception> void reduce(Reducible<X> input) throws X {
+        reduce(input, Math.max(1, Integer.highestOneBit(input.removable().size()) / 4));
+    }
+
+    /** Reduces an input, starting with chunks of this many elements. */
+    public static <X extends Exception> void reduce(Reducible<X> input, int firstSize) throws X {
+        for (int size = firstSize; size > 0; size /= 2) {
+            List<List<Integer>> untried = chunksFromEnd(input.removable(), size);
+            while (!untried.isEmpty()) {
+                int removed = input.removeFirstUnneeded(untried);
+                untried = removed < 0 ? List.of() : untried.subList(removed + 1, untried.size());
             }
         }
     }
 
-    /** Returns the subset whose removal has the highest expected gain; empty if every element is needed. */
-    private static <T> List<T> bestToRemove(List<T> remaining, Map<T, Double> needed) {
-        List<T> sorted = new ArrayList<>(remaining);
-        // On a tie, remove later elements first: late faults rarely cause the failure.
-        Collections.reverse(sorted);
-        sorted.sort(Comparator.comparingDouble(element -> needed.getOrDefault(element, 1.0)));
-        List<T> best = List.of();
-        double bestGain = 0;
-        for (int size = 1; size <= sorted.size(); size++) {
-            List<T> subset = sorted.subList(0, size);
-            double gain = size * noneNeeded(subset, needed);
-            if (gain > bestGain) {
-                bestGain = gain;
-                best = subset;
-            }
+    private static List<List<Integer>> chunksFromEnd(List<Integer> indices, int size) {
+        List<List<Integer>> chunks = new ArrayList<>();
+        for (int end = indices.size(); end > 0; end -= size) {
+            chunks.add(indices.subList(Math.max(0, end - size), end));
         }
-        return List.copyOf(best);
+        return chunks;
     }
 
-    private static <T> double noneNeeded(List<T> elements, Map<T, Double> needed) {
-        return elements.stream()
-                .mapToDouble(element -> 1 - needed.getOrDefault(element, 1.0))
-                .reduce(1, (one, other) -> one * other);
+    private static final class ReducibleList<T, X extends Exception> implements Reducible<X> {
+        private final SubsetTest<T, X> test;
+        private List<T> remaining;
+
+        ReducibleList(List<T> elements, SubsetTest<T, X> test) {
+            this.remaining = elements;
+            this.test = test;
+        }
+
+        @Override
+        public List<Integer> removable() {
+            return IntStream.range(0, remaining.size()).boxed().toList();
+        }
+
+        @Override
+        public int removeFirstUnneeded(List<List<Integer>> chunks) throws X {
+            for (int i = 0; i < chunks.size(); i++) {
+                int start = chunks.get(i).get(0);
+                List<T> rest = new ArrayList<>(remaining);
+                rest.subList(start, start + chunks.get(i).size()).clear();
+                if (test.reproduces(rest)) {
+                    remaining = rest;
+                    return i;
+                }
+            }
+            return -1;
+        }
     }
 }

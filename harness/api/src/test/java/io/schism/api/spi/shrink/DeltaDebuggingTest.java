@@ -33,4 +33,19 @@ class DeltaDebuggingTest {
     void returnsEmptyWhenNoElementIsNeeded() {
         assertThat(DeltaDebugging.of(ELEMENTS, subset -> true)).isEmpty();
     }
+
+    @Test
+    void removesOneOfTwoEqualElements() {
+        assertThat(DeltaDebugging.of(List.of("a", "b", "a"), subset -> subset.contains("a")))
+                .containsExactly("a");
+    }
+
+    @Test
+    void removesAnElementThatOnlyARemovedOneNeeded() {
+        List<String> needed = DeltaDebugging.minimal(
+                List.of("pause", "resume", "read"),
+                subset -> subset.contains("read") && (subset.contains("resume") || !subset.contains("pause")));
+
+        assertThat(needed).containsExactly("read");
+    }
 }

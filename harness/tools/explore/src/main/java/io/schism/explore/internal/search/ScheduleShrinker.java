@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.api.spi.shrink.DeltaDebugging;
 import io.schism.explore.internal.engine.ApplicationClients;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
@@ -26,7 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Shrinks a failing schedule with delta debugging (Zeller and Hildebrandt, 2002), after trying whole classes of steps.
+ * Shrinks a failing schedule with {@link DeltaDebugging}, after trying whole classes of steps.
  * A trial succeeds if it has the same anomaly; the steps that did not apply, or follow the anomaly, are then dropped
  * too. Not thread-safe.
  */
@@ -79,9 +80,9 @@ public final class ScheduleShrinker {
                 simplified = indexOfFailing(simplerClusters());
             } while (simplified >= 0);
             removeClasses();
-            removeInChunks(item -> item.cause() == 0);
-            removeInChunks(item -> item.cause() > 0);
-            removeChunks(item -> current.causesDelivery(item), ShrinkTrial::without, 1);
+            DeltaDebugging.reduce(new RemovableSteps(item -> item.cause() == 0, ShrinkTrial::withoutEffectsOf));
+            DeltaDebugging.reduce(new RemovableSteps(item -> item.cause() > 0, ShrinkTrial::withoutEffectsOf));
+            DeltaDebugging.reduce(new RemovableSteps(item -> current.causesDelivery(item), ShrinkTrial::without), 1);
             simplifyRequests();
             do {
                 simplified = indexOfFailing(simplerSettings());
@@ -100,22 +101,9 @@ public final class ScheduleShrinker {
         ClusterShape shape = current.on(EpisodeOutline.VOTERS, 0, false).shape();
         for (EpisodeOutline outline : EpisodeOutline.of(best)) {
             if (accept(pool.run(shape, outline, proceed))) {
-                removeStages(shape, outline.stages());
+                var unused = DeltaDebugging.minimal(
+                        outline.stages(), stages -> accept(pool.run(shape, new EpisodeOutline(stages), proceed)));
                 return;
-            }
-        }
-    }
-
-    private void removeStages(ClusterShape shape, List<List<ScheduleStep>> all) throws IOException {
-        List<List<ScheduleStep>> stages = all;
-        for (int size = Integer.MAX_VALUE; stages.size() < size; ) {
-            size = stages.size();
-            for (int chunk = Math.max(1, Integer.highestOneBit(size) / 4); chunk > 0; chunk /= 2) {
-                for (int end = stages.size(); end > 0; end -= chunk) {
-                    List<List<ScheduleStep>> fewer = new ArrayList<>(stages);
-                    fewer.subList(Math.max(0, end - chunk), end).clear();
-                    stages = accept(pool.run(shape, new EpisodeOutline(fewer), proceed)) ? fewer : stages;
-                }
             }
         }
     }
@@ -170,11 +158,8 @@ public final class ScheduleShrinker {
 
     /** The messages that a resumed thread sent are then sent earlier, so their deliveries stay. */
     private void removeParks() throws IOException {
-        Predicate<Item> parks = item -> item.step().kind() == StepKind.PARK;
-        int count = (int) current.items().stream().filter(parks).count();
-        for (int chunk = count; chunk > 0; chunk /= 2) {
-            removeChunks(parks, ShrinkTrial::without, chunk);
-        }
+        RemovableSteps parks = new RemovableSteps(item -> item.step().kind() == StepKind.PARK, ShrinkTrial::without);
+        DeltaDebugging.reduce(parks, parks.removable().size());
     }
 
     private void removeClasses() throws IOException {
@@ -221,28 +206,27 @@ public final class ScheduleShrinker {
         }
     }
 
-    private void removeInChunks(Predicate<Item> eligible) throws IOException {
-        int count = (int) current.items().stream().filter(eligible).count();
-        for (int chunk = Math.max(1, Integer.highestOneBit(count) / 4); chunk > 0; chunk /= 2) {
-            removeChunks(eligible, ShrinkTrial::withoutEffectsOf, chunk);
-        }
-    }
+    /** The steps of the current schedule that one pass tries to remove, by their numbers. */
+    private final class RemovableSteps implements DeltaDebugging.Reducible<IOException> {
+        private final Predicate<Item> eligible;
+        private final BiFunction<ShrinkTrial, Predicate<Item>, ShrinkTrial> removal;
 
-    /** Goes from the end to the start, so that a removal leaves the numbers of the steps that are still to be tried. */
-    private void removeChunks(
-            Predicate<Item> eligible, BiFunction<ShrinkTrial, Predicate<Item>, ShrinkTrial> removal, int chunk)
-            throws IOException {
-        List<Integer> numbers = new ArrayList<>(
-                current.items().stream().filter(eligible).map(Item::number).toList());
-        while (!numbers.isEmpty()) {
-            List<ShrinkTrial> trials = new ArrayList<>();
-            for (int end = numbers.size(); end > 0; end -= chunk) {
-                Set<Integer> unwanted = Set.copyOf(numbers.subList(Math.max(0, end - chunk), end));
-                trials.add(removal.apply(current, item -> unwanted.contains(item.number())));
-            }
-            int failing = indexOfFailing(trials);
-            numbers.subList(failing < 0 ? 0 : Math.max(0, numbers.size() - chunk * (failing + 1)), numbers.size())
-                    .clear();
+        RemovableSteps(Predicate<Item> eligible, BiFunction<ShrinkTrial, Predicate<Item>, ShrinkTrial> removal) {
+            this.eligible = eligible;
+            this.removal = removal;
+        }
+
+        @Override
+        public List<Integer> removable() {
+            return current.items().stream().filter(eligible).map(Item::number).toList();
+        }
+
+        @Override
+        public int removeFirstUnneeded(List<List<Integer>> chunks) throws IOException {
+            return indexOfFailing(chunks.stream()
+                    .map(Set::copyOf)
+                    .map(unwanted -> removal.apply(current, item -> unwanted.contains(item.number())))
+                    .toList());
         }
     }
 
