@@ -1,10 +1,8 @@
 package io.schism.results.logs;
 
-import java.time.DateTimeException;
+import io.schism.results.spi.logtext.TimestampParser;
+import io.schism.results.spi.logtext.TimestampParser.Located;
 import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -20,8 +18,6 @@ public record LogLine(Optional<Instant> timestamp, Level level, String message) 
     /** The number of leading characters in which a plain text line states its level. */
     private static final int HEADER_LENGTH = 160;
 
-    private static final Pattern TIMESTAMP = Pattern.compile(
-            "(\\d{4})[-/](\\d\\d)[-/](\\d\\d)[T ](\\d\\d:\\d\\d:\\d\\d(?:[.,]\\d{1,9})?)(Z|[+-]\\d\\d:?\\d\\d)?");
     private static final Pattern LEVEL = Pattern.compile(
             "\\[?\\b(TRACE|DEBUG|INFO|WARN|WARNING|ERROR|SEVERE|FATAL|CRITICAL|TRAC|DEBU|ERRO|FATA|PANI)\\b[]:]? *"
                     + "|\\blevel\"?[=:]\"?(\\w+)");
@@ -47,11 +43,11 @@ public record LogLine(Optional<Instant> timestamp, Level level, String message) 
 
     /** Parses a line of plain text, using its first timestamp and the first level name near its beginning. */
     public static LogLine ofText(String line) {
-        Matcher found = TIMESTAMP.matcher(line);
-        Optional<Instant> timestamp = found.find() ? instant(found) : Optional.empty();
-        String message = timestamp.isPresent() && found.start() == 0
-                ? line.substring(found.end()).stripLeading()
-                : line;
+        Optional<Located> found = TimestampParser.firstIn(line);
+        Optional<Instant> timestamp = found.map(Located::instant);
+        String message = found.filter(first -> first.start() == 0)
+                .map(first -> line.substring(first.end()).stripLeading())
+                .orElse(line);
         if (CRASH.matcher(message).lookingAt()) {
             return new LogLine(timestamp, Level.ERROR, message);
         }
@@ -69,18 +65,6 @@ public record LogLine(Optional<Instant> timestamp, Level level, String message) 
 
     /** Returns the first ISO 8601 timestamp in the text. One without an offset is read in this machine's time zone. */
     public static Optional<Instant> timestampIn(String text) {
-        Matcher found = TIMESTAMP.matcher(text);
-        return found.find() ? instant(found) : Optional.empty();
-    }
-
-    private static Optional<Instant> instant(Matcher found) {
-        try {
-            LocalDateTime local = LocalDateTime.parse(found.group(1) + "-" + found.group(2) + "-" + found.group(3) + "T"
-                    + found.group(4).replace(',', '.'));
-            ZoneId zone = found.group(5) == null ? ZoneId.systemDefault() : ZoneOffset.of(found.group(5));
-            return Optional.of(local.atZone(zone).toInstant());
-        } catch (DateTimeException notATimestamp) {
-            return Optional.empty();
-        }
+        return TimestampParser.firstIn(text).map(Located::instant);
     }
 }

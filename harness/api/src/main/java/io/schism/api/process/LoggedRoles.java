@@ -6,9 +6,8 @@ import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.results.RoleChange.Role;
+import io.schism.results.spi.logtext.LogFile;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -103,7 +102,7 @@ final class LoggedRoles {
 
     /** The read offset and last role of one log, so that long logs are read incrementally. */
     private final class Log {
-        private long read;
+        private @Nullable LogFile file;
         private @Nullable RoleChange last;
 
         /** The end of the node's log as last fetched. Used only if the log cannot be read as a local file. */
@@ -121,18 +120,19 @@ final class LoggedRoles {
         }
 
         private void parseLines(String text) {
-            text.lines().forEach(line -> parse(line).ifPresent(roleChange -> last = roleChange));
+            text.lines().forEach(this::parseLine);
+        }
+
+        private void parseLine(String line) {
+            parse(line).ifPresent(roleChange -> last = roleChange);
         }
 
         private void read(Path log) {
-            try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-                byte[] bytes = new byte[Math.toIntExact(Math.min(MAX_READ_BYTES, Math.max(0, file.length() - read)))];
-                file.seek(read);
-                file.readFully(bytes);
-                String text = new String(bytes, StandardCharsets.ISO_8859_1);
-                int completeLength = text.lastIndexOf('\n') + 1;
-                parseLines(text.substring(0, completeLength));
-                read += completeLength;
+            if (file == null) {
+                file = LogFile.following(log);
+            }
+            try {
+                file.poll(MAX_READ_BYTES, this::parseLine);
             } catch (IOException e) {
                 // The node has written nothing yet.
             }

@@ -4,11 +4,8 @@ import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.LogLine;
 import io.schism.results.spi.logs.LogTimes.Growth;
 import java.io.ByteArrayOutputStream;
+import io.schism.results.spi.logtext.LogFile;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Optional;
@@ -56,27 +53,8 @@ final class LogReader {
 
     /** Passes on each line of a log, with the interval in which it was written if that is recorded. */
     static void forEachLine(Path file, BiConsumer<String, Optional<Growth>> sink) throws IOException {
-        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS);
-                LogTimes.Cursor times = new LogTimes.Cursor(file)) {
-            byte[] buffer = new byte[1 << 16];
-            ByteArrayOutputStream line = new ByteArrayOutputStream();
-            long offset = 0;
-            for (int length = in.read(buffer); length >= 0; offset += length, length = in.read(buffer)) {
-                int start = 0;
-                for (int end = 0; end <= length; end++) {
-                    if (end == length || buffer[end] == '\n') {
-                        line.write(buffer, start, Math.min(end - start, MAX_LINE_BYTES - line.size()));
-                        start = end + 1;
-                        if (end < length) {
-                            sink.accept(line.toString(StandardCharsets.UTF_8), times.reaching(offset + start));
-                            line.reset();
-                        }
-                    }
-                }
-            }
-            if (line.size() > 0) {
-                sink.accept(line.toString(StandardCharsets.UTF_8), times.reaching(offset));
-            }
+        try (LogTimes.Cursor times = new LogTimes.Cursor(file)) {
+            LogFile.forEachLine(file, MAX_LINE_BYTES, (line, number, end) -> sink.accept(line, times.reaching(end)));
         }
     }
 

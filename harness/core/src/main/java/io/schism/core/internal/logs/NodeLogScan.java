@@ -3,11 +3,9 @@ package io.schism.core.internal.logs;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.logs.MergedLog;
+import io.schism.results.spi.logtext.LogFile;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Reader;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +14,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.ObjLongConsumer;
 import java.util.regex.Pattern;
 
 /**
@@ -25,7 +22,7 @@ import java.util.regex.Pattern;
  */
 public final class NodeLogScan {
     private static final int MAX_NOTES = 5;
-    private static final int MAX_LINE_LENGTH = 2_000;
+    private static final int MAX_LINE_BYTES = 2_000;
     private static final int MAX_QUOTE_LENGTH = 300;
     /** Matches numbers and memory addresses, which differ between occurrences of the same failure. */
     private static final Pattern NUMBER = Pattern.compile("\\d\\p{XDigit}*+");
@@ -87,8 +84,8 @@ public final class NodeLogScan {
 
     private void read(String node, Path file, Path name) {
         CrashParser parser = new CrashParser((text, line) -> add(node, text, name + ":" + line));
-        try (Reader reader = new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8)) {
-            forEachLine(reader, parser::accept);
+        try {
+            LogFile.forEachLine(file, MAX_LINE_BYTES, (line, number, end) -> parser.accept(line, number));
         } catch (IOException e) {
             unreadable.add(name + " was not searched for uncaught exceptions: " + e);
         }
@@ -112,29 +109,5 @@ public final class NodeLogScan {
         }
         failure.nodes.add(node);
         failure.count++;
-    }
-
-    /**
-     * Passes each line and its number to the action. Truncates long lines, so that a log without line breaks cannot
-     * fill the heap.
-     */
-    private static void forEachLine(Reader reader, ObjLongConsumer<String> action) throws IOException {
-        char[] buffer = new char[8_192];
-        StringBuilder line = new StringBuilder();
-        long number = 1;
-        for (int length = reader.read(buffer); length >= 0; length = reader.read(buffer)) {
-            int start = 0;
-            for (int end = 0; end <= length; end++) {
-                if (end == length || buffer[end] == '\n') {
-                    line.append(buffer, start, Math.min(end - start, MAX_LINE_LENGTH - line.length()));
-                    start = end + 1;
-                    if (end < length) {
-                        action.accept(line.toString(), number++);
-                        line.setLength(0);
-                    }
-                }
-            }
-        }
-        action.accept(line.toString(), number);
     }
 }

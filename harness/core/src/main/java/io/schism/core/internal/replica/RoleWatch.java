@@ -13,10 +13,8 @@ import io.schism.api.system.RoleQuery;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.logs.LogLine;
+import io.schism.results.spi.logtext.LogFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +25,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tails the node logs for role and term changes and for snapshot installations, which puts no load on the nodes. A
@@ -145,7 +142,6 @@ public final class RoleWatch implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        tails.forEach(Tail::close);
         growth.forEach(LogGrowth::close);
     }
 
@@ -158,15 +154,13 @@ public final class RoleWatch implements AutoCloseable {
 
     /** Reads the log of one node incrementally. */
     static final class Tail {
-        private final Path path;
+        private final LogFile log;
         private final Function<String, Optional<RoleChange>> parser;
         private final BiConsumer<Long, RoleChange> sink;
-        private final StringBuilder partialLine = new StringBuilder();
-        private @Nullable FileChannel channel;
         private long lastPoll;
 
         Tail(Path path, Function<String, Optional<RoleChange>> parser, BiConsumer<Long, RoleChange> sink) {
-            this.path = path;
+            this.log = LogFile.following(path);
             this.parser = parser;
             this.sink = sink;
         }
@@ -179,16 +173,7 @@ public final class RoleWatch implements AutoCloseable {
          */
         void poll(long now, long wall) {
             try {
-                FileChannel log = channel == null ? FileChannel.open(path) : channel;
-                channel = log;
-                ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(MAX_READ_BYTES, log.size() - log.position()));
-                if (bytes.capacity() > 0 && log.read(bytes) > 0) {
-                    // Role changes are logged in ASCII, so a multi-byte character split across reads is harmless.
-                    partialLine.append(new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8));
-                    int end = partialLine.lastIndexOf("\n") + 1;
-                    partialLine.substring(0, end).lines().forEach(line -> read(line, wall - now, now));
-                    partialLine.delete(0, end);
-                }
+                log.poll(MAX_READ_BYTES, line -> read(line, wall - now, now));
             } catch (IOException gone) {
                 return; // the report can omit these role changes
             }
@@ -200,16 +185,6 @@ public final class RoleWatch implements AutoCloseable {
                 long timestamp = timestamp(line);
                 sink.accept(timestamp < 0 ? now : Math.max(lastPoll, Math.min(timestamp - epoch, now)), roleChange);
             });
-        }
-
-        void close() {
-            try {
-                if (channel != null) {
-                    channel.close();
-                }
-            } catch (IOException e) {
-                return; // the log was only read, so nothing is lost
-            }
         }
     }
 }

@@ -54,7 +54,6 @@ class RoleWatchTest {
                 JSON_LINE + "\n" + JSON_LINE.replace("11:54:00", "11:59:00") + "\n"
                         + JSON_LINE.replace("11:54:00", "11:51:00") + "\n");
         tail.poll(4 * SECOND, wall + 2 * SECOND);
-        tail.close();
 
         assertThat(times)
                 .as("timestamps clamped to the polling interval")

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.apache.commons.compress.archivers.ArchiveEntry;
 import org.apache.commons.compress.archivers.ArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
@@ -127,25 +126,6 @@ public final class InputFiles {
                 return count;
             }
         };
-    }
-
-    static void lines(Reader text, Consumer<String> consumer) throws IOException {
-        StringBuilder line = new StringBuilder();
-        char[] buffer = new char[8192];
-        for (int count = text.read(buffer); count >= 0; count = text.read(buffer)) {
-            String chunk = new String(buffer, 0, count);
-            for (int from = 0; from < count; ) {
-                int newline = chunk.indexOf('\n', from);
-                int end = newline < 0 ? count : newline;
-                line.append(buffer, from, Math.min(end - from, MAX_LINE_LENGTH - line.length()));
-                if (newline >= 0) {
-                    consumer.accept(line.toString());
-                    line.setLength(0);
-                }
-                from = end + 1;
-            }
-        }
-        consumer.accept(line.toString());
     }
 
     /** Opens a file or pipe. Decompresses gzip, and honors a byte order mark. */

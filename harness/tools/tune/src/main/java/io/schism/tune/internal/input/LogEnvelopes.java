@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.checkers.history.MalformedHistoryException;
+import io.schism.results.spi.logtext.LineSplitter;
+import io.schism.results.spi.logtext.TimestampParser;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -111,7 +113,7 @@ public final class LogEnvelopes {
                     envelopes.document(documents.nextValue());
                 }
             } else {
-                InputFiles.lines(text, envelopes::line);
+                LineSplitter.split(text, InputFiles.MAX_LINE_LENGTH, envelopes::line);
                 envelopes.unwrap("", "", envelopes.partial.toString(), 0);
             }
         } catch (JsonProcessingException e) {

@@ -1,0 +1,77 @@
+package io.schism.results.spi.logtext;
+
+import io.schism.results.spi.logtext.LineSplitter.LineSink;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/** Reads the lines of a log in UTF-8, at once or while it grows. Keeps no file open. Not thread-safe. */
+public final class LogFile {
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final int MAX_FOLLOWED_LINE_BYTES = 1 << 16;
+
+    private final Path path;
+    private final LineSplitter splitter;
+
+    private LogFile(Path path, int maxLineBytes) {
+        this.path = path;
+        this.splitter = new LineSplitter(maxLineBytes);
+    }
+
+    /** Follows a log from its beginning. It need not exist yet. */
+    public static LogFile following(Path path) {
+        return new LogFile(path, MAX_FOLLOWED_LINE_BYTES);
+    }
+
+    /**
+     * Passes on each line of a stored log, truncated to {@code maxLineBytes}. Its end is an offset in bytes.
+     *
+     * @throws IOException if the log is unreadable, or a symbolic link
+     */
+    public static void forEachLine(Path path, int maxLineBytes, LineSink sink) throws IOException {
+        LogFile log = new LogFile(path, maxLineBytes);
+        try (InputStream in = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
+            log.read(in, Long.MAX_VALUE, sink);
+        }
+        log.splitter.finish(decoding(sink));
+    }
+
+    /**
+     * Reads up to {@code maxBytes} of what was appended since the last call, and passes on the lines that this completes.
+     *
+     * @throws IOException if the log is missing or unreadable
+     */
+    public void poll(long maxBytes, Consumer<String> consumer) throws IOException {
+        long appended = Files.size(path) - splitter.offset();
+        if (appended > 0) {
+            try (InputStream in = new FileInputStream(path.toFile())) {
+                in.skipNBytes(splitter.offset());
+                read(in, Math.min(appended, maxBytes), (line, number, end) -> consumer.accept(line));
+            }
+        }
+    }
+
+    private void read(InputStream in, long maxBytes, LineSink sink) throws IOException {
+        byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, maxBytes)];
+        long left = maxBytes;
+        while (left > 0) {
+            int count = in.read(buffer, 0, (int) Math.min(buffer.length, left));
+            if (count < 0) {
+                return;
+            }
+            splitter.append(new String(buffer, 0, count, StandardCharsets.ISO_8859_1), decoding(sink));
+            left -= count;
+        }
+    }
+
+    /** Lines are split with one character per byte, so that offsets count bytes and a read may end within a character. */
+    private static LineSink decoding(LineSink sink) {
+        return (bytes, number, end) -> sink.accept(
+                new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8), number, end);
+    }
+}
