@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -142,15 +143,23 @@ final class LockStepRun {
     /** Writes or replaces a schedule file, and returns its path. */
     Path save(String name, Episode episode, String failure, List<Occurrence> old, Optional<Occurrence> shows)
             throws IOException {
-        ScheduleFile reproducer = new ScheduleFile(
-                info.system(),
-                episode.shape().withSettings(target.over(episode.shape().settings())),
-                episode.lines(),
-                old,
-                shows);
+        ScheduleFile schedule = scheduleOf(episode, target::over, old, shows);
+        return writeSchedule(name, schedule, info.software(), failure);
+    }
+
+    private ScheduleFile scheduleOf(
+            Episode episode,
+            UnaryOperator<Map<String, String>> overrides,
+            List<Occurrence> old,
+            Optional<Occurrence> shows) {
+        Map<String, String> settings = overrides.apply(episode.shape().settings());
+        return new ScheduleFile(info.system(), episode.shape().withSettings(settings), episode.lines(), old, shows);
+    }
+
+    private Path writeSchedule(String name, ScheduleFile schedule, String build, String failure) throws IOException {
         return write(
                 directory.path().resolve(name + ".schedule"),
-                reproducer.format(List.of("Recorded on " + info.software() + ".", failure)));
+                schedule.format(List.of("Recorded on " + build + ".", failure)));
     }
 
     /** Returns the violations that the baseline accepts. */
@@ -168,20 +177,10 @@ final class LockStepRun {
 
     /** Writes the schedule of a failure of the reference, and returns its path. */
     Path saveOfReference(String name, Hit hit, Reference reference) throws IOException {
-        Episode episode = hit.episode();
-        ScheduleFile schedule = new ScheduleFile(
-                info.system(),
-                episode.shape()
-                        .withSettings(
-                                reference.pool().overridden(episode.shape().settings())),
-                episode.lines(),
-                List.of(),
-                Optional.of(hit.occurrence()));
-        return write(
-                directory.path().resolve(name + ".schedule"),
-                schedule.format(List.of(
-                        "Recorded on the reference, " + reference.build().describe() + ".",
-                        FailureStory.of(hit).violation())));
+        ScheduleFile schedule =
+                scheduleOf(hit.episode(), reference.pool()::overridden, List.of(), Optional.of(hit.occurrence()));
+        String build = "the reference, " + reference.build().describe();
+        return writeSchedule(name, schedule, build, FailureStory.of(hit).violation());
     }
 
     /** Stores a value as a JSON file of the run. */
