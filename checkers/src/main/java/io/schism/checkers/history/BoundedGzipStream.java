@@ -43,15 +43,26 @@ public final class BoundedGzipStream extends GZIPInputStream {
         int count = super.read(buffer, offset, length);
         total += Math.max(0, count);
         if (total > limit) {
-            throw limitExceeded(String.format(Locale.ROOT, "more than the heap (%,d MB)", limit >> 20));
+            throw limitExceeded(name, String.format(Locale.ROOT, "more than the heap (%,d MB)", limit >> 20));
         }
-        if (count > 0 && inf.getBytesWritten() > Math.max(GRACE_BYTES, MAX_RATIO * inf.getBytesRead())) {
-            throw limitExceeded("more than " + MAX_RATIO + " times its size");
+        if (count > 0) {
+            requirePlausibleRatio(name, inf.getBytesRead(), inf.getBytesWritten());
         }
         return count;
     }
 
-    private MalformedHistoryException limitExceeded(String size) {
+    /**
+     * Applies this stream's limit on the compression ratio to any deflated input. Sizes are in bytes.
+     *
+     * @throws MalformedHistoryException if the ratio is implausibly high
+     */
+    public static void requirePlausibleRatio(String name, long compressed, long decompressed) {
+        if (decompressed > Math.max(GRACE_BYTES, MAX_RATIO * compressed)) {
+            throw limitExceeded(name, "more than " + MAX_RATIO + " times its size");
+        }
+    }
+
+    private static MalformedHistoryException limitExceeded(String name, String size) {
         return new MalformedHistoryException(
                 name + " decompresses to " + size + "; if you trust the file, decompress it first");
     }

@@ -37,7 +37,6 @@ public final class InputFiles {
     private static final String WRITE_TIMES = io.schism.results.spi.logs.LogTimes.SUFFIX;
     private static final String GZIP = "1f8b";
     private static final int MAGIC_BYTES = 4;
-    private static final int MAX_ZIP_RATIO = 500;
 
     /** Unsupported binary formats, by magic number. Read as text, such a file would look like a log without events. */
     private static final Map<String, String> UNSUPPORTED =
@@ -120,9 +119,7 @@ public final class InputFiles {
             public int read(byte[] buffer, int offset, int length) throws IOException {
                 int count = super.read(buffer, offset, length);
                 total += Math.max(0, count);
-                if (total > MAX_ZIP_RATIO * size) {
-                    throw new IOException("it decompresses to more than " + MAX_ZIP_RATIO + " times its size");
-                }
+                BoundedGzipStream.requirePlausibleRatio("it", size, total);
                 return count;
             }
         };
