@@ -13,6 +13,10 @@ import java.util.function.Function;
  * {@link io.schism.nemesis.FaultException} on failure.
  */
 public interface Provisioning {
+    /** The reason and hint for a fault that needs this control in an environment without it. */
+    String UNSUPPORTED_REASON = "this environment has no access to node data or binaries; let Schism create the nodes, "
+            + "with --env local and without --compose or --endpoints";
+
     /** Returns why nodes cannot be added, with a hint, or empty if they can. */
     default Optional<String> addUnsupportedReason() {
         return Optional.empty();

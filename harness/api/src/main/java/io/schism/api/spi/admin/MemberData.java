@@ -24,10 +24,7 @@ public final class MemberData {
 
     /** Returns a one-line reason and hint if this environment cannot delete node data, otherwise empty. */
     public Optional<String> unsupportedReason() {
-        return provisioning.isPresent()
-                ? Optional.empty()
-                : Optional.of(
-                        "this environment has no access to node data; let Schism create the nodes, with --env local and without --compose or --endpoints");
+        return provisioning.isPresent() ? Optional.empty() : Optional.of(Provisioning.UNSUPPORTED_REASON);
     }
 
     /** Returns a one-line reason and hint if this environment cannot add nodes, otherwise empty. */

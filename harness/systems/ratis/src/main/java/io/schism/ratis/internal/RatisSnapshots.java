@@ -43,8 +43,7 @@ final class RatisSnapshots implements SnapshotControl {
         }
         return operator.environment().provisioning().isPresent()
                 ? Optional.empty()
-                : Optional.of(
-                        "this environment gives no access to the nodes' data directories; let Schism create the nodes, with --env local and without --compose or --endpoints");
+                : Optional.of(Provisioning.UNSUPPORTED_REASON);
     }
 
     @Override

@@ -50,8 +50,7 @@ public final class EtcdSnapshots implements SnapshotControl {
     @Override
     public Optional<String> unsupportedReason() {
         if (operator.environment().provisioning().isEmpty()) {
-            return Optional.of(
-                    "this environment has no access to node data; let Schism create the nodes, with --env local and without --compose or --endpoints");
+            return Optional.of(Provisioning.UNSUPPORTED_REASON);
         }
         return operator.sites().stream()
                 .map(site -> roster.release(site.node()))

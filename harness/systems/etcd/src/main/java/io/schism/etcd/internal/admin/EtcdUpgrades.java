@@ -2,6 +2,7 @@ package io.schism.etcd.internal.admin;
 
 import io.etcd.jetcd.api.StatusResponse;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.Provisioning;
 import io.schism.api.spi.admin.OperatorClient;
 import io.schism.etcd.internal.client.EtcdMembers;
 import io.schism.etcd.internal.release.EtcdRelease;
@@ -97,13 +98,10 @@ public final class EtcdUpgrades implements UpgradeControl {
             return Optional.of(missingTargetMessage);
         }
         return incompatibility(old.version(), target.version())
-                .or(
-                        () -> operator.environment()
-                                .provisioning()
-                                .map(provisioning -> provisioning.binaryUnsupportedReason(target().program()))
-                                .orElse(
-                                        Optional.of(
-                                                "this environment cannot start a node with another binary; let Schism create the nodes, with --env local and without --compose or --endpoints")));
+                .or(() -> operator.environment()
+                        .provisioning()
+                        .map(provisioning -> provisioning.binaryUnsupportedReason(target().program()))
+                        .orElse(Optional.of(Provisioning.UNSUPPORTED_REASON)));
     }
 
     /** Returns the reason why a cluster cannot change between these versions, or empty if it can. */
