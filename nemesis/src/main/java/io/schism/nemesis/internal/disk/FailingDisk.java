@@ -80,7 +80,8 @@ record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, C
                                 planned -> new DiskImpairment.Throttled(planned.get(WRITES)),
                                 WRITES),
                         variant("Fails every write.", Intensity.MEDIUM, true, planned -> new DiskImpairment.ReadOnly()),
-                        FailedOperation.variant()));
+                        FailedOperation.variant()),
+                FaultFamily.Prerequisite.DISKS);
     }
 
     /**

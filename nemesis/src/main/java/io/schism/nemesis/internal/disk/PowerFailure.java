@@ -109,7 +109,8 @@ record PowerFailure(
                                 planned.get(UNDO).share(random),
                                 planned.get(TEAR).share(controls, random),
                                 controls.get(Control.DISKS),
-                                controls.processes())));
+                                controls.processes())),
+                FaultFamily.Prerequisite.DISKS);
     }
 
     @Override

@@ -20,13 +20,15 @@ public final class OperatorFaults {
                                 GrowCluster.variant(),
                                 ShrinkCluster.variant(),
                                 ReplaceMember.variant(),
-                                AddLearner.variant())),
+                                AddLearner.variant()),
+                        FaultFamily.Prerequisite.PROVISIONING),
                 TransferLeadership.family(),
                 Maintenance.family(),
                 new FaultFamily(
                         "upgrade",
                         "Upgrades or downgrades running nodes.",
-                        List.of(RollingUpgrade.variant(), MixedVersions.variant())),
+                        List.of(RollingUpgrade.variant(), MixedVersions.variant()),
+                        FaultFamily.Prerequisite.PROVISIONING),
                 Retune.family(),
                 RestoreSnapshot.family());
     }

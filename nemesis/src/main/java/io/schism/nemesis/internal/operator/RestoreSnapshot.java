@@ -68,7 +68,8 @@ record RestoreSnapshot(Duration age, long revisionBump, Controls controls, Snaps
                                 "ahead",
                                 "Restores an old snapshot, bumps the revision and marks older ones as compacted, so that watches and caches notice.",
                                 REVISION_BUMP,
-                                SnapshotControl::bumpUnsupportedReason)));
+                                SnapshotControl::bumpUnsupportedReason)),
+                FaultFamily.Prerequisite.PROVISIONING);
     }
 
     private static FaultVariant variant(

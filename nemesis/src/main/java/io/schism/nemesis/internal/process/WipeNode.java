@@ -48,7 +48,8 @@ record WipeNode(Node node, Controls controls, MembershipControl membership) impl
                         .forEach(
                                 List.of(Target.ONE, Target.FOLLOWER, Target.LEADER),
                                 (planned, nodes, controls, random) ->
-                                        new WipeNode(nodes.get(0), controls, controls.get(Control.MEMBERSHIP))));
+                                        new WipeNode(nodes.get(0), controls, controls.get(Control.MEMBERSHIP))),
+                FaultFamily.Prerequisite.PROVISIONING);
     }
 
     @Override

@@ -35,6 +35,7 @@ import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
+import io.schism.nemesis.family.FaultFamily.Prerequisite;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.event.CompactionEvents;
@@ -46,6 +47,7 @@ import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.results.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -259,16 +261,16 @@ public final class FaultPlanning {
 
     /** Returns the families of faults that are unavailable because the environment cannot mount disks or create nodes. */
     public List<String> unavailableFamilies(Environment environment, Controls controls) {
-        // Asking the other families would start probes, or blame the environment for disks that nobody requested.
-        Set<String> suspects = new HashSet<>();
+        // Asking the other families would start probes, or blame the environment for disks that were not requested.
+        Set<Prerequisite> missing = EnumSet.noneOf(Prerequisite.class);
         if (environment.disks().flatMap(DiskControl::lossUnsupportedReason).isPresent()) {
-            suspects.addAll(List.of("disk", "power"));
+            missing.add(Prerequisite.DISKS);
         }
         if (environment.provisioning().isEmpty()) {
-            suspects.addAll(List.of("membership", "wipe", "upgrade", "restore"));
+            missing.add(Prerequisite.PROVISIONING);
         }
         return catalog.families().stream()
-                .filter(family -> suspects.contains(family.name()))
+                .filter(family -> missing.contains(family.prerequisite()))
                 .filter(family -> family.variants().stream()
                         .allMatch(variant -> variant.unsupportedReason(controls).isPresent()))
                 .map(FaultFamily::name)
