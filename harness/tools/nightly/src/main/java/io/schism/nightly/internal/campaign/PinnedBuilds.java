@@ -43,28 +43,6 @@ record PinnedBuilds(
     record Build(String description, String version, String sha256) {
         static final Build UNKNOWN = new Build("", "", "");
 
-        private static Build of(DatabaseProvider system, Optional<String> program, Map<String, String> settings) {
-            Binaries binaries = Binaries.of(system);
-            program.flatMap(binaries::unsupportedReason).ifPresent(reason -> {
-                throw new UsageException(reason);
-            });
-            Map<String, String> facts =
-                    system.create(SystemOptions.local(settings, program)).description();
-            String digest = Optional.ofNullable(facts.get("sha256"))
-                    .or(() -> Optional.ofNullable(facts.get("binary"))
-                            .or(() -> program)
-                            .flatMap(Sha256::ofProgram))
-                    .orElse("");
-            String software =
-                    (facts.getOrDefault("software", system.name()) + " " + facts.getOrDefault("version", "")).strip();
-            String commit =
-                    binaries.commitOf(program).map(id -> "commit " + id + ", ").orElse("");
-            return new Build(
-                    digest.isEmpty() ? software : "%s (%ssha256 %.12s)".formatted(software, commit, digest),
-                    facts.getOrDefault("version", ""),
-                    digest);
-        }
-
         /** Returns whether both builds have a digest, and it is the same. */
         boolean isSame(Build other) {
             return !sha256.isEmpty() && sha256.equals(other.sha256);
@@ -109,53 +87,81 @@ record PinnedBuilds(
         }
         DatabaseProvider system = plugins.system(target.get(TestKey.SYSTEM));
         Optional<String> program = target.find(TestKey.BINARY);
-        Build tested = Build.of(system, program, target.get(TestKey.SET));
+        ProbedBuild tested = ProbedBuild.of(system, program, target.get(TestKey.SET));
         if (system instanceof ApplicationProvider) {
             // Another build of the library would run the same application, whose failures would then all be old.
             if (named.isPresent() && !declined) {
                 throw new UsageException("--against compares builds of a library, but " + system.name()
                         + " is an application; remove it");
             }
-            return new PinnedBuilds(tested, Build.UNKNOWN, "", false, false, "");
+            return new PinnedBuilds(tested.build(), Build.UNKNOWN, "", false, false, "");
         }
         Optional<String> release = Binaries.of(system).releaseOf(program);
         // The user's hosts are under test too, and a reference on them would share their faults.
         Optional<String> against = target.has(TestKey.HOSTS) ? named : named.or(() -> release);
         if (declined || against.isEmpty()) {
-            return new PinnedBuilds(tested, Build.UNKNOWN, "", false, false, "");
+            return new PinnedBuilds(tested.build(), Build.UNKNOWN, "", false, false, "");
         }
         try {
-            Build reference = Build.of(system, against, Map.of());
-            boolean released = release.isPresent() && selects(system, release, reference);
-            boolean identical =
-                    tested.isSame(reference) && executable(system, program).equals(executable(system, against));
-            return new PinnedBuilds(tested, reference, against.get(), released, identical, "");
+            ProbedBuild reference = ProbedBuild.of(system, against, Map.of());
+            boolean released = release.isPresent() && selects(system, release, reference.build());
+            return new PinnedBuilds(
+                    tested.build(), reference.build(), against.get(), released, tested.isSame(reference), "");
         } catch (UsageException | EnvironmentException e) {
             if (named.isPresent()) {
                 throw new UsageException("--against (" + named.get() + ") cannot be used: " + e.getMessage(), e);
             }
             return new PinnedBuilds(
-                    tested, Build.UNKNOWN, "", false, false, "the default of --against is missing: " + e.getMessage());
+                    tested.build(),
+                    Build.UNKNOWN,
+                    "",
+                    false,
+                    false,
+                    "the default of --against is missing: " + e.getMessage());
         }
     }
 
     /**
-     * Returns the file that starts a build; empty if the system has a digest of the whole build. Equal digests of two
-     * such files prove nothing, because each copy of a launcher can start the code beside it.
+     * What executing a program shows.
+     *
+     * @param executable the file that starts the build; empty if the system has a digest of the whole build. Equal digests
+     *     of two such files prove nothing, because each copy of a launcher can start the code beside it.
      */
-    private static Optional<Path> executable(DatabaseProvider system, Optional<String> program) {
-        Map<String, String> facts =
-                system.create(SystemOptions.local(Map.of(), program)).description();
-        return Optional.ofNullable(facts.get("binary"))
-                .or(() -> program)
-                .filter(name -> !facts.containsKey("sha256"))
-                .flatMap(SearchPath::resolve)
-                .map(file -> file.toAbsolutePath().normalize());
+    private record ProbedBuild(Build build, Optional<Path> executable) {
+        static ProbedBuild of(DatabaseProvider system, Optional<String> program, Map<String, String> settings) {
+            Binaries binaries = Binaries.of(system);
+            program.flatMap(binaries::unsupportedReason).ifPresent(reason -> {
+                throw new UsageException(reason);
+            });
+            Map<String, String> facts =
+                    system.create(SystemOptions.local(settings, program)).description();
+            Optional<String> file = Optional.ofNullable(facts.get("binary")).or(() -> program);
+            String digest = Optional.ofNullable(facts.get("sha256"))
+                    .or(() -> file.flatMap(Sha256::ofProgram))
+                    .orElse("");
+            String software =
+                    (facts.getOrDefault("software", system.name()) + " " + facts.getOrDefault("version", "")).strip();
+            String commit =
+                    binaries.commitOf(program).map(id -> "commit " + id + ", ").orElse("");
+            Build build = new Build(
+                    digest.isEmpty() ? software : "%s (%ssha256 %.12s)".formatted(software, commit, digest),
+                    facts.getOrDefault("version", ""),
+                    digest);
+            return new ProbedBuild(
+                    build,
+                    file.filter(name -> !facts.containsKey("sha256"))
+                            .flatMap(SearchPath::resolve)
+                            .map(path -> path.toAbsolutePath().normalize()));
+        }
+
+        boolean isSame(ProbedBuild other) {
+            return build.isSame(other.build) && executable.equals(other.executable);
+        }
     }
 
     private static boolean selects(DatabaseProvider system, Optional<String> program, Build build) {
         try {
-            return Build.of(system, program, Map.of()).isSame(build);
+            return ProbedBuild.of(system, program, Map.of()).build().isSame(build);
         } catch (UsageException | EnvironmentException missing) {
             return false;
         }
