@@ -202,22 +202,21 @@ final class RatisSystem
         all.forEach(peer -> peers.put(peer.node().name(), peer.advertisedPeerAddress()));
         return new NodeOptions(
                 site.node().name(),
-                site.listenHost(),
-                site.peerPort(),
-                site.clientPort(),
-                peers,
+                new NodeOptions.Addresses(
+                        site.listenHost(), site.peerPort(), site.clientPort(), peers, site.forwardProxyPort()),
                 Path.of(site.dataDirectory()),
-                site.forwardProxyPort(),
-                settings.get(RatisSettings.HEARTBEAT),
-                settings.get(RatisSettings.ELECTION_TIMEOUT),
-                settings.get(RatisSettings.SNAPSHOT_THRESHOLD),
+                new NodeOptions.ElectionOptions(
+                        settings.get(RatisSettings.HEARTBEAT),
+                        settings.get(RatisSettings.ELECTION_TIMEOUT),
+                        settings.get(RatisSettings.PRE_VOTE),
+                        settings.get(RatisSettings.STEP_DOWN_WAIT)),
+                new NodeOptions.WriteOptions(
+                        settings.get(RatisSettings.SNAPSHOT_THRESHOLD),
+                        settings.get(RatisSettings.FLUSH) == Flush.UNSAFE,
+                        settings.get(RatisSettings.APPEND) == Append.COMPOSED),
                 settings.get(RatisSettings.READ),
-                settings.get(RatisSettings.PRE_VOTE),
-                settings.get(RatisSettings.STEP_DOWN_WAIT),
-                settings.get(RatisSettings.FLUSH) == Flush.UNSAFE,
                 joining.contains(site.node()),
                 settings.get(RatisSettings.BOOTSTRAP) == Bootstrap.COMMON,
-                settings.get(RatisSettings.APPEND) == Append.COMPOSED,
                 RatisSettings.clients(settings),
                 RatisSettings.log(settings),
                 properties,

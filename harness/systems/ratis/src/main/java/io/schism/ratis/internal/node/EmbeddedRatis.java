@@ -151,8 +151,11 @@ public final class EmbeddedRatis implements EmbeddedNode {
         grpc = new SteppedGrpc(
                 context,
                 new RatisDecoder(stateMachine.ids()),
-                options.heartbeat().multipliedBy(2));
-        blocking = new BlockingRpc(context, new RatisDecoder(stateMachine.ids()), options.heartbeat());
+                options.election().heartbeat().multipliedBy(2));
+        blocking = new BlockingRpc(
+                context,
+                new RatisDecoder(stateMachine.ids()),
+                options.election().heartbeat());
         server = stateMachine.newServer(properties(options)).build();
         local = new LocalServer(server, stateMachine, options.read());
         server.start();
@@ -187,7 +190,8 @@ public final class EmbeddedRatis implements EmbeddedNode {
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(batch));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(2L * batch));
         RaftServerConfigKeys.Log.setSegmentSizeMax(
-                properties, SizeInBytes.valueOf(Math.min(2L * batch, 16 * options.snapshotThreshold())));
+                properties,
+                SizeInBytes.valueOf(Math.min(2L * batch, 16 * options.writes().snapshotThreshold())));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(2L * batch));
         boolean chunked = options.log().snapshotFiles() == NodeOptions.SnapshotFiles.LARGE;
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(

@@ -20,22 +20,13 @@ import java.util.TreeMap;
  * The startup options of a node, passed on its command line as {@code name=value} arguments.
  *
  * @param name the node's name
- * @param listenHost the bind address for both ports
- * @param peerPort the port for peer traffic
- * @param clientPort the port for client traffic
- * @param peers the advertised {@code host:port} of every node, including this one, by name
+ * @param addresses where the node and its peers listen
  * @param data the directory for the Raft log and snapshots
- * @param proxyPort the loopback port of the HTTP proxy for peer connections, or empty to connect directly
- * @param heartbeat the heartbeat interval of an idle leader
- * @param electionTimeout the maximum time a follower waits for the leader before it starts an election
- * @param snapshotThreshold the number of entries applied between snapshots
+ * @param election how a leader is elected and kept
+ * @param writes when entries and snapshots are written
  * @param read the read mode
- * @param preVote whether a candidate runs a pre-vote before it increments its term
- * @param stepDownWait how long a leader that lost its quorum waits before it becomes a candidate again
- * @param unsafeFlush whether entries are acknowledged before they are synced to disk
  * @param joining whether an empty node waits to be added to an existing cluster instead of bootstrapping a new one
  * @param commonBootstrap whether all empty nodes start from the same first entry; see {@link InitialEntry}
- * @param composedAppend whether a follower chains its appends, the Ratis default; see {@link RatisConfiguration}
  * @param clients how writes reach the leader
  * @param log how the log is stored, sent and purged
  * @param properties the properties of Ratis that override all others
@@ -43,22 +34,13 @@ import java.util.TreeMap;
  */
 public record NodeOptions(
         String name,
-        String listenHost,
-        int peerPort,
-        int clientPort,
-        Map<String, String> peers,
+        Addresses addresses,
         Path data,
-        OptionalInt proxyPort,
-        Duration heartbeat,
-        Duration electionTimeout,
-        long snapshotThreshold,
+        ElectionOptions election,
+        WriteOptions writes,
         ReadMode read,
-        boolean preVote,
-        Duration stepDownWait,
-        boolean unsafeFlush,
         boolean joining,
         boolean commonBootstrap,
-        boolean composedAppend,
         Clients clients,
         LogOptions log,
         Map<String, String> properties,
@@ -73,7 +55,6 @@ public record NodeOptions(
     public static final String INCLUDE = "include=";
 
     public NodeOptions {
-        peers = Map.copyOf(peers);
         properties = Map.copyOf(properties);
     }
 
@@ -82,27 +63,59 @@ public record NodeOptions(
             String name, int peerPort, int clientPort, Map<String, String> peers, Path data, Duration electionTimeout) {
         return new NodeOptions(
                 name,
-                "127.0.0.1",
-                peerPort,
-                clientPort,
-                peers,
+                new Addresses("127.0.0.1", peerPort, clientPort, peers, OptionalInt.empty()),
                 data,
-                OptionalInt.empty(),
-                /* heartbeat= */ electionTimeout.dividedBy(10),
-                electionTimeout,
-                /* snapshotThreshold= */ 10_000,
+                new ElectionOptions(
+                        /* heartbeat= */ electionTimeout.dividedBy(10),
+                        electionTimeout,
+                        /* preVote= */ true,
+                        /* stepDownWait= */ electionTimeout),
+                new WriteOptions(
+                        /* snapshotThreshold= */ 10_000, /* unsafeFlush= */ false, /* composedAppend= */ false),
                 ReadMode.LINEARIZABLE,
-                /* preVote= */ true,
-                /* stepDownWait= */ electionTimeout,
-                /* unsafeFlush= */ false,
                 /* joining= */ false,
                 /* commonBootstrap= */ true,
-                /* composedAppend= */ false,
                 Clients.IDEMPOTENT,
                 new LogOptions(1 << 16, SnapshotFiles.SINGLE, true),
                 Map.of(),
                 Optional.empty());
     }
+
+    /**
+     * Where the node and its peers listen.
+     *
+     * @param listenHost the bind address for both ports
+     * @param peerPort the port for peer traffic
+     * @param clientPort the port for client traffic
+     * @param peers the advertised {@code host:port} of every node, including this one, by name
+     * @param proxyPort the loopback port of the HTTP proxy for peer connections, or empty to connect directly
+     */
+    public record Addresses(
+            String listenHost, int peerPort, int clientPort, Map<String, String> peers, OptionalInt proxyPort) {
+        public Addresses {
+            peers = Map.copyOf(peers);
+        }
+    }
+
+    /**
+     * How a leader is elected and kept.
+     *
+     * @param heartbeat the heartbeat interval of an idle leader
+     * @param electionTimeout the maximum time a follower waits for the leader before it starts an election
+     * @param preVote whether a candidate runs a pre-vote before it increments its term
+     * @param stepDownWait how long a leader that lost its quorum waits before it becomes a candidate again
+     */
+    public record ElectionOptions(
+            Duration heartbeat, Duration electionTimeout, boolean preVote, Duration stepDownWait) {}
+
+    /**
+     * When entries and snapshots are written.
+     *
+     * @param snapshotThreshold the number of entries applied between snapshots
+     * @param unsafeFlush whether entries are acknowledged before they are synced to disk
+     * @param composedAppend whether a follower chains its appends, the Ratis default; see {@link RatisConfiguration}
+     */
+    public record WriteOptions(long snapshotThreshold, boolean unsafeFlush, boolean composedAppend) {}
 
     /**
      * How the log is stored, sent and purged.
@@ -150,24 +163,24 @@ public record NodeOptions(
     public List<String> arguments() {
         List<String> arguments = new ArrayList<>();
         arguments.add("name=" + name);
-        arguments.add("listen=" + listenHost);
-        arguments.add("peer-port=" + peerPort);
-        arguments.add("client-port=" + clientPort);
-        peers.entrySet().stream()
+        arguments.add("listen=" + addresses.listenHost());
+        arguments.add("peer-port=" + addresses.peerPort());
+        arguments.add("client-port=" + addresses.clientPort());
+        addresses.peers().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(peer -> arguments.add("peer." + peer.getKey() + "=" + peer.getValue()));
         arguments.add("data=" + data);
-        proxyPort.ifPresent(port -> arguments.add("proxy-port=" + port));
-        arguments.add("heartbeat-ms=" + heartbeat.toMillis());
-        arguments.add("election-timeout-ms=" + electionTimeout.toMillis());
-        arguments.add("snapshot-threshold=" + snapshotThreshold);
+        addresses.proxyPort().ifPresent(port -> arguments.add("proxy-port=" + port));
+        arguments.add("heartbeat-ms=" + election.heartbeat().toMillis());
+        arguments.add("election-timeout-ms=" + election.electionTimeout().toMillis());
+        arguments.add("snapshot-threshold=" + writes.snapshotThreshold());
         arguments.add("read=" + read);
-        arguments.add("pre-vote=" + preVote);
-        arguments.add("step-down-wait-ms=" + stepDownWait.toMillis());
-        arguments.add("unsafe-flush=" + unsafeFlush);
+        arguments.add("pre-vote=" + election.preVote());
+        arguments.add("step-down-wait-ms=" + election.stepDownWait().toMillis());
+        arguments.add("unsafe-flush=" + writes.unsafeFlush());
         arguments.add("joining=" + joining);
         arguments.add("common-beginning=" + commonBootstrap);
-        arguments.add("composed-append=" + composedAppend);
+        arguments.add("composed-append=" + writes.composedAppend());
         arguments.add("clients=" + clients);
         arguments.add("segment-bytes=" + log.segmentBytes());
         arguments.add("snapshot-files=" + log.snapshotFiles());
@@ -214,22 +227,25 @@ public record NodeOptions(
         String proxy = values.get("proxy-port");
         return new NodeOptions(
                 required(values, "name"),
-                required(values, "listen"),
-                Integer.parseInt(required(values, "peer-port")),
-                Integer.parseInt(required(values, "client-port")),
-                peers,
+                new Addresses(
+                        required(values, "listen"),
+                        Integer.parseInt(required(values, "peer-port")),
+                        Integer.parseInt(required(values, "client-port")),
+                        peers,
+                        proxy == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(proxy))),
                 Path.of(required(values, "data")),
-                proxy == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(proxy)),
-                Duration.ofMillis(Long.parseLong(required(values, "heartbeat-ms"))),
-                Duration.ofMillis(Long.parseLong(required(values, "election-timeout-ms"))),
-                Long.parseLong(required(values, "snapshot-threshold")),
+                new ElectionOptions(
+                        Duration.ofMillis(Long.parseLong(required(values, "heartbeat-ms"))),
+                        Duration.ofMillis(Long.parseLong(required(values, "election-timeout-ms"))),
+                        Boolean.parseBoolean(required(values, "pre-vote")),
+                        Duration.ofMillis(Long.parseLong(required(values, "step-down-wait-ms")))),
+                new WriteOptions(
+                        Long.parseLong(required(values, "snapshot-threshold")),
+                        Boolean.parseBoolean(required(values, "unsafe-flush")),
+                        Boolean.parseBoolean(required(values, "composed-append"))),
                 ReadMode.valueOf(required(values, "read")),
-                Boolean.parseBoolean(required(values, "pre-vote")),
-                Duration.ofMillis(Long.parseLong(required(values, "step-down-wait-ms"))),
-                Boolean.parseBoolean(required(values, "unsafe-flush")),
                 Boolean.parseBoolean(required(values, "joining")),
                 Boolean.parseBoolean(required(values, "common-beginning")),
-                Boolean.parseBoolean(required(values, "composed-append")),
                 Clients.valueOf(required(values, "clients")),
                 new LogOptions(
                         Long.parseLong(required(values, "segment-bytes")),

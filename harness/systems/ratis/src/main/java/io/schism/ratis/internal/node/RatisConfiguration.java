@@ -28,7 +28,7 @@ public final class RatisConfiguration {
         if (options.joining()) {
             return RaftGroup.valueOf(GROUP, List.of());
         }
-        List<RaftPeer> peers = options.peers().entrySet().stream()
+        List<RaftPeer> peers = options.addresses().peers().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .map(peer -> RaftPeer.newBuilder()
                         .setId(ids.id(peer.getKey()))
@@ -41,15 +41,16 @@ public final class RatisConfiguration {
     static RaftProperties properties(NodeOptions options) {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(properties, List.of(options.data().toFile()));
-        GrpcConfigKeys.Server.setHost(properties, options.listenHost());
-        GrpcConfigKeys.Server.setPort(properties, options.peerPort());
+        GrpcConfigKeys.Server.setHost(properties, options.addresses().listenHost());
+        GrpcConfigKeys.Server.setPort(properties, options.addresses().peerPort());
         configureTimeouts(properties, options);
         configureLog(properties, options);
         configureReads(properties, options);
-        RaftServerConfigKeys.LeaderElection.setPreVote(properties, options.preVote());
+        RaftServerConfigKeys.LeaderElection.setPreVote(
+                properties, options.election().preVote());
         if (options.clients() == NodeOptions.Clients.RATIS) {
-            GrpcConfigKeys.Client.setHost(properties, options.listenHost());
-            GrpcConfigKeys.Client.setPort(properties, options.clientPort());
+            GrpcConfigKeys.Client.setHost(properties, options.addresses().listenHost());
+            GrpcConfigKeys.Client.setPort(properties, options.addresses().clientPort());
         } else if (options.clients() == NodeOptions.Clients.IDEMPOTENT) {
             RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(RetryHorizon.EXPIRY.toMillis()));
         } else {
@@ -66,11 +67,11 @@ public final class RatisConfiguration {
      */
     private static void configureTimeouts(RaftProperties properties, NodeOptions options) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(
-                properties, millis(options.heartbeat().toMillis() * 2));
+                properties, millis(options.election().heartbeat().toMillis() * 2));
         RaftServerConfigKeys.Rpc.setTimeoutMax(
-                properties, millis(options.electionTimeout().toMillis()));
+                properties, millis(options.election().electionTimeout().toMillis()));
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-                properties, millis(options.stepDownWait().toMillis()));
+                properties, millis(options.election().stepDownWait().toMillis()));
         // By default, Ratis shuts down permanently after a pause of more than a minute.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
         RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
@@ -78,7 +79,8 @@ public final class RatisConfiguration {
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "10ms,10, 100ms,1000000");
         // Requests that are stuck on a partitioned link are resent after this timeout.
         RaftServerConfigKeys.Rpc.setRequestTimeout(
-                properties, millis(Math.max(1000, 2 * options.electionTimeout().toMillis())));
+                properties,
+                millis(Math.max(1000, 2 * options.election().electionTimeout().toMillis())));
         RaftServerConfigKeys.Read.setTimeout(properties, millis(5000));
     }
 
@@ -103,16 +105,21 @@ public final class RatisConfiguration {
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(8 << 20));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(1 << 20));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf((1 << 20) + 64));
-        RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, options.unsafeFlush());
-        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, !options.unsafeFlush());
+        RaftServerConfigKeys.Log.setUnsafeFlushEnabled(
+                properties, options.writes().unsafeFlush());
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(
+                properties, !options.writes().unsafeFlush());
         // A constant is compiled in, so the node also links with releases that lack this setting.
-        properties.setBoolean(RaftServerConfigKeys.Log.APPEND_ENTRIES_COMPOSE_ENABLED_KEY, options.composedAppend());
+        properties.setBoolean(
+                RaftServerConfigKeys.Log.APPEND_ENTRIES_COMPOSE_ENABLED_KEY,
+                options.writes().composedAppend());
 
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(segment / 2));
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, options.snapshotThreshold());
+        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(
+                properties, options.writes().snapshotThreshold());
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
     }

@@ -49,10 +49,10 @@ public final class RatisNode implements Closeable {
         NodeLogging.install();
         NodeOptions options =
                 NodeOptions.read(arguments.length == 1 ? awaitArguments(Path.of(arguments[0])) : List.of(arguments));
-        if (options.proxyPort().isPresent()) {
+        if (options.addresses().proxyPort().isPresent()) {
             NameResolverRegistry.getDefaultRegistry()
                     .register(ProxyTunnelResolverProvider.create(
-                            options.proxyPort().getAsInt()));
+                            options.addresses().proxyPort().getAsInt()));
         }
         RatisNode node = new RatisNode(options, RatisConfiguration.properties(options));
         ShutdownWatch.await(node.server, node.stateMachine.probe());
@@ -92,7 +92,9 @@ public final class RatisNode implements Closeable {
         routerReady.complete(router);
         clientServer = options.clients() == NodeOptions.Clients.RATIS
                 ? null
-                : NettyServerBuilder.forAddress(new InetSocketAddress(options.listenHost(), options.clientPort()))
+                : NettyServerBuilder.forAddress(new InetSocketAddress(
+                                options.addresses().listenHost(),
+                                options.addresses().clientPort()))
                         .addService(service)
                         .executor(clientThreads)
                         .build()

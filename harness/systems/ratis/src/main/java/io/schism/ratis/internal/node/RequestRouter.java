@@ -49,7 +49,7 @@ final class RequestRouter {
         this.leaders = leaders;
         read = options.read();
         idempotent = options.clients() == NodeOptions.Clients.IDEMPOTENT;
-        leaderWaitTimeout = options.electionTimeout().multipliedBy(2);
+        leaderWaitTimeout = options.election().electionTimeout().multipliedBy(2);
     }
 
     CompletableFuture<Reply> handle(Request request) {

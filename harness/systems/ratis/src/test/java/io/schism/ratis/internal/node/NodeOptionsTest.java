@@ -17,22 +17,15 @@ class NodeOptionsTest {
     void roundTripsThroughArguments() {
         NodeOptions options = new NodeOptions(
                 "n1",
-                "127.0.0.1",
-                1,
-                2,
-                Map.of("n1", "n1.peer:1", "n2", "n2.peer:1"),
+                new NodeOptions.Addresses(
+                        "127.0.0.1", 1, 2, Map.of("n1", "n1.peer:1", "n2", "n2.peer:1"), OptionalInt.of(3)),
                 Path.of("/data with spaces=and equals"),
-                OptionalInt.of(3),
-                Duration.ofMillis(100),
-                Duration.ofSeconds(1),
-                500,
+                new NodeOptions.ElectionOptions(
+                        Duration.ofMillis(100), Duration.ofSeconds(1), true, Duration.ofSeconds(10)),
+                new NodeOptions.WriteOptions(500, false, false),
                 ReadMode.LEASE,
                 true,
-                Duration.ofSeconds(10),
-                false,
                 true,
-                true,
-                false,
                 NodeOptions.Clients.RATIS,
                 new NodeOptions.LogOptions(8192, NodeOptions.SnapshotFiles.SEVERAL, true),
                 Map.of("raft.server.log.purge.gap", "2", "bank.motto", "two\nlines"),
