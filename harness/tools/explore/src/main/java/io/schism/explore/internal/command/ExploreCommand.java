@@ -1,9 +1,6 @@
 package io.schism.explore.internal.command;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.Verdict;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.ProgressLine;
@@ -12,12 +9,8 @@ import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.change.UnifiedDiff;
 import io.schism.explore.internal.run.Exploration;
-import io.schism.explore.internal.run.InconclusiveEpisodes;
-import io.schism.explore.internal.run.Investigation;
 import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.run.ReferenceOptions;
-import io.schism.explore.internal.run.RejectedDifference;
-import io.schism.explore.internal.run.SavedSchedule;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.search.ExtraSteps;
 import io.schism.explore.internal.search.SearchFocus;
@@ -34,12 +27,10 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -166,7 +157,7 @@ public final class ExploreCommand extends LockStepCommand {
             }
         }
         if (json) {
-            out().println(Json.line(JsonOutput.of(result)));
+            out().println(Json.line(ExploreJson.of(result)));
         } else {
             new ExploreOutput(out())
                     .print(result, target.application().isPresent(), schedule -> replayCommand(test, schedule));
@@ -184,84 +175,5 @@ public final class ExploreCommand extends LockStepCommand {
             }
         }
         return message.equals(original) ? mistake : new UsageException(message, mistake);
-    }
-
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    private record JsonOutput(
-            Verdict verdict,
-            String reason,
-            String directory,
-            long seed,
-            long episodes,
-            long steps,
-            long elections,
-            int jobs,
-            long searchMillis,
-            long serialMillis,
-            long storeEpisodes,
-            long sharedClockEpisodes,
-            long unsettled,
-            Map<String, Long> firstRequests,
-            long served,
-            Map<String, Long> storeCases,
-            Map<String, Long> cases,
-
-            Map<String, Long> accepted,
-            int unconfirmed,
-            InconclusiveEpisodes.Summary inconclusive,
-            @Nullable String disksUnsupportedReason,
-            List<String> skipped,
-            List<Decision> rejected,
-            @Nullable String reproducer,
-            @Nullable Integer reproducerSteps,
-            @Nullable Integer confirmedReplays,
-            @Nullable String harm,
-            String status,
-            @Nullable ReferenceComparison comparison,
-            @JsonUnwrapped @Nullable ChangeReport answers) {
-        static JsonOutput of(Exploration.Result result) {
-            RunOutcome outcome = result.outcome();
-            Optional<SavedSchedule> saved = result.found().map(Investigation::reproducer);
-            return new JsonOutput(
-                    outcome.verdict().verdict(),
-                    saved.map(found -> found.story().violation())
-                            .orElse(outcome.verdict().reason()),
-                    outcome.directory().toString(),
-                    outcome.record().info().seed(),
-                    result.totals().episodes(),
-                    result.totals().steps(),
-                    result.totals().elections(),
-                    result.jobs(),
-                    result.searchTime().toMillis(),
-                    result.serialTime().toMillis(),
-                    result.totals().storeEpisodes(),
-                    result.totals().sharedClockEpisodes(),
-                    result.totals().unsettled(),
-                    result.totals().firstRequests(),
-                    result.totals().served(),
-                    result.totals().workloadCases(),
-                    result.totals().cases(),
-                    result.accepted(),
-                    result.unconfirmed(),
-                    result.inconclusive(),
-                    result.disksUnsupportedReason().orElse(null),
-                    result.skipped(),
-                    outcome.verdict().rejected(),
-                    saved.map(SavedSchedule::file)
-                            .or(() -> result.difference().map(RejectedDifference::file))
-                            .map(Path::toString)
-                            .orElse(null),
-                    saved.map(SavedSchedule::steps)
-                            .or(() -> result.difference().map(RejectedDifference::steps))
-                            .orElse(null),
-                    result.found().map(Investigation::confirmed).orElse(null),
-                    result.found()
-                            .flatMap(Investigation::harm)
-                            .map(harm -> harm.file().toString())
-                            .orElse(null),
-                    outcome.verdict().status(),
-                    result.comparison().orElse(null),
-                    result.change().orElse(null));
-        }
     }
 }
