@@ -33,15 +33,10 @@ import org.jspecify.annotations.Nullable;
  * @param message the violation in one sentence, without the anomaly's name
  * @param explanation the full explanation, if it adds to the message
  * @param details the checker's other details
- * @param image the checker's own diagram as a data URI
- * @param imageError why the checker's diagram is not shown
- * @param timeline the id of the timeline of the operations involved
- * @param timelineCaption the caption of that timeline
- * @param operations the rows of the operations table
- * @param omittedOperations the number of operations omitted from the table
- * @param surroundings the id of the timeline of the surrounding operations
- * @param surroundingsCaption the caption of that timeline
- * @param indices the history indices of the evidence
+ * @param diagram the checker's own diagram
+ * @param timeline the timeline of the operations involved
+ * @param calls the table of those operations
+ * @param surroundings the timeline of the surrounding operations
  * @param moment the time of the violation in nanoseconds since the start of the run, or -1 if unknown
  */
 record EvidenceSection(
@@ -52,15 +47,10 @@ record EvidenceSection(
         String message,
         String explanation,
         DetailTree details,
-        String image,
-        String imageError,
-        String timeline,
-        String timelineCaption,
-        List<Tables.Call> operations,
-        String omittedOperations,
-        String surroundings,
-        String surroundingsCaption,
-        String indices,
+        CheckerDiagram diagram,
+        CaptionedTimeline timeline,
+        CallTable calls,
+        CaptionedTimeline surroundings,
         long moment) {
     private static final int MAX_CALLS = 300;
     private static final int MAX_EXPLANATION_LENGTH = 20_000;
@@ -69,6 +59,15 @@ record EvidenceSection(
 
     /** The number of lanes that surrounding operations may add. A workload may have hundreds of clients. */
     private static final int MAX_SURROUNDING_LANES = 20;
+
+    /** An image as a data URI, or the reason why it is not shown. */
+    record CheckerDiagram(String image, String error) {}
+
+    /** A timeline, whose id is empty if it has nothing to draw. */
+    record CaptionedTimeline(String id, String caption) {}
+
+    /** The listed operations, the number of the others, and their indices in the history. */
+    record CallTable(List<Tables.Call> rows, String omitted, String indices) {}
 
     /** Returns whether the checker reported other details. */
     boolean hasDetails() {
@@ -85,7 +84,7 @@ record EvidenceSection(
      * such as node status responses.
      */
     boolean hasOperations() {
-        return !operations.isEmpty();
+        return !calls.rows().isEmpty();
     }
 
     /** The run that the evidence belongs to, and the maximum number of surrounding operations to show. */
@@ -142,15 +141,17 @@ record EvidenceSection(
                 withoutTitle(evidence),
                 explanation(evidence),
                 DetailTree.of(details(evidence)),
-                image,
-                svg != null && image.isEmpty() ? "The diagram is too large for this page; see verdict.json." : "",
-                timeline,
-                timelineCaption(evidence, calls.size(), drawn.size()),
-                drawn.stream().map(Tables.Call::of).toList(),
-                drawn.size() < calls.size() ? Formats.count(calls.size() - drawn.size(), "more operation") : "",
-                surroundings,
-                surroundingsCaption(core, key, around),
-                indices(calls),
+                new CheckerDiagram(
+                        image,
+                        svg != null && image.isEmpty()
+                                ? "The diagram is too large for this page; see verdict.json."
+                                : ""),
+                new CaptionedTimeline(timeline, timelineCaption(evidence, calls.size(), drawn.size())),
+                new CallTable(
+                        drawn.stream().map(Tables.Call::of).toList(),
+                        drawn.size() < calls.size() ? Formats.count(calls.size() - drawn.size(), "more operation") : "",
+                        indices(calls)),
+                new CaptionedTimeline(surroundings, surroundingsCaption(core, key, around)),
                 evidence.time().orElse(-1));
     }
 

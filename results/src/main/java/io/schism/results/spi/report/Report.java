@@ -1,6 +1,5 @@
 package io.schism.results.spi.report;
 
-import com.samskivert.mustache.Mustache;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
@@ -11,12 +10,10 @@ import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.nemesis.spi.crash.CrashPointEntry;
 import io.schism.nemesis.spi.crash.CrashPointTable;
 import io.schism.results.BugLabel;
-import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.RunVerdict;
-import io.schism.results.Status;
 import io.schism.results.internal.timeline.Timeline;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.spi.ApplicationEvents;
@@ -37,7 +34,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -51,7 +47,6 @@ import org.jspecify.annotations.Nullable;
 /** Renders {@code report.html}, a self-contained page about one run. */
 public final class Report {
     private static final int MAX_SURROUNDING_CALLS = 80;
-    private static final int MAX_OPEN_STEPS = 30;
     private static final int MAX_CONSEQUENCES = 4;
     private static final long MAX_BYTES = 4_900_000;
     private static final int MAX_LOG_BYTES = 2_000_000;
@@ -192,55 +187,62 @@ public final class Report {
         Optional<Failure.Card> card = stored.card().filter(unused -> invalid);
         String heading = heading(run, headline, evidence);
         LeaseIds leaseIds = LeaseIds.of(run, logs.format());
-        Model model = new Model(
-                headline,
-                cluster,
-                !info.nodes().isEmpty(),
-                heading,
-                subheading(info),
-                bug.filter(label -> label.confirmed() || headline.verdict().equals(Verdict.INVALID.id()))
-                        .orElse(null),
-                stored.verdict().map(RunVerdict::decisions).orElse(List.of()),
-                stored.comparison().orElse(null),
-                card.orElse(null),
-                card.filter(lead -> !headline.reason().contains(lead.violation())
-                                || !lead.consequences().isEmpty())
-                        .isPresent(),
-                IssueText.of(run, heading, bug, cluster, logs, Path.of(directory)),
-                logs,
-                leaseIds,
-                info.origin() == null,
-                lockStep,
-                stored.steps(),
-                RunDescription.of(run, metrics),
-                evidence,
+        var chartSection = new ReportModel.ChartSection(
                 !charts.empty(),
                 Formats.duration(charts.interval()),
                 charts.sampled(),
-                info.concurrency() > 0 && !info.nodes().isEmpty(),
-                ResourceSection.of(run.resources()),
+                info.concurrency() > 0 && !info.nodes().isEmpty());
+        var faultSection = new ReportModel.FaultSection(
                 focus.faults().stream()
                         .map(fault -> Tables.Fault.of(fault, availability, serving))
                         .toList(),
                 focus.describeOmitted(),
-                !ApplicationEvents.of(run).faults().isEmpty(),
-                points,
-                run.isExcerpt(),
+                !ApplicationEvents.of(run).faults().isEmpty());
+        var operationSection = new ReportModel.OperationSection(
                 Tables.Metrics.of(metrics.operations()),
                 Tables.Errors.of(Aggregates.of(run).errors()),
                 info.concurrency() > 0 ? info.nodes() : List.of(),
                 Tables.Gaps.of(availability),
-                Tables.Outage.of(availability),
-                GuaranteeSummary.of(run.result()),
-                ProtocolSection.of(Headline.checkers(run.result())),
-                CheckerSection.of(Headline.checkers(run.result())),
+                Tables.Outage.of(availability));
+        var repeatSection = new ReportModel.RepeatSection(
+                CommandLine.of(info.commandLine()),
+                RunDescription.hasReproducer(run) ? CommandLine.replay(info, directory) : null,
+                CommandLine.schism(List.of("check", directory)) + budgetOption(run.result()),
+                IssueText.of(run, heading, bug, cluster, logs, Path.of(directory)),
                 Tables.Setting.of(info.configuration()),
                 info.versions().entrySet().stream()
                         .map(version -> new Tables.Setting(version.getKey(), version.getValue()))
                         .toList(),
-                CommandLine.of(info.commandLine()),
-                RunDescription.hasReproducer(run) ? CommandLine.replay(info, directory) : null,
-                CommandLine.schism(List.of("check", directory)) + budgetOption(run.result()));
+                run.isExcerpt());
+        ReportModel model = new ReportModel(
+                new ReportModel.Banner(
+                        headline,
+                        heading,
+                        subheading(info),
+                        bug.filter(label ->
+                                        label.confirmed() || headline.verdict().equals(Verdict.INVALID.id()))
+                                .orElse(null)),
+                new ReportModel.FailureOverview(
+                        stored.verdict().map(RunVerdict::decisions).orElse(List.of()),
+                        stored.comparison().orElse(null),
+                        card.orElse(null),
+                        card.filter(lead -> !headline.reason().contains(lead.violation())
+                                        || !lead.consequences().isEmpty())
+                                .isPresent(),
+                        stored.steps()),
+                evidence,
+                cluster,
+                !info.nodes().isEmpty(),
+                lockStep,
+                new ReportModel.LogSection(logs, leaseIds, info.origin() == null),
+                RunDescription.of(run, metrics),
+                new ReportModel.Measurements(
+                        chartSection, ResourceSection.of(run.resources()), points, faultSection, operationSection),
+                new ReportModel.CheckSections(
+                        GuaranteeSummary.of(run.result()),
+                        ProtocolSection.of(Headline.checkers(run.result())),
+                        CheckerSection.of(Headline.checkers(run.result()))),
+                repeatSection);
         Data data = new Data(
                 evidence.drawings(),
                 new Axis(
@@ -260,7 +262,7 @@ public final class Report {
                 logs.empty() ? null : logs.json(),
                 leaseIds.all(),
                 info.origin() == null ? null : info.origin().toEpochMilli());
-        String title = model.headline().verdict() + ": " + model.heading() + ", seed " + info.seed();
+        String title = headline.verdict() + ": " + heading + ", seed " + info.seed();
         return model.viewer()
                 ? Page.withViewer(title, "report", model, data)
                 : Page.withCharts(title, "report", model, data);
@@ -348,110 +350,6 @@ public final class Report {
                 + (info.settings().isEmpty() ? "" : " with " + info.describeSettings())
                 + ", environment " + info.environment() + ", seed " + info.seed() + ", "
                 + WALL_CLOCK.format(info.started()) + (info.ended() == null ? ", unfinished" : "");
-    }
-
-    /** The model for {@code report.mustache}. */
-    record Model(
-            Headline headline,
-            RunDiagram cluster,
-            boolean viewer,
-            String heading,
-            String subheading,
-            @Nullable BugLabel bug,
-            List<Decision> decisions,
-            @Nullable ComparisonSection comparison,
-            Failure.@Nullable Card card,
-            boolean leadsWithCard,
-            String issue,
-            MergedLog logs,
-            LeaseIds leaseIds,
-            boolean lacksOrigin,
-            boolean lockStep,
-            List<String> steps,
-            List<String> summary,
-            EvidenceSections evidence,
-            boolean charts,
-            String percentileInterval,
-            String sampled,
-            boolean nodeChart,
-            ResourceSection resources,
-            List<Tables.Fault> faults,
-            String omittedFaults,
-            boolean applicationFaults,
-            CrashPointTable crashPoints,
-            boolean excerpt,
-            List<Tables.Metrics> metrics,
-            List<Tables.Errors> errors,
-            List<String> nodes,
-            List<Tables.Gaps> gaps,
-            List<Tables.Outage> outages,
-            GuaranteeSummary guarantees,
-            List<ProtocolSection> protocol,
-            List<CheckerSection> checkers,
-            List<Tables.Setting> configuration,
-            List<Tables.Setting> versions,
-            String repeat,
-            @Nullable String replayCommand,
-            String checkAgain) {
-        /** Renders a part of the page, with steps in place of times if the run was in lock-step. */
-        Mustache.Lambda timed() {
-            return (part, out) -> out.write(lockStep ? StepTimes.inHtml(part.execute()) : part.execute());
-        }
-
-        /** Returns the status of the failure on the card. */
-        String cardStatus() {
-            return decisions.stream()
-                    .map(Decision::status)
-                    .max(Comparator.naturalOrder())
-                    .orElse(Status.NEW)
-                    .id();
-        }
-
-        /** Lists the failures that do not make the run invalid. */
-        List<String> notCounted() {
-            return decisions.stream()
-                    .filter(decision -> decision.status() != Status.NEW)
-                    .map(Decision::describe)
-                    .toList();
-        }
-
-        /** A long schedule would push the evidence off the page. */
-        boolean fewSteps() {
-            return steps.size() <= MAX_OPEN_STEPS;
-        }
-
-        @Nullable String notTested() {
-            return guarantees.notTested().orElse(null);
-        }
-
-        /** Counts the broken rules of Raft that leave the verdict alone; null if there are none. */
-        @Nullable String brokenRules() {
-            return protocol.isEmpty() ? null : Formats.count(protocol.size(), "rule");
-        }
-
-        boolean cardHasFacts() {
-            return card != null && !leadsWithCard;
-        }
-
-        boolean hasFaults() {
-            return !faults.isEmpty();
-        }
-
-        boolean hasErrors() {
-            return !errors.isEmpty();
-        }
-
-        boolean hasOutages() {
-            return !outages.isEmpty();
-        }
-
-        boolean hasConfiguration() {
-            return !configuration.isEmpty();
-        }
-
-        boolean hasVersions() {
-            return !versions.isEmpty();
-        }
     }
 
     private record Axis(long end, List<Long> marks, long violation) {}

@@ -134,21 +134,25 @@ final class Tables {
         }
     }
 
-    /** One fault. {@code startedAt} and {@code healedAt} are in nanoseconds, or empty. */
-    public record Fault(
-            long id,
-            String name,
+    /** When a fault was active. {@code startedAt} and {@code healedAt} are in nanoseconds, or empty. */
+    public record FaultTimes(
             String planned,
             String started,
             String startedAt,
             String healed,
             String healedAt,
             String duration,
-            String injection,
-            String readDowntime,
-            String writeDowntime,
-            String recovery,
-            String nodeRecovery,
+            String injection) {}
+
+    /** How long clients noticed a fault. */
+    public record FaultImpact(String readDowntime, String writeDowntime, String recovery, String nodeRecovery) {}
+
+    /** One fault. */
+    public record Fault(
+            long id,
+            String name,
+            FaultTimes times,
+            FaultImpact impact,
             String chip,
             String verification,
             String evidence,
@@ -162,23 +166,26 @@ final class Tables {
             return new Fault(
                     fault.id(),
                     fault.name().isEmpty() ? (fault.family() + " " + fault.variant()).strip() : fault.name(),
-                    moment(fault.planned()),
-                    moment(begun),
-                    Objects.toString(begun, ""),
-                    begun != null && healed == null ? "never" : moment(healed),
-                    Objects.toString(healed, ""),
-                    begun == null || healed == null ? NONE : Formats.duration(healed - begun),
-                    Formats.millis(fault.injectionMillis()),
-                    downtime.map(outage ->
-                                    Formats.millis(outage.readDowntimeMs().orElse(null)))
-                            .orElse(NONE),
-                    downtime.map(outage ->
-                                    Formats.millis(outage.writeDowntimeMs().orElse(null)))
-                            .orElse(NONE),
-                    downtime.map(outage -> Formats.millis(outage.recoveryMs())).orElse(NONE),
-                    healed == null || fault.targets().isEmpty() || !serving.observable(fault)
-                            ? NONE
-                            : formatRecovery(serving.recoveryNanos(fault)),
+                    new FaultTimes(
+                            moment(fault.planned()),
+                            moment(begun),
+                            Objects.toString(begun, ""),
+                            begun != null && healed == null ? "never" : moment(healed),
+                            Objects.toString(healed, ""),
+                            begun == null || healed == null ? NONE : Formats.duration(healed - begun),
+                            Formats.millis(fault.injectionMillis())),
+                    new FaultImpact(
+                            downtime.map(outage -> Formats.millis(
+                                            outage.readDowntimeMs().orElse(null)))
+                                    .orElse(NONE),
+                            downtime.map(outage -> Formats.millis(
+                                            outage.writeDowntimeMs().orElse(null)))
+                                    .orElse(NONE),
+                            downtime.map(outage -> Formats.millis(outage.recoveryMs()))
+                                    .orElse(NONE),
+                            healed == null || fault.targets().isEmpty() || !serving.observable(fault)
+                                    ? NONE
+                                    : formatRecovery(serving.recoveryNanos(fault))),
                     begun != null && fault.verified() ? "fault" : "unknown",
                     begun == null ? "not injected" : fault.verified() ? "✓ verified" : "✗ not verified",
                     fault.evidence(),
