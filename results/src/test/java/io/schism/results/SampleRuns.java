@@ -62,18 +62,10 @@ public final class SampleRuns {
                         "pause",
                         "majority",
                         "pause a majority",
-                        List.of(),
-                        29 * SECOND,
-                        null,
-                        null,
-                        null,
-                        "",
-                        "",
-                        null,
-                        List.of(),
-                        List.of(),
-                        Map.of(),
-                        0));
+                        new FaultPeriod.Reach(List.of(), List.of(), List.of()),
+                        new FaultPeriod.Timing(29 * SECOND, null, null, null, 0),
+                        new FaultPeriod.MeasuredEffect(null, "", Map.of()),
+                        ""));
     }
 
     private static FaultPeriod fault(
@@ -90,18 +82,11 @@ public final class SampleRuns {
                 family,
                 "",
                 name,
-                List.of("n1"),
-                from * SECOND,
-                from * SECOND + 3_000_000,
-                to < 0 ? null : (Long) (to * SECOND),
-                verified,
-                evidence,
-                problem,
-                3.2,
-                List.of(),
-                List.of(),
-                Map.of(),
-                0);
+                new FaultPeriod.Reach(List.of("n1"), List.of(), List.of()),
+                new FaultPeriod.Timing(
+                        from * SECOND, from * SECOND + 3_000_000, to < 0 ? null : (Long) (to * SECOND), 3.2, 0),
+                new FaultPeriod.MeasuredEffect(verified, evidence, Map.of()),
+                problem);
     }
 
     /** Returns a run of approximately this many calls, with a stale read that the real checker detects. */

@@ -19,18 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param family the kind of fault: {@code partition}, {@code kill}, {@code pause}, {@code clock}, …
  * @param variant the variant, such as {@code halves}; empty if the family has only one, or if it is not recorded
  * @param name the fault and its targets: {@code partition n1,n2 | n3,n4,n5}
- * @param targets the affected nodes
- * @param planned the planned start time, or null if unknown
- * @param begun the time it began, or null if it was never injected
- * @param healed the time it was healed, or null if it never was
- * @param happened whether a measurement verified the effect; null if none is recorded
- * @param evidence a description of that measurement; empty if none is recorded
+ * @param reach the nodes and links that it affects
+ * @param timing when it was planned, injected and healed
+ * @param effect the measurement of its effect
  * @param problem any error from injecting, verifying or healing the fault; otherwise empty
- * @param injectionMillis the duration of the injection before {@code begun} in milliseconds, or null if unknown
- * @param down the nodes taken out of service; all targets if a history does not record them
- * @param cut the links that were cut, each as {@code [sender, receiver]}
- * @param measures the verification measurements, keyed by ids that the fault defines
- * @param lastSeen the latest time at which the state of the fault is known, such as the end of the history
  * @see FaultTimeline
  */
 public record FaultPeriod(
@@ -38,18 +30,10 @@ public record FaultPeriod(
         String family,
         String variant,
         String name,
-        List<String> targets,
-        @Nullable Long planned,
-        @Nullable Long begun,
-        @Nullable Long healed,
-        @Nullable Boolean happened,
-        String evidence,
-        String problem,
-        @Nullable Double injectionMillis,
-        List<String> down,
-        List<List<String>> cut,
-        Map<String, Object> measures,
-        long lastSeen) {
+        Reach reach,
+        Timing timing,
+        MeasuredEffect effect,
+        String problem) {
     /** The family of a {@linkplain #stallsHarness harness stall}. */
     public static final String STALL = "stall";
 
@@ -86,43 +70,105 @@ public record FaultPeriod(
         }
     }
 
-    public FaultPeriod {
-        targets = List.copyOf(targets);
-        down = List.copyOf(down);
-        cut = List.copyOf(cut);
-        measures = Collections.unmodifiableMap(new LinkedHashMap<>(measures));
+    /**
+     * What a fault affects.
+     *
+     * @param targets the affected nodes
+     * @param down the nodes taken out of service; all targets if a history does not record them
+     * @param cut the links that were cut, each as {@code [sender, receiver]}
+     */
+    public record Reach(List<String> targets, List<String> down, List<List<String>> cut) {
+        public Reach {
+            targets = List.copyOf(targets);
+            down = List.copyOf(down);
+            cut = List.copyOf(cut);
+        }
+    }
+
+    /**
+     * The times of a fault.
+     *
+     * @param planned the planned start time, or null if unknown
+     * @param begun the time it began, or null if it was never injected
+     * @param healed the time it was healed, or null if it never was
+     * @param injectionMillis the duration of the injection before {@code begun} in milliseconds, or null if unknown
+     * @param lastSeen the latest time at which the state of the fault is known, such as the end of the history
+     */
+    public record Timing(
+            @Nullable Long planned,
+            @Nullable Long begun,
+            @Nullable Long healed,
+            @Nullable Double injectionMillis,
+            long lastSeen) {}
+
+    /**
+     * The measurement that verifies a fault.
+     *
+     * @param happened whether it verified the effect; null if none is recorded
+     * @param evidence its description; empty if none is recorded
+     * @param measures its values, keyed by ids that the fault defines
+     */
+    public record MeasuredEffect(@Nullable Boolean happened, String evidence, Map<String, Object> measures) {
+        public MeasuredEffect {
+            measures = Collections.unmodifiableMap(new LinkedHashMap<>(measures));
+        }
+    }
+
+    /** Returns {@link Reach#targets}. */
+    public List<String> targets() {
+        return reach.targets;
+    }
+
+    /** Returns {@link Reach#down}. */
+    public List<String> down() {
+        return reach.down;
+    }
+
+    /** Returns {@link Reach#cut}. */
+    public List<List<String>> cut() {
+        return reach.cut;
+    }
+
+    /** Returns {@link Timing#begun}. */
+    public @Nullable Long begun() {
+        return timing.begun;
+    }
+
+    /** Returns {@link Timing#healed}. */
+    public @Nullable Long healed() {
+        return timing.healed;
     }
 
     /**
      * Returns whether a measurement verified the fault's effect. An unverified fault is treated as not having happened.
      */
     public boolean verified() {
-        return Boolean.TRUE.equals(happened);
+        return Boolean.TRUE.equals(effect.happened);
     }
 
     /** Returns the time at which the fault began, or {@link Long#MAX_VALUE} if it never did. */
     public long start() {
-        return begun == null ? Long.MAX_VALUE : begun;
+        return timing.begun == null ? Long.MAX_VALUE : timing.begun;
     }
 
     /** Returns when the injection began. The targets may be dead from then on, well before the fault is active. */
     public long from() {
-        return start() - (injectionMillis == null ? 0 : (long) (injectionMillis * 1e6));
+        return start() - (timing.injectionMillis == null ? 0 : (long) (timing.injectionMillis * 1e6));
     }
 
-    /** Returns the time at which the fault was healed, or {@link #lastSeen} if it never was. */
+    /** Returns the time at which the fault was healed, or {@link Timing#lastSeen} if it never was. */
     public long to() {
-        return endOr(lastSeen);
+        return endOr(timing.lastSeen);
     }
 
     /** Returns the time at which the fault was healed, or the given time if it never was. */
     public long endOr(long otherwise) {
-        return healed == null ? otherwise : healed;
+        return timing.healed == null ? otherwise : timing.healed;
     }
 
     /** Returns whether the fault was active at some time of a closed interval. One that was not healed never ends. */
     public boolean overlaps(long start, long end) {
-        return begun != null && begun <= end && (healed == null || healed >= start);
+        return timing.begun != null && timing.begun <= end && (timing.healed == null || timing.healed >= start);
     }
 
     /** Returns whether the fault belongs to one of these families. */
@@ -137,12 +183,12 @@ public record FaultPeriod(
 
     /** Returns whether the fault blocks the traffic from one node to another. */
     public boolean cuts(String sender, String receiver) {
-        return cut.contains(List.of(sender, receiver));
+        return reach.cut.contains(List.of(sender, receiver));
     }
 
     /** Returns whether the fault cuts a link from or to a node. */
     public boolean cutsLinkOf(String node) {
-        return cut.stream().anyMatch(link -> link.contains(node));
+        return reach.cut.stream().anyMatch(link -> link.contains(node));
     }
 
     /** Returns whether the fault suspends its nodes, so that they resume with their state intact. */
@@ -152,7 +198,7 @@ public record FaultPeriod(
 
     /** Returns whether the fault targets a node or takes it out of service. */
     public boolean affects(String node) {
-        return targets.contains(node) || down.contains(node);
+        return reach.targets.contains(node) || reach.down.contains(node);
     }
 
     /** Returns whether the clocks of the targets jump or run at the wrong speed. */
@@ -201,7 +247,8 @@ public record FaultPeriod(
 
     /** Applies a rule to the targets, from the start of this fault until {@code recovery} after it was healed. */
     public Exemption exemption(ExemptionRule rule, Duration recovery) {
-        return rule.on(targets, from(), healed == null ? Exemption.OPEN : healed + recovery.toNanos());
+        return rule.on(
+                reach.targets, from(), timing.healed == null ? Exemption.OPEN : timing.healed + recovery.toNanos());
     }
 
     FaultPeriod until(long time, boolean wasHealed) {
@@ -211,17 +258,9 @@ public record FaultPeriod(
                 family,
                 variant,
                 name,
-                targets,
-                planned,
-                begun,
-                wasHealed ? to : null,
-                happened,
-                evidence,
-                problem,
-                injectionMillis,
-                down,
-                cut,
-                measures,
-                to);
+                reach,
+                new Timing(timing.planned, timing.begun, wasHealed ? to : null, timing.injectionMillis, to),
+                effect,
+                problem);
     }
 }

@@ -89,20 +89,15 @@ public final class FaultTimeline {
                 operation.f(),
                 value.get("variant") instanceof String variant ? variant : "",
                 value.get("name") instanceof String name ? name : operation.f(),
-                targets,
-                null,
-                from,
-                null,
-                null,
-                "",
-                "",
-                null,
-                value.containsKey("down") ? names(value.get("down")) : targets,
-                value.get("cut") instanceof List<?> links
-                        ? links.stream().map(FaultTimeline::names).toList()
-                        : List.of(),
-                Map.of(),
-                Math.max(from, operation.time())));
+                new FaultPeriod.Reach(
+                        targets,
+                        value.containsKey("down") ? names(value.get("down")) : targets,
+                        value.get("cut") instanceof List<?> links
+                                ? links.stream().map(FaultTimeline::names).toList()
+                                : List.of()),
+                new FaultPeriod.Timing(null, from, null, null, Math.max(from, operation.time())),
+                new FaultPeriod.MeasuredEffect(null, "", Map.of()),
+                ""));
     }
 
     /**

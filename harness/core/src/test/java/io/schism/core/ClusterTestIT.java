@@ -102,7 +102,7 @@ class ClusterTestIT {
         assertThat(outcome.result().verdict())
                 .as(ClusterTest.explanation(outcome))
                 .isNotEqualTo(Verdict.INVALID);
-        assertThat(outcome.record().faults()).anyMatch(fault -> Boolean.TRUE.equals(fault.happened()));
+        assertThat(outcome.record().faults()).anyMatch(fault -> fault.verified());
         // The client throws NotAppliedException for a dead node, which must not count as a response from that node.
         assertThat(RecordedCall.of(outcome.record().history()))
                 .filteredOn(call -> call.errorKind() == ErrorKind.NOT_APPLIED)

@@ -65,7 +65,7 @@ class ContainerClusterIT {
         assertThat(outcome.result().verdict())
                 .as(ClusterTest.explanation(outcome))
                 .isNotEqualTo(Verdict.INVALID);
-        assertThat(outcome.record().faults()).anyMatch(fault -> Boolean.TRUE.equals(fault.happened()));
+        assertThat(outcome.record().faults()).anyMatch(fault -> fault.verified());
     }
 
     @Test
@@ -92,9 +92,7 @@ class ContainerClusterIT {
                 cluster.awaitReady();
             }
 
-            assertThat(cluster.finish().record().faults())
-                    .hasSize(6)
-                    .allMatch(fault -> Boolean.TRUE.equals(fault.happened()));
+            assertThat(cluster.finish().record().faults()).hasSize(6).allMatch(fault -> fault.verified());
             assertThat(cluster.directory().resolve("raft.jsonl.gz")).isNotEmptyFile();
             assertThat(members).allMatch(member -> member.getExposedPorts().equals(List.of(PORT)));
         }

@@ -29,18 +29,10 @@ final class DisabledServerTest extends RecognitionFixture {
                 "scripted",
                 "",
                 "",
-                NODES,
-                null,
-                nanos(30),
-                nanos(31),
-                true,
-                "",
-                "",
-                null,
-                NODES,
-                List.of(),
-                lost,
-                0));
+                new FaultPeriod.Reach(NODES, NODES, List.of()),
+                new FaultPeriod.Timing(null, nanos(30), nanos(31), null, 0),
+                new FaultPeriod.MeasuredEffect(true, "", lost),
+                ""));
         fail(
                 SystemFailure.FAILED_RESTART,
                 Incident.NodeFacts.exited(1).withErrors(List.of(new Incident.LoggedError(error, false))));

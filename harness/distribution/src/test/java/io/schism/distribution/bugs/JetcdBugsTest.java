@@ -55,18 +55,10 @@ class JetcdBugsTest {
                 "pause",
                 "",
                 "",
-                nodes,
-                null,
-                nanos(faultSecond),
-                nanos(faultSecond + 1),
-                true,
-                "",
-                "",
-                null,
-                nodes,
-                List.of(),
-                Map.of(),
-                0);
+                new FaultPeriod.Reach(nodes, nodes, List.of()),
+                new FaultPeriod.Timing(null, nanos(faultSecond), nanos(faultSecond + 1), null, 0),
+                new FaultPeriod.MeasuredEffect(true, "", Map.of()),
+                "");
         RunRecord run = new RunRecord(info, History.of(List.of(call)), List.of(fault), null, List.of(), List.of());
 
         assertThat(RecognitionFixture.bugOf(run, evidence)).isEqualTo(expected);

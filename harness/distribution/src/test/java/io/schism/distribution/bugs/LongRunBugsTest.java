@@ -161,18 +161,10 @@ class LongRunBugsTest {
                 family,
                 variant,
                 "",
-                List.of("n2"),
-                null,
-                SECOND,
-                10 * SECOND,
-                true,
-                "",
-                "",
-                null,
-                List.of(),
-                List.of(),
-                measures,
-                0);
+                new FaultPeriod.Reach(List.of("n2"), List.of(), List.of()),
+                new FaultPeriod.Timing(null, SECOND, 10 * SECOND, null, 0),
+                new FaultPeriod.MeasuredEffect(true, "", measures),
+                "");
     }
 
     private static FaultPeriod aborted(String family, String variant, long plannedSecond, long rolledBackSecond) {
@@ -181,18 +173,10 @@ class LongRunBugsTest {
                 family,
                 variant,
                 "",
-                List.of(),
-                plannedSecond * SECOND,
-                null,
-                null,
-                null,
-                "",
-                "",
-                null,
-                List.of(),
-                List.of(),
-                Map.of(),
-                rolledBackSecond * SECOND);
+                new FaultPeriod.Reach(List.of(), List.of(), List.of()),
+                new FaultPeriod.Timing(plannedSecond * SECOND, null, null, null, rolledBackSecond * SECOND),
+                new FaultPeriod.MeasuredEffect(null, "", Map.of()),
+                "");
     }
 
     private String bug(String version, String anomaly, Record details) {

@@ -250,18 +250,13 @@ abstract class RecognitionFixture {
                 family,
                 variant,
                 family,
-                targets,
-                null,
-                nanos(from),
-                nanos(to),
-                true,
-                "",
-                "",
-                null,
-                family.equals("pause") || family.equals("kill") ? targets : List.of(),
-                family.equals("partition") ? List.of(List.of(node, "n1"), List.of("n1", node)) : List.of(),
-                Map.of("n1", 9L, "n2", 9L, "n3", 9L),
-                0));
+                new FaultPeriod.Reach(
+                        targets,
+                        family.equals("pause") || family.equals("kill") ? targets : List.of(),
+                        family.equals("partition") ? List.of(List.of(node, "n1"), List.of("n1", node)) : List.of()),
+                new FaultPeriod.Timing(null, nanos(from), nanos(to), null, 0),
+                new FaultPeriod.MeasuredEffect(true, "", Map.of("n1", 9L, "n2", 9L, "n3", 9L)),
+                ""));
     }
 
     /** Adds a call that succeeds immediately. Calls at the same second are sequential. */

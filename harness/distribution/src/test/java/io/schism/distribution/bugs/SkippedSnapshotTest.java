@@ -114,6 +114,13 @@ class SkippedSnapshotTest extends RecognitionFixture {
                 Map.of(Verification.UNDONE, Map.of("n2", List.of("rename of " + renamed + " to member/snap/db")));
         List<String> node = List.of("n2");
         faults.add(new FaultPeriod(
-                1, "power", "one", "", node, null, nanos(30), nanos(31), true, "", "", null, node, List.of(), loss, 0));
+                1,
+                "power",
+                "one",
+                "",
+                new FaultPeriod.Reach(node, node, List.of()),
+                new FaultPeriod.Timing(null, nanos(30), nanos(31), null, 0),
+                new FaultPeriod.MeasuredEffect(true, "", loss),
+                ""));
     }
 }

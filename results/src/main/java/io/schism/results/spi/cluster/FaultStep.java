@@ -52,7 +52,9 @@ public final class FaultStep {
         // The names of the other faults lack their strength, such as the length of a delay.
         return fault.name()
                 + (rolesKnown ? " (" + withRoles(targets) + ")" : "")
-                + (fault.verified() && !fault.evidence().isEmpty() ? "; measured: " + fault.evidence() : "");
+                + (fault.verified() && !fault.effect().evidence().isEmpty()
+                        ? "; measured: " + fault.effect().evidence()
+                        : "");
     }
 
     private String partition() {

@@ -302,7 +302,7 @@ public final class RunDiagram {
 
     /** Describes a fault, and a clock fault by the node's measured skew. */
     private static String describe(FaultPeriod fault, String node) {
-        if (!fault.is(Family.CLOCK) || !(fault.measures().get(node) instanceof Long nanos) || nanos == 0) {
+        if (!fault.is(Family.CLOCK) || !(fault.effect().measures().get(node) instanceof Long nanos) || nanos == 0) {
             return fault.name();
         }
         return (fault.variant().equals("monotonic-drift") ? "monotonic clock " : "clock ")

@@ -109,10 +109,12 @@ final class ChartData {
                 window.family(),
                 window.name(),
                 window.start(),
-                window.injectionMillis(),
+                window.timing().injectionMillis(),
                 window.endOr(-1),
                 window.verified() || window.stallsHarness(),
-                window.stallsHarness() ? "clients and proxies did not run" : window.evidence());
+                window.stallsHarness()
+                        ? "clients and proxies did not run"
+                        : window.effect().evidence());
     }
 
     /** Returns, by family, the start, stop and number of the faults that began in each part of the run. */

@@ -102,7 +102,9 @@ final class RunDescription {
     private static String unverified(String family, List<FaultPeriod> faults) {
         FaultPeriod first = faults.get(0);
         return "Fault " + first.id() + " (" + first.name() + ") was not verified, so it does not count"
-                + (first.evidence().isEmpty() ? "." : ": " + first.evidence() + ".")
+                + (first.effect().evidence().isEmpty()
+                        ? "."
+                        : ": " + first.effect().evidence() + ".")
                 + (faults.size() == 1
                         ? ""
                         : " The same goes for " + Formats.count(faults.size() - 1, "more " + family + " fault")

@@ -167,13 +167,13 @@ final class Tables {
                     fault.id(),
                     fault.name().isEmpty() ? (fault.family() + " " + fault.variant()).strip() : fault.name(),
                     new FaultTimes(
-                            moment(fault.planned()),
+                            moment(fault.timing().planned()),
                             moment(begun),
                             Objects.toString(begun, ""),
                             begun != null && healed == null ? "never" : moment(healed),
                             Objects.toString(healed, ""),
                             begun == null || healed == null ? NONE : Formats.duration(healed - begun),
-                            Formats.millis(fault.injectionMillis())),
+                            Formats.millis(fault.timing().injectionMillis())),
                     new FaultImpact(
                             downtime.map(outage -> Formats.millis(
                                             outage.readDowntimeMs().orElse(null)))
@@ -188,7 +188,7 @@ final class Tables {
                                     : formatRecovery(serving.recoveryNanos(fault))),
                     begun != null && fault.verified() ? "fault" : "unknown",
                     begun == null ? "not injected" : fault.verified() ? "✓ verified" : "✗ not verified",
-                    fault.evidence(),
+                    fault.effect().evidence(),
                     fault.problem());
         }
 

@@ -76,21 +76,22 @@ final class FaultLog {
                 last.fault,
                 last.variant,
                 last.name,
-                last.targets,
-                field(events.get("planned"), Line::at),
-                field(begun, Line::time),
-                field(events.get("healed"), Line::time),
-                field(evidence, Line::verified),
-                evidence == null ? "" : evidence.message,
+                new FaultPeriod.Reach(
+                        last.targets, begun == null ? List.of() : begun.down, begun == null ? List.of() : begun.cut),
+                new FaultPeriod.Timing(
+                        field(events.get("planned"), Line::at),
+                        field(begun, Line::time),
+                        field(events.get("healed"), Line::time),
+                        field(begun, Line::millis),
+                        last.time),
+                new FaultPeriod.MeasuredEffect(
+                        field(evidence, Line::verified),
+                        evidence == null ? "" : evidence.message,
+                        evidence == null || evidence.measurements == null ? Map.of() : evidence.measurements),
                 lines.stream()
                         .map(Line::problem)
                         .filter(problem -> !problem.isEmpty())
-                        .collect(Collectors.joining("; ")),
-                field(begun, Line::millis),
-                begun == null ? List.of() : begun.down,
-                begun == null ? List.of() : begun.cut,
-                evidence == null || evidence.measurements == null ? Map.of() : evidence.measurements,
-                last.time);
+                        .collect(Collectors.joining("; ")));
     }
 
     private static <T> @Nullable T field(@Nullable Line line, Function<Line, @Nullable T> member) {

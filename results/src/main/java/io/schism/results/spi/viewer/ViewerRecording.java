@@ -208,7 +208,7 @@ public record ViewerRecording(
                     fault.healed(),
                     fault.down(),
                     fault.cut(),
-                    fault.cut().isEmpty() && fault.measures().get("links") instanceof List<?> links
+                    fault.cut().isEmpty() && fault.effect().measures().get("links") instanceof List<?> links
                             ? links.stream().map(String::valueOf).toList()
                             : List.of());
         }

@@ -42,18 +42,13 @@ class FaultStepTest {
                 family,
                 "",
                 name,
-                List.of(targets.split(",")),
-                null,
-                5 * SECOND,
-                null,
-                true,
-                "5 %",
-                "",
-                1000.0,
-                List.of(),
-                links.stream().map(Link::ends).toList(),
-                Map.of(),
-                0);
+                new FaultPeriod.Reach(
+                        List.of(targets.split(",")),
+                        List.of(),
+                        links.stream().map(Link::ends).toList()),
+                new FaultPeriod.Timing(null, 5 * SECOND, null, 1000.0, 0),
+                new FaultPeriod.MeasuredEffect(true, "5 %", Map.of()),
+                "");
 
         assertThat(FaultStep.describe(fault, List.of("n1", "n2", "n3", "n4"), ROLES))
                 .isEqualTo(step);

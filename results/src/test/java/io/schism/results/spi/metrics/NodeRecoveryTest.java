@@ -36,18 +36,10 @@ class NodeRecoveryTest {
                 "kill",
                 "",
                 "kill",
-                List.of(nodes),
-                0L,
-                10L,
-                100L,
-                true,
-                "",
-                "",
-                null,
-                List.of(),
-                List.of(),
-                Map.of(),
-                0);
+                new FaultPeriod.Reach(List.of(nodes), List.of(), List.of()),
+                new FaultPeriod.Timing(0L, 10L, 100L, null, 0),
+                new FaultPeriod.MeasuredEffect(true, "", Map.of()),
+                "");
     }
 
     @ParameterizedTest

@@ -70,18 +70,10 @@ class ConsoleSummaryTest {
                         "kill",
                         "one",
                         "crash " + id + ".",
-                        List.of(),
-                        0L,
-                        0L,
-                        end + id,
-                        true,
-                        "",
-                        "",
-                        null,
-                        List.of(),
-                        List.of(),
-                        Map.of(),
-                        0))
+                        new FaultPeriod.Reach(List.of(), List.of(), List.of()),
+                        new FaultPeriod.Timing(0L, 0L, end + id, null, 0),
+                        new FaultPeriod.MeasuredEffect(true, "", Map.of()),
+                        ""))
                 .toList();
 
         String text = ConsoleSummary.of(

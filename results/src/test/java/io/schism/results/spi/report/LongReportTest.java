@@ -98,18 +98,14 @@ class LongReportTest {
                     "partition",
                     "one",
                     "partition " + node,
-                    List.of(node),
-                    time,
-                    time,
-                    time + SECOND,
-                    true,
-                    "4 of 4 probes over cut links were lost, and all others arrived",
-                    i == 3 ? "could not heal" : "",
-                    2.0,
-                    List.of(),
-                    cut.stream().map(Link::ends).toList(),
-                    Map.of(),
-                    0));
+                    new FaultPeriod.Reach(
+                            List.of(node),
+                            List.of(),
+                            cut.stream().map(Link::ends).toList()),
+                    new FaultPeriod.Timing(time, time, time + SECOND, 2.0, 0),
+                    new FaultPeriod.MeasuredEffect(
+                            true, "4 of 4 probes over cut links were lost, and all others arrived", Map.of()),
+                    i == 3 ? "could not heal" : ""));
             if (i % 4 == 0) {
                 roles.add(new RoleChange(node, time, time, RoleChange.Role.LEADER, i));
                 roles.add(new RoleChange(node, time + 9 * SECOND, time + 9 * SECOND, RoleChange.Role.FOLLOWER, i));

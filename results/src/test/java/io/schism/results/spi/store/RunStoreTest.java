@@ -136,44 +136,31 @@ class RunStoreTest {
         List<FaultPeriod> faults = run.readFaults();
 
         assertThat(faults)
-                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("lastSeen")
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("timing.lastSeen")
                 .containsExactly(
                         new FaultPeriod(
                                 1,
                                 "kill",
                                 "one",
                                 "kill n4",
-                                List.of("n4"),
-                                5L,
-                                6L,
-                                16L,
-                                true,
-                                "4711 is gone",
-                                "",
-                                3.5,
-                                List.of("n4"),
-                                List.of(),
-                                Map.of("pid", 4711L),
-                                0),
+                                new FaultPeriod.Reach(List.of("n4"), List.of("n4"), List.of()),
+                                new FaultPeriod.Timing(5L, 6L, 16L, 3.5, 0),
+                                new FaultPeriod.MeasuredEffect(true, "4711 is gone", Map.of("pid", 4711L)),
+                                ""),
                         new FaultPeriod(
                                 2,
                                 "pause",
                                 "",
                                 "pause n1",
-                                List.of("n1"),
-                                null,
-                                20L,
-                                null,
-                                null,
-                                "",
-                                "cannot be resumed",
-                                1.0,
-                                List.of(),
-                                List.of(new Link("n1", "n2")).stream()
-                                        .map(Link::ends)
-                                        .toList(),
-                                Map.of(),
-                                0));
+                                new FaultPeriod.Reach(
+                                        List.of("n1"),
+                                        List.of(),
+                                        List.of(new Link("n1", "n2")).stream()
+                                                .map(Link::ends)
+                                                .toList()),
+                                new FaultPeriod.Timing(null, 20L, null, 1.0, 0),
+                                new FaultPeriod.MeasuredEffect(null, "", Map.of()),
+                                "cannot be resumed"));
         assertThat(RunStore.at(directory).list().get(0).verdict()).isNull();
     }
 

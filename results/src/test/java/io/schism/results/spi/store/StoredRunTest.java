@@ -83,44 +83,34 @@ class StoredRunTest {
 
         assertThat(faults).extracting(FaultPeriod::id).containsExactly(1L, 2L, 3L, 4L, 5L);
         assertThat(faults)
-                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("lastSeen")
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("timing.lastSeen")
                 .contains(
                         new FaultPeriod(
                                 3,
                                 "pause",
                                 "leader",
                                 "pause n1",
-                                List.of("n1"),
-                                3_270_000_000L,
-                                9_556_008_831L,
-                                11_061_959_374L,
-                                true,
-                                "n1 is paused",
-                                "",
-                                229.625595,
-                                List.of("n1"),
-                                List.of(),
-                                Map.of("n1", "paused"),
-                                0),
+                                new FaultPeriod.Reach(List.of("n1"), List.of("n1"), List.of()),
+                                new FaultPeriod.Timing(3_270_000_000L, 9_556_008_831L, 11_061_959_374L, 229.625595, 0),
+                                new FaultPeriod.MeasuredEffect(true, "n1 is paused", Map.of("n1", "paused")),
+                                ""),
                         new FaultPeriod(
                                 4,
                                 "partition",
                                 "leader-drop-inbound",
                                 "partition n1,n2 ↛ n3",
-                                List.of("n3"),
-                                4_094_000_000L,
-                                10_880_270_761L,
-                                11_009_456_996L,
-                                false,
-                                "0 bytes held on 2 links",
-                                "",
-                                16.380157,
-                                List.of(),
-                                List.of(new Link("n1", "n3"), new Link("n2", "n3")).stream()
-                                        .map(Link::ends)
-                                        .toList(),
-                                Map.of("affected", 0L, "unit", "bytes", "links", List.of("n1→n3", "n2→n3")),
-                                0));
+                                new FaultPeriod.Reach(
+                                        List.of("n3"),
+                                        List.of(),
+                                        List.of(new Link("n1", "n3"), new Link("n2", "n3")).stream()
+                                                .map(Link::ends)
+                                                .toList()),
+                                new FaultPeriod.Timing(4_094_000_000L, 10_880_270_761L, 11_009_456_996L, 16.380157, 0),
+                                new FaultPeriod.MeasuredEffect(
+                                        false,
+                                        "0 bytes held on 2 links",
+                                        Map.of("affected", 0L, "unit", "bytes", "links", List.of("n1→n3", "n2→n3"))),
+                                ""));
     }
 
     @Test

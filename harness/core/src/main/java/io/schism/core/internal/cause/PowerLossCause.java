@@ -74,8 +74,9 @@ final class PowerLossCause {
         return context.run().faults().stream()
                 .filter(fault -> fault.is(Family.POWER) && fault.verified() && fault.begun() != null)
                 .filter(fault -> fault.targets().stream()
-                                        .filter(node -> fault.measures().get(node) instanceof Number bytes
-                                                && bytes.longValue() > 0)
+                                        .filter(node ->
+                                                fault.effect().measures().get(node) instanceof Number bytes
+                                                        && bytes.longValue() > 0)
                                         .count()
                                 * 2
                         > context.run().info().nodes().size());

@@ -121,7 +121,7 @@ final class FaultWindows {
 
     /** Returns the measurements of a fault. Of those that are taken by node, only the node in question counts. */
     private Map<String, Object> measures(FaultPeriod fault, String node) {
-        Map<String, Object> measures = new HashMap<>(fault.measures());
+        Map<String, Object> measures = new HashMap<>(fault.effect().measures());
         if (after.node() != NodeScope.ANY) {
             measures.replaceAll((name, value) -> value instanceof Map<?, ?> byNode
                             && run.info().nodes().stream().anyMatch(byNode::containsKey)

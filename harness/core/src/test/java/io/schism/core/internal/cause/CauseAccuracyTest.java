@@ -349,18 +349,14 @@ class CauseAccuracyTest {
                     family,
                     "",
                     family,
-                    NODES,
-                    null,
-                    from * TICK,
-                    to * TICK,
-                    family.equals("power") || random.nextInt(5) > 0,
-                    "unsynced bytes lost: 63 of n1, 50 of n2, 9 of n3",
-                    "",
-                    null,
-                    down,
-                    cut.stream().map(Link::ends).toList(),
-                    Map.of("n1", 63L, "n2", 50L, "n3", 9L),
-                    0));
+                    new FaultPeriod.Reach(
+                            NODES, down, cut.stream().map(Link::ends).toList()),
+                    new FaultPeriod.Timing(null, from * TICK, to * TICK, null, 0),
+                    new FaultPeriod.MeasuredEffect(
+                            family.equals("power") || random.nextInt(5) > 0,
+                            "unsynced bytes lost: 63 of n1, 50 of n2, 9 of n3",
+                            Map.of("n1", 63L, "n2", 50L, "n3", 9L)),
+                    ""));
         }
     }
 }

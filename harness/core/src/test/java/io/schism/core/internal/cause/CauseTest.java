@@ -404,18 +404,11 @@ class CauseTest {
                 family,
                 "",
                 family,
-                targets,
-                null,
-                nanos(from),
-                nanos(to),
-                true,
-                evidence,
-                "",
-                null,
-                down,
-                cut.stream().map(Link::ends).toList(),
-                Map.of(),
-                0);
+                new FaultPeriod.Reach(
+                        targets, down, cut.stream().map(Link::ends).toList()),
+                new FaultPeriod.Timing(null, nanos(from), nanos(to), null, 0),
+                new FaultPeriod.MeasuredEffect(true, evidence, Map.of()),
+                "");
     }
 
     private static FaultPeriod powerFailure(Map<String, Object> lostBytes) {
@@ -425,18 +418,10 @@ class CauseTest {
                 "power",
                 "",
                 "power",
-                nodes,
-                null,
-                nanos(20.8),
-                nanos(20.9),
-                true,
-                "",
-                "",
-                null,
-                nodes,
-                List.of(),
-                lostBytes,
-                0);
+                new FaultPeriod.Reach(nodes, nodes, List.of()),
+                new FaultPeriod.Timing(null, nanos(20.8), nanos(20.9), null, 0),
+                new FaultPeriod.MeasuredEffect(true, "", lostBytes),
+                "");
     }
 
     private static long nanos(double seconds) {

@@ -77,18 +77,10 @@ class CoverageCheckerTest {
                 "reset",
                 "clients",
                 "",
-                List.of(node),
-                null,
-                nanos(at),
-                nanos(at),
-                true,
-                "",
-                "",
-                null,
-                List.of(),
-                List.of(),
-                Map.of(),
-                0);
+                new FaultPeriod.Reach(List.of(node), List.of(), List.of()),
+                new FaultPeriod.Timing(null, nanos(at), nanos(at), null, 0),
+                new FaultPeriod.MeasuredEffect(true, "", Map.of()),
+                "");
     }
 
     @Test
@@ -128,18 +120,10 @@ class CoverageCheckerTest {
                 "kill",
                 "",
                 "",
-                NODES,
-                null,
-                nanos(13),
-                null,
-                false,
-                "",
-                "",
-                4000.0,
-                List.of("n3"),
-                List.of(),
-                Map.of(),
-                0));
+                new FaultPeriod.Reach(NODES, List.of("n3"), List.of()),
+                new FaultPeriod.Timing(null, nanos(13), null, 4000.0, 0),
+                new FaultPeriod.MeasuredEffect(false, "", Map.of()),
+                ""));
 
         assertThat(times(Coverage.STALE_LEADER_READ)).isZero();
         assertThat(times(Coverage.STALE_LEADER)).isZero();
@@ -317,18 +301,10 @@ class CoverageCheckerTest {
                 fault.family(),
                 "",
                 "",
-                List.of(),
-                null,
-                5L,
-                9L,
-                false,
-                "",
-                "",
-                null,
-                List.of(),
-                List.of(),
-                Map.of(),
-                0));
+                new FaultPeriod.Reach(List.of(), List.of(), List.of()),
+                new FaultPeriod.Timing(null, 5L, 9L, null, 0),
+                new FaultPeriod.MeasuredEffect(false, "", Map.of()),
+                ""));
         assertThat(check().details())
                 .containsEntry(Coverage.MEMBERSHIP_CHANGE.id(), 0L)
                 .containsEntry(Coverage.CLOCK_FAULT.id(), 0L);
@@ -386,8 +362,14 @@ class CoverageCheckerTest {
     void hungDiskIsNeitherARestartNorAStop() {
         createStaleLeader();
         faults.add(new FaultPeriod(
-                1, "disk", "hung", "", NODES, null, nanos(3), nanos(13), true, "", "", null, NODES, List.of(), Map.of(),
-                0));
+                1,
+                "disk",
+                "hung",
+                "",
+                new FaultPeriod.Reach(NODES, NODES, List.of()),
+                new FaultPeriod.Timing(null, nanos(3), nanos(13), null, 0),
+                new FaultPeriod.MeasuredEffect(true, "", Map.of()),
+                ""));
         call(0, 2.9, 3.1, "write", Type.INFO);
         call(0, 7, 7.1, "write", Type.INFO);
         call(2, 13.1, 13.2, "read", Type.OK);
@@ -626,18 +608,10 @@ class CoverageCheckerTest {
                 family,
                 "",
                 family,
-                down,
-                null,
-                nanos(from),
-                nanos(to),
-                true,
-                "",
-                "",
-                null,
-                down,
-                cut.stream().map(Link::ends).toList(),
-                Map.of(),
-                0);
+                new FaultPeriod.Reach(down, down, cut.stream().map(Link::ends).toList()),
+                new FaultPeriod.Timing(null, nanos(from), nanos(to), null, 0),
+                new FaultPeriod.MeasuredEffect(true, "", Map.of()),
+                "");
     }
 
     private static long nanos(double seconds) {

@@ -301,7 +301,14 @@ class SupervisorTest {
         }
         List<String> targets = List.of(N2.name());
         FaultPeriod unhealed = new FaultPeriod(
-                1, family, "", family, targets, 0L, 0L, null, true, "", "", null, targets, List.of(), Map.of(), 0);
+                1,
+                family,
+                "",
+                family,
+                new FaultPeriod.Reach(targets, targets, List.of()),
+                new FaultPeriod.Timing(0L, 0L, null, null, 0),
+                new FaultPeriod.MeasuredEffect(true, "", Map.of()),
+                "");
 
         new RecoveryCheck(supervisor, Duration.ZERO, new RepairableRun()).requireQuorum(List.of(unhealed), () -> false);
 

@@ -202,18 +202,10 @@ class ClusterDiagramIT {
                 family,
                 "",
                 name,
-                targets,
-                null,
-                millis * MILLI,
-                millis * MILLI,
-                true,
-                "",
-                "",
-                null,
-                List.of(),
-                List.of(),
-                Map.of(),
-                0);
+                new FaultPeriod.Reach(targets, List.of(), List.of()),
+                new FaultPeriod.Timing(null, millis * MILLI, millis * MILLI, null, 0),
+                new FaultPeriod.MeasuredEffect(true, "", Map.of()),
+                "");
     }
 
     private static String text(Browser browser, String selector) {
@@ -242,18 +234,11 @@ class ClusterDiagramIT {
                 "partition",
                 "",
                 "partition n3 | n1,n2",
-                List.of("n3"),
-                null,
-                4000 * MILLI,
-                8000 * MILLI,
-                true,
-                "7 bytes held",
-                "",
-                null,
-                List.of(),
-                cut.stream().map(Link::ends).toList(),
-                Map.of(),
-                0);
+                new FaultPeriod.Reach(
+                        List.of("n3"), List.of(), cut.stream().map(Link::ends).toList()),
+                new FaultPeriod.Timing(null, 4000 * MILLI, 8000 * MILLI, null, 0),
+                new FaultPeriod.MeasuredEffect(true, "7 bytes held", Map.of()),
+                "");
         History history = History.of(operations);
         CheckResult result = Linearizable.of(Models.named("cas-register")).check(history, Budget.ofDefaults());
         RunInfo info = new RunInfo(

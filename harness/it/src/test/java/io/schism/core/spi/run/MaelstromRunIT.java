@@ -240,7 +240,7 @@ class MaelstromRunIT {
         assertThat(outcome.record().faults())
                 .isNotEmpty()
                 .noneMatch(FaultPeriod::verified)
-                .allSatisfy(fault -> assertThat(fault.evidence()).contains("no message between these nodes"));
+                .allSatisfy(fault -> assertThat(fault.effect().evidence()).contains("no message between these nodes"));
     }
 
     @Test

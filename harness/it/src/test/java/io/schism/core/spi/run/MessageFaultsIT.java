@@ -47,7 +47,7 @@ final class MessageFaultsIT {
                 .filter(window -> window.family().equals("message"))
                 .findFirst()
                 .orElseThrow();
-        assertThat(fault.verified()).as(fault.evidence()).isTrue();
+        assertThat(fault.verified()).as(fault.effect().evidence()).isTrue();
         List<RecordedCall> writes = RecordedCall.of(outcome.record().history()).stream()
                 .filter(call -> call.invocation().f().equals("write") && call.outcome() == Operation.Type.OK)
                 .toList();

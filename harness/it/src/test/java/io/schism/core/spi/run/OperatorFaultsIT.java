@@ -69,7 +69,7 @@ class OperatorFaultsIT {
             assertThat(outcome.result().verdict()).as(outcome.result().reason()).isNotEqualTo(Verdict.INVALID);
             assertThat(outcome.record().faults())
                     .singleElement()
-                    .extracting(FaultPeriod::evidence)
+                    .extracting(period -> period.effect().evidence())
                     .asString()
                     .containsPattern(
                             "so it lost [\\d,]+ writes?, up to revision [\\d,]+, and used revision [\\d,]+ again");
@@ -83,7 +83,7 @@ class OperatorFaultsIT {
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isNotEqualTo(Verdict.INVALID);
         assertThat(outcome.record().faults())
                 .singleElement()
-                .extracting(FaultPeriod::evidence)
+                .extracting(period -> period.effect().evidence())
                 .asString()
                 .contains("MemberRemove", "MemberAdd")
                 .doesNotContain("accepted");

@@ -231,18 +231,10 @@ class ReportPageIT {
                 "partition",
                 "one",
                 "partition n1 | n2,n3",
-                List.of("n1"),
-                0L,
-                2000 * MILLI,
-                4000 * MILLI,
-                true,
-                "4,187 bytes held on 4 links",
-                "",
-                100.0,
-                List.of(),
-                List.of(),
-                Map.of(),
-                0);
+                new FaultPeriod.Reach(List.of("n1"), List.of(), List.of()),
+                new FaultPeriod.Timing(0L, 2000 * MILLI, 4000 * MILLI, 100.0, 0),
+                new FaultPeriod.MeasuredEffect(true, "4,187 bytes held on 4 links", Map.of()),
+                "");
         RunRecord run = new RunRecord(info, history, List.of(partition), result, List.of(), List.of());
         return Files.writeString(directory.resolve(name + ".html"), Report.html(run, "runs/" + name));
     }

@@ -172,15 +172,15 @@ final class LeaseMatchers {
     private static boolean timeoutsMayDiffer(RunRecord run, long from, long to) {
         return run.faults().stream()
                 .filter(fault -> fault.is(FaultPeriod.Family.RETUNE) && mayAct(fault, from, to))
-                .map(FaultPeriod::measures)
+                .map(period -> period.effect().measures())
                 .anyMatch(changed -> changed.isEmpty() || changed.containsKey(EtcdSettings.ELECTION_TIMEOUT.name()));
     }
 
     /** An aborted injection never begins, but may have had an effect between its planned start and its rollback. */
     private static boolean mayAct(FaultPeriod fault, long from, long to) {
-        Long planned = fault.planned();
+        Long planned = fault.timing().planned();
         return fault.begun() == null
-                ? planned != null && planned <= to && fault.lastSeen() >= from
+                ? planned != null && planned <= to && fault.timing().lastSeen() >= from
                 : fault.from() <= to && fault.endOr(Long.MAX_VALUE) >= from;
     }
 }

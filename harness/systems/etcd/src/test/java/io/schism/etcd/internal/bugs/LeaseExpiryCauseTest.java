@@ -106,18 +106,11 @@ class LeaseExpiryCauseTest {
                 family,
                 "",
                 family,
-                targets,
-                null,
-                nanos(from),
-                nanos(to),
-                true,
-                evidence,
-                "",
-                null,
-                down,
-                cut.stream().map(Link::ends).toList(),
-                Map.of(),
-                0);
+                new FaultPeriod.Reach(
+                        targets, down, cut.stream().map(Link::ends).toList()),
+                new FaultPeriod.Timing(null, nanos(from), nanos(to), null, 0),
+                new FaultPeriod.MeasuredEffect(true, evidence, Map.of()),
+                "");
     }
 
     private static long nanos(double seconds) {

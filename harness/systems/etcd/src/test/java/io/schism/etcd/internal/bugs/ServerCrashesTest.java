@@ -71,18 +71,10 @@ class ServerCrashesTest {
                 "power",
                 "all",
                 "power n1",
-                List.of("n1"),
-                10L,
-                10L,
-                15L,
-                true,
-                "",
-                "",
-                null,
-                List.of(),
-                List.of(),
-                Map.of(),
-                0);
+                new FaultPeriod.Reach(List.of("n1"), List.of(), List.of()),
+                new FaultPeriod.Timing(10L, 10L, 15L, null, 0),
+                new FaultPeriod.MeasuredEffect(true, "", Map.of()),
+                "");
         RunInfo info = new RunInfo(
                 "store",
                 "kine",

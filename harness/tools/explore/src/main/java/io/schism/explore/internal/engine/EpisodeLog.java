@@ -219,17 +219,9 @@ final class EpisodeLog {
                 family,
                 "",
                 family + " " + node,
-                nodes,
-                null,
-                time,
-                time,
-                true,
-                "",
-                "",
-                null,
-                nodes,
-                List.of(),
-                measures,
-                time));
+                new FaultPeriod.Reach(nodes, nodes, List.of()),
+                new FaultPeriod.Timing(null, time, time, null, time),
+                new FaultPeriod.MeasuredEffect(true, "", measures),
+                ""));
     }
 }

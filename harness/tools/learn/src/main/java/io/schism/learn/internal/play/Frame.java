@@ -111,7 +111,7 @@ record Frame(long time, List<NodeState> nodes, List<LinkState> links, List<Fault
                 active.stream().anyMatch(fault -> fault.cut().contains(link.ends())),
                 active.stream()
                         .anyMatch(fault -> fault.cut().isEmpty()
-                                && fault.measures().get("links") instanceof List<?> measured
+                                && fault.effect().measures().get("links") instanceof List<?> measured
                                 && measured.contains(link.toString())),
                 sample.bytesPerSecond().getOrDefault(link, UNKNOWN));
     }

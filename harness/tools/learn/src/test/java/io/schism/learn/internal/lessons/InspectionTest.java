@@ -109,18 +109,10 @@ class InspectionTest {
                 "partition",
                 "leader",
                 "partition n1 | n2,n3",
-                List.of("n1"),
-                3 * SECOND,
-                3 * SECOND,
-                8 * SECOND,
-                verified,
-                "",
-                "",
-                1.0,
-                List.of(),
-                List.of(),
-                Map.of(),
-                0);
+                new FaultPeriod.Reach(List.of("n1"), List.of(), List.of()),
+                new FaultPeriod.Timing(3 * SECOND, 3 * SECOND, 8 * SECOND, 1.0, 0),
+                new FaultPeriod.MeasuredEffect(verified, "", Map.of()),
+                "");
         RunRecord record =
                 new RunRecord(info, History.of(operations), List.of(partition), result, List.of(), List.of(roles));
         ExperimentOutcome expected =

@@ -61,17 +61,9 @@ class FrameTest {
                 family,
                 "",
                 family,
-                down,
-                null,
-                begun,
-                healed,
-                true,
-                "",
-                "",
-                null,
-                down,
-                cut.stream().map(Link::ends).toList(),
-                Map.of(),
-                0);
+                new FaultPeriod.Reach(down, down, cut.stream().map(Link::ends).toList()),
+                new FaultPeriod.Timing(null, begun, healed, null, 0),
+                new FaultPeriod.MeasuredEffect(true, "", Map.of()),
+                "");
     }
 }

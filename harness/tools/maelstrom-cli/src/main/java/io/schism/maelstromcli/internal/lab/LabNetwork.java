@@ -180,18 +180,10 @@ final class LabNetwork {
                 family.id(),
                 "",
                 name,
-                down,
-                null,
-                begun,
-                now,
-                !evidence.isEmpty(),
-                evidence,
-                "",
-                null,
-                down,
-                cut,
-                Map.of(),
-                now));
+                new FaultPeriod.Reach(down, down, cut),
+                new FaultPeriod.Timing(null, begun, now, null, now),
+                new FaultPeriod.MeasuredEffect(!evidence.isEmpty(), evidence, Map.of()),
+                ""));
     }
 
     List<FaultPeriod> faults() {
