@@ -3,7 +3,6 @@ package io.schism.results.spi.logs;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.logs.LogLine;
 import io.schism.results.spi.logs.LogTimes.Growth;
-import java.io.ByteArrayOutputStream;
 import io.schism.results.spi.logtext.LogFile;
 import java.io.IOException;
 import java.nio.file.Path;
