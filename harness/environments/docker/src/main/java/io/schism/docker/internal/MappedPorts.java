@@ -4,15 +4,14 @@ import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.InternetProtocol;
 import com.github.dockerjava.api.model.Ports.Binding;
+import io.schism.api.spi.relay.TcpRelay;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +23,7 @@ import org.testcontainers.containers.GenericContainer;
  * Testcontainers remembers the first ones, as do the clients of other tests. Thread-safe.
  */
 public final class MappedPorts {
+    private static final String THREAD = "schism-mapped-port";
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** The former mapped ports on which this process listens. */
@@ -62,9 +62,12 @@ public final class MappedPorts {
                 return false;
             }
             if (!FORWARDED.contains(hostPort)) {
-                ServerSocket listener = new ServerSocket(hostPort, 0, host);
+                TcpRelay relay = new TcpRelay(THREAD);
+                relay.listen(
+                        new InetSocketAddress(host, hostPort),
+                        server -> server.connect(new InetSocketAddress(host, currentPort(container, port))));
                 FORWARDED.add(hostPort);
-                var unused = DaemonThread.start("schism-mapped-port", () -> serve(listener, container, port));
+                var unused = DaemonThread.start(THREAD, () -> closeWhenStopped(container, relay, hostPort));
             }
             return true;
         } catch (IOException taken) {
@@ -72,54 +75,25 @@ public final class MappedPorts {
         }
     }
 
-    private static void serve(ServerSocket listener, GenericContainer<?> container, ExposedPort port) {
+    private static int currentPort(GenericContainer<?> container, ExposedPort port) throws IOException {
+        try {
+            return hostPort(bindings(container.getCurrentContainerInfo()).get(port))
+                    .orElseThrow();
+        } catch (RuntimeException down) {
+            throw new IOException("the container does not publish " + port, down);
+        }
+    }
+
+    private static void closeWhenStopped(GenericContainer<?> container, TcpRelay relay, int hostPort) {
         String id = container.getContainerId();
-        try (listener) {
-            listener.setSoTimeout((int) POLL_INTERVAL.toMillis());
+        try (relay) {
             while (id != null && id.equals(container.getContainerId())) {
-                accept(listener)
-                        .ifPresent(client ->
-                                DaemonThread.start("schism-mapped-port", () -> relay(client, container, port)));
+                if (!Polling.sleep(POLL_INTERVAL)) {
+                    return;
+                }
             }
-        } catch (IOException e) {
-            // Clients are refused from now on, as they would have been all along.
         } finally {
-            FORWARDED.remove(listener.getLocalPort());
-        }
-    }
-
-    private static Optional<Socket> accept(ServerSocket listener) throws IOException {
-        try {
-            return Optional.of(listener.accept());
-        } catch (SocketTimeoutException idle) {
-            return Optional.empty();
-        }
-    }
-
-    private static void relay(Socket client, GenericContainer<?> container, ExposedPort port) {
-        try (client;
-                Socket server = new Socket(
-                        container.getHost(),
-                        hostPort(bindings(container.getCurrentContainerInfo()).get(port))
-                                .orElseThrow())) {
-            client.setTcpNoDelay(true);
-            server.setTcpNoDelay(true);
-            var unused = DaemonThread.start("schism-mapped-port", () -> copy(client, server));
-            copy(server, client);
-        } catch (IOException | RuntimeException down) {
-            // The client sees its connection close.
-        }
-    }
-
-    private static void copy(Socket from, Socket to) {
-        try {
-            try {
-                from.getInputStream().transferTo(to.getOutputStream());
-            } finally {
-                to.shutdownOutput();
-            }
-        } catch (IOException closed) {
-            // The other direction ends too.
+            FORWARDED.remove(hostPort);
         }
     }
 }
