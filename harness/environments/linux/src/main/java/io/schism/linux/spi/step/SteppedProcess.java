@@ -67,7 +67,8 @@ public final class SteppedProcess implements AutoCloseable {
         String architecture = System.getProperty("os.arch");
         return system.equals("Linux") && Set.of("amd64", "aarch64").contains(architecture)
                 ? Optional.empty()
-                : Optional.of("lock-step needs Linux on x86-64 or AArch64, not " + system + " on " + architecture);
+                : Optional.of("lock-step of a native program needs Linux on x86-64 or AArch64, not " + system + " on "
+                        + architecture);
     }
 
     /**

@@ -27,7 +27,6 @@ import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
@@ -67,9 +66,7 @@ public final class InteractivePlayer {
             Function<State, Optional<String>> next)
             throws IOException {
         ScheduleFile schedule = ScheduleFile.parsePrefix(text);
-        SteppedProcess.unsupportedReason().ifPresent(reason -> {
-            throw new UsageException(reason);
-        });
+
         if (!(plugins.system(schedule.system()) instanceof LockStep system)) {
             throw new UsageException(schedule.system() + " cannot run in lock-step; choose another --system");
         }

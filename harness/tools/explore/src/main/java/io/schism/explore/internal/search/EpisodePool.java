@@ -127,7 +127,7 @@ public final class EpisodePool implements AutoCloseable {
             LockStep.Servers selected = system.lockStep(SystemOptions.local(overridden(settings), program));
             Optional<String> unsupported = SteppedProcess.unsupportedReason();
             if (unsupported.isPresent() && !(selected instanceof EmbeddedServers)) {
-                throw new UsageException(unsupported.get() + "; use schism test here");
+                throw new UsageException(unsupported.get() + "; choose a Java system, or run this one in real time");
             }
             return selected;
         });
