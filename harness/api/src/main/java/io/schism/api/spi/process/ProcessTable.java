@@ -92,7 +92,11 @@ public interface ProcessTable {
         @Override
         public char state(long pid) {
             String output = runPs("stat=", pid);
-            return output.isEmpty() ? GONE : output.charAt(0);
+            if (!output.isEmpty()) {
+                return output.charAt(0);
+            }
+            // A ps that fails or times out must not look like a crash of the process.
+            return ProcessHandle.of(pid).isPresent() ? 'R' : GONE;
         }
 
         @Override
