@@ -19,6 +19,8 @@ import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -88,8 +90,11 @@ final class RandomFaults implements FaultSource {
     }
 
     private Plan draw(Controls controls, TimeScale scale, Consumer<String> skipped) {
-        AvailableFaults repertoire =
-                catalog.availableFaults(selection, controls, configuration.profile(), configuration.keepQuorum());
+        AvailableFaults repertoire = catalog.availableFaults(
+                byDefault() ? supported(controls, skipped) : selection,
+                controls,
+                configuration.profile(),
+                configuration.keepQuorum());
         repertoire.describeSkipped().forEach(skipped);
         FaultDistribution options = FaultDistribution.of(configuration.profile(), configuration.timeLimit())
                 .scaled(scale);
@@ -110,15 +115,37 @@ final class RandomFaults implements FaultSource {
                 : drawn;
     }
 
+    private boolean byDefault() {
+        return configuration.optionalFaults()
+                && configuration
+                        .faults()
+                        .equals(TestDefaults.of(configuration.system()).defaultFaults());
+    }
+
+    /** Leaves out and reports the families that this machine cannot inject, unless none would remain. */
+    private FaultSelection supported(Controls controls, Consumer<String> skipped) {
+        List<FaultSelection.Item> items = new ArrayList<>();
+        for (FaultSelection.Item item : selection.items()) {
+            List<Optional<String>> reasons = catalog.family(item.fault()).variants().stream()
+                    .map(variant -> variant.unsupportedReason(controls))
+                    .toList();
+            if (reasons.stream().allMatch(Optional::isPresent)) {
+                skipped.accept(item + ": " + reasons.get(0).orElseThrow());
+            } else {
+                items.add(item);
+            }
+        }
+        return items.isEmpty()
+                ? selection
+                : new FaultSelection(items, selection.everything(), selection.targets(), selection.onlyNamed());
+    }
+
     /** A short run has room for few faults. By default, one of them is a partition, which finds the most bugs. */
     private Plan plan(AvailableFaults repertoire, FaultDistribution options) {
         Duration quietPeriod = configuration.selectedWorkload().quietPeriod();
         Plan drawn = PlanGenerator.plan(repertoire, options, configuration.seed(), quietPeriod);
-        boolean byDefault = configuration.optionalFaults()
-                && configuration
-                        .faults()
-                        .equals(TestDefaults.of(configuration.system()).defaultFaults());
-        if (!byDefault || partitionsNodes(drawn)) {
+
+        if (!byDefault() || partitionsNodes(drawn)) {
             return drawn;
         }
         return new Random(configuration.seed())
