@@ -30,6 +30,11 @@ public interface Tappable {
         return Optional.empty();
     }
 
+    /** Returns whether a tap can be installed. One that sees no traffic can still set variables and follow restarts. */
+    default boolean acceptsTap() {
+        return tapUnsupportedReason().isEmpty();
+    }
+
     /** Installs the tap. Call this before the first node starts. */
     void tap(Tap tap);
 

@@ -21,7 +21,6 @@ import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -116,16 +115,15 @@ public final class ProtocolExtension implements RunExtension {
         if (expected) {
             addResult(run);
         }
-        Tappable environment = Tappable.of(run.environment()).orElse(null);
-        if (environment == null && !(run.environment() instanceof Tappable)) {
+        if (!(run.environment() instanceof Tappable environment)) {
             report = ProtocolReport.notChecked("peer traffic is visible only with --env local or in containers");
         } else if (run.system() instanceof RaftProtocol protocol) {
             protocol.raftUnsupportedReason()
                     .or(() -> tapUnsupportedReason(run.environment()))
                     .ifPresentOrElse(
                             reason -> report = ProtocolReport.notChecked(reason),
-                            () -> decode(run, Objects.requireNonNull(environment), protocol));
-        } else if (environment != null) {
+                            () -> decode(run, environment, protocol));
+        } else if (environment.acceptsTap()) {
             SuppliedTrace trace = new SuppliedTrace(run.directory());
             environment.tap(trace);
             if (run.system() instanceof RaftEventSource source) {

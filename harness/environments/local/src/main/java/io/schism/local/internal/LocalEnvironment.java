@@ -40,9 +40,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Runs nodes as child processes on loopback, on Linux or macOS, without root or containers. All peer and client
- * traffic passes through a {@link LinkProxy} in this JVM. If the harness dies, a reaper process kills the nodes,
- * including paused ones. Thread-safe.
+ * Runs nodes as child processes on loopback, on Linux or macOS, without root or containers. Peer and client traffic
+ * passes through a {@link LinkProxy} in this JVM, unless {@link #tapUnsupportedReason} says otherwise. If the harness
+ * dies, a reaper process kills the nodes, including paused ones. Thread-safe.
  *
  * <p>A client that connects to {@link #clientAddress} observes the following:
  * <ul>
@@ -163,6 +163,16 @@ public final class LocalEnvironment implements Environment, Tappable {
     }
 
     @Override
+    public Optional<String> tapUnsupportedReason() {
+        return siteAllocator.bypassReason();
+    }
+
+    @Override
+    public boolean acceptsTap() {
+        return true;
+    }
+
+    @Override
     public void tap(Tap tap) {
         proxy.tap(tap);
         processes.tap(tap);
@@ -205,9 +215,11 @@ public final class LocalEnvironment implements Environment, Tappable {
 
     @Override
     public NetworkControl network() {
-        return layout.udpPeers()
-                ? new UnsupportedNetwork(
-                        "the nodes use UDP, which cannot be impaired locally; use --env docker, or other faults such as kill,pause")
+        Optional<String> bypass = layout.udpPeers()
+                ? Optional.of("the nodes use UDP, which cannot be impaired locally; use --env docker")
+                : siteAllocator.bypassReason();
+        return bypass.isPresent()
+                ? new UnsupportedNetwork(bypass.get() + ", or other faults such as kill,pause")
                 : proxy;
     }
 

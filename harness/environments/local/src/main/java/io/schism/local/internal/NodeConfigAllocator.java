@@ -46,7 +46,15 @@ final class NodeConfigAllocator {
         this.ports = ports;
         this.proxy = proxy;
         this.peerPorts = peerPorts;
-        this.sockets = peerPorts == 0 ? Optional.empty() : Optional.of(new NodeSockets(running));
+        this.sockets = peerPorts == 0 ? Optional.empty() : NodeSockets.ofThisMachine(running);
+    }
+
+    /** Returns why the nodes connect to each other directly, with a hint, or empty if they use the proxy. */
+    Optional<String> bypassReason() {
+        return peerPorts > 0 && sockets.isEmpty()
+                ? Optional.of("the nodes connect to each other directly, because the proxy needs Linux's sock_diag to"
+                        + " identify the sender of plain TCP; use --env docker")
+                : Optional.empty();
     }
 
     List<NodeConfig> open(List<Node> nodes) {
@@ -65,9 +73,7 @@ final class NodeConfigAllocator {
                 directories.visibleData(node).toString(),
                 directories.logs(node).toString(),
                 OptionalInt.of(ports.next()),
-                Stream.generate(() -> new PeerPort(ports.next(), ports.next()))
-                        .limit(peerPorts)
-                        .toList());
+                Stream.generate(this::nextPeerPort).limit(peerPorts).toList());
         proxy.addNode(node);
         try {
             openPorts(site);
@@ -78,6 +84,11 @@ final class NodeConfigAllocator {
                     e);
         }
         return site;
+    }
+
+    private PeerPort nextPeerPort() {
+        int listenPort = ports.next();
+        return new PeerPort(listenPort, sockets.isPresent() ? ports.next() : listenPort);
     }
 
     private void openPorts(NodeConfig site) {

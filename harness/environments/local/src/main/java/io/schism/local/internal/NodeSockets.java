@@ -2,6 +2,9 @@ package io.schism.local.internal;
 
 import io.schism.local.internal.proxy.LinkProxy.Sockets;
 import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,9 +20,37 @@ final class NodeSockets implements Sockets {
     private final OpenSockets sockets = new OpenSockets();
     private final SocketQuery query = new SocketQuery();
 
-    /** Creates the lookup. {@code processes} returns the current PID of each running node. */
-    NodeSockets(Supplier<Map<Node, Long>> processes) {
+    private NodeSockets(Supplier<Map<Node, Long>> processes) {
         this.processes = processes;
+    }
+
+    /**
+     * Returns the lookup, or empty if it fails on a connection of this process, as on macOS and in some sandboxes.
+     *
+     * @param processes returns the current PID of each running node
+     */
+    static Optional<Sockets> ofThisMachine(Supplier<Map<Node, Long>> processes) {
+        if (!System.getProperty("os.name", "").equals("Linux")) {
+            return Optional.empty();
+        }
+        try {
+            NodeSockets lookup = new NodeSockets(processes);
+            return lookup.findsOwnConnection() ? Optional.of(lookup) : Optional.empty();
+        } catch (IOException | LinkageError unavailable) {
+            return Optional.empty();
+        }
+    }
+
+    private boolean findsOwnConnection() throws IOException {
+        try (ServerSocket server = new ServerSocket();
+                Socket client = new Socket()) {
+            server.bind(Ports.loopback(0));
+            client.connect(server.getLocalSocketAddress());
+            return listens(server.getLocalPort())
+                    && query.inode(client.getLocalPort(), server.getLocalPort()).stream()
+                            .anyMatch(inode ->
+                                    sockets.holds(ProcessHandle.current().pid(), inode));
+        }
     }
 
     @Override
