@@ -25,12 +25,18 @@ jobs:
         with: {name: logs, path: target/ci}
 
   macos:
-    name: Default run on macOS
+    name: JDK only, on macOS
     runs-on: macos-latest
-    timeout-minutes: 20
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "17", cache: maven}
+      - run: mvn -B verify
       - run: ./schism test
+      - run: ./schism explore --time-limit 30s --seed 1 --baseline builtin:known-bugs
+      - name: Test a cluster of processes
+        run: |
+          javac -proc:none -d target/my-store -cp 'harness/distribution/target/lib/*' examples/three-processes/*.java
+          FIXED=true ./schism --plugin target/my-store test --system my-store --faults pause --time-limit 10s
