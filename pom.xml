@@ -68,6 +68,8 @@
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.23.0</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <!-- The last release for Java 17. -->
+    <hppc.version>0.10.0</hppc.version>
     <sat4j.version>2.3.6</sat4j.version>
     <jmustache.version>1.16</jmustache.version>
     <snakeyaml.version>2.5</snakeyaml.version>
@@ -279,6 +281,11 @@
         <groupId>org.jacoco</groupId>
         <artifactId>org.jacoco.core</artifactId>
         <version>${jacoco.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.carrotsearch</groupId>
+        <artifactId>hppc</artifactId>
+        <version>${hppc.version}</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.sat4j</groupId>

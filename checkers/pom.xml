@@ -28,6 +28,11 @@
       <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
+      <!-- Primitive collections. fastutil would exceed the size that FootprintTest allows. -->
+      <groupId>com.carrotsearch</groupId>
+      <artifactId>hppc</artifactId>
+    </dependency>
+    <dependency>
       <!-- SAT solver that searches for a version order when the history does not determine one. -->
       <groupId>org.ow2.sat4j</groupId>
       <artifactId>org.ow2.sat4j.core</artifactId>

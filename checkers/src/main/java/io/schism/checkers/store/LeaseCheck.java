@@ -1,5 +1,6 @@
 package io.schism.checkers.store;
 
+import com.carrotsearch.hppc.LongHashSet;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.ErrorKind;
@@ -9,7 +10,6 @@ import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.LongSet;
 import io.schism.checkers.store.StoreRequest.Grant;
 import io.schism.checkers.store.StoreRequest.KeepAlive;
 import io.schism.checkers.store.StoreRequest.Put;
@@ -58,9 +58,9 @@ final class LeaseCheck {
     private final GuaranteeTally earlyExpiry;
     private final GuaranteeTally lateExpiry;
     private final Map<Long, Lease> leases = new HashMap<>();
-    private final LongSet forgotten = new LongSet();
+    private final LongHashSet forgotten = new LongHashSet();
     /** The forgotten leases that requests had named but whose grant was never acknowledged. */
-    private final LongSet forgottenUngranted = new LongSet();
+    private final LongHashSet forgottenUngranted = new LongHashSet();
 
     /** Maps each term to the time at which it was first observed, if no higher term had been. */
     private final NavigableMap<Long, Long> termStarts = new TreeMap<>();
@@ -160,7 +160,7 @@ final class LeaseCheck {
     }
 
     long bytes() {
-        return leases.size() * BYTES_PER_LEASE + forgotten.bytes() + forgottenUngranted.bytes();
+        return leases.size() * BYTES_PER_LEASE + (long) Long.BYTES * (forgotten.keys.length + forgottenUngranted.keys.length);
     }
 
     // ---- recording

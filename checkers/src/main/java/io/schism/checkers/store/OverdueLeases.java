@@ -1,11 +1,11 @@
 package io.schism.checkers.store;
 
+import com.carrotsearch.hppc.LongHashSet;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.LongSet;
 import io.schism.checkers.store.LeaseCheck.IdleLease;
 import io.schism.checkers.store.StoreResponse.LeaseResponse;
 import java.util.LinkedHashMap;
@@ -35,8 +35,8 @@ final class OverdueLeases {
     /** The overdue leases that a fault may still excuse when it is recorded, by ID and oldest first. */
     private final Map<Long, Suspect> suspects = new LinkedHashMap<>();
 
-    private final LongSet excused = new LongSet();
-    private final LongSet reported = new LongSet();
+    private final LongHashSet excused = new LongHashSet();
+    private final LongHashSet reported = new LongHashSet();
     private long nextReference;
 
     /** A key that still existed at the revision of a grant. */
@@ -96,8 +96,7 @@ final class OverdueLeases {
         Optional<Exemption> exemption = suspect.termKnown
                 ? timing.mayOutlive(lease.end(), lease.ttl(), lease.slack(), suspect.observed())
                 : Optional.of(UNKNOWN_TERM.between(lease.end(), suspect.observed()));
-        if (exemption.isPresent() && !excused.contains(suspect.key.lease())) {
-            excused.add(suspect.key.lease());
+        if (exemption.isPresent() && excused.add(suspect.key.lease())) {
             tally.excuse(exemption.get());
         }
         return exemption.isPresent();

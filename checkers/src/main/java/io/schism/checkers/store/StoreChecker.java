@@ -41,7 +41,7 @@ import java.time.Duration;
  * the final revision.
  *
  * <p>The check is incremental. It retains the current state, a window of {@value #WINDOW_REVISIONS} revisions plus 30 s
- * with the requests of that period, and 8 bytes for each older lease, lock key and indeterminate put. If a response
+ * with the requests of that period, and a long for each older lease, lock key and indeterminate put. If a response
  * needs anything older, the history is checked again from the archive with a larger window, and the verdict is unknown
  * if the budget does not allow that. A violation is certain about 2 s after watches have delivered its revision, or
  * when the writes in flight at that time have completed. An early or late expiration or a missing prev_kv is reported

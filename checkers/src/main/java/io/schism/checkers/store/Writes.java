@@ -1,6 +1,6 @@
 package io.schism.checkers.store;
 
-import io.schism.checkers.spi.LongSet;
+import com.carrotsearch.hppc.LongHashSet;
 import io.schism.checkers.store.StoreRequest.Acquire;
 import io.schism.checkers.store.StoreRequest.Append;
 import io.schism.checkers.store.StoreRequest.Delete;
@@ -53,8 +53,8 @@ final class Writes {
     private final Map<String, LockKey> lockKeys = new HashMap<>();
 
     private boolean forgotCalls;
-    private final LongSet forgottenValues = new LongSet();
-    private final LongSet forgottenLockKeys = new LongSet();
+    private final LongHashSet forgottenValues = new LongHashSet();
+    private final LongHashSet forgottenLockKeys = new LongHashSet();
     private final Set<KeyRange> forgottenDeletes = new HashSet<>();
     /** The keys of forgotten writes whose value depends on the previous one. */
     private final Set<String> forgottenAppends = new HashSet<>();
@@ -106,8 +106,7 @@ final class Writes {
         return (inFlight.size() + determinate.size() + attempts.size()) * BYTES_PER_CALL
                 + (acknowledged.size() + lockKeys.size() + forgottenDeletes.size() + forgottenAppends.size())
                         * BYTES_PER_KEY
-                + forgottenValues.bytes()
-                + forgottenLockKeys.bytes();
+                + (long) Long.BYTES * (forgottenValues.keys.length + forgottenLockKeys.keys.length);
     }
 
     // ---- recording
@@ -288,7 +287,7 @@ final class Writes {
 
     /** Returns whether a change concerns a lock key whose requests have left the window. */
     boolean forgottenLockKey(Entry change) {
-        return forgottenLockKeys.contains(LongSet.hash(change.key()));
+        return forgottenLockKeys.contains(hash(change.key()));
     }
 
     /** Returns false if no indeterminate write that has left the window can have made these changes. */
@@ -301,7 +300,7 @@ final class Writes {
 
     /** Returns false if no indeterminate put that has left the window unapplied can have sent a change's value. */
     boolean forgottenValue(Entry change) {
-        return change.value() != null && forgottenValues.contains(LongSet.hash(change.value()));
+        return change.value() != null && forgottenValues.contains(hash(change.value()));
     }
 
     // ---- forgetting
@@ -318,7 +317,7 @@ final class Writes {
         lockKeys.entrySet().removeIf(key -> {
             boolean unused = key.getValue().lastUse < horizon && !log.holds(key.getKey());
             if (unused) {
-                forgottenLockKeys.add(LongSet.hash(key.getKey()));
+                forgottenLockKeys.add(hash(key.getKey()));
             }
             return unused;
         });
@@ -350,7 +349,7 @@ final class Writes {
             if (step instanceof Put put && keepsValue(put)) {
                 forgottenAppends.add(put.key());
             } else if (step instanceof Put put) {
-                forgottenValues.add(LongSet.hash(put.value()));
+                forgottenValues.add(hash(put.value()));
             } else if (step instanceof Delete delete) {
                 forgottenDeletes.add(delete.keys());
             } else if (step instanceof Append append) {
@@ -366,5 +365,14 @@ final class Writes {
                     calls.remove(call);
                     return calls.isEmpty() ? null : calls;
                 }));
+    }
+
+    /** Returns a 64-bit FNV-1a hash. */
+    private static long hash(String text) {
+        long hash = 0xcbf29ce484222325L;
+        for (int i = 0; i < text.length(); i++) {
+            hash = (hash ^ text.charAt(i)) * 0x100000001b3L;
+        }
+        return hash;
     }
 }

@@ -1,5 +1,9 @@
 package io.schism.checkers.txn;
 
+import static io.schism.checkers.txn.TransactionTable.ABSENT;
+
+import com.carrotsearch.hppc.IntArrayList;
+import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.Arrays;
 
@@ -21,13 +25,13 @@ final class Accesses {
      */
     final int[] firstRead;
 
-    private final IntList key = new IntList(64);
-    private final IntList writer = new IntList(64);
-    private final IntList returned = new IntList(64);
-    private final IntList reader = new IntList(64);
-    private final IntList previousRead = new IntList(64);
+    private final IntArrayList key = new IntArrayList(64);
+    private final IntArrayList writer = new IntArrayList(64);
+    private final IntArrayList returned = new IntArrayList(64);
+    private final IntArrayList reader = new IntArrayList(64);
+    private final IntArrayList previousRead = new IntArrayList(64);
     private final int[] lastRead;
-    private final LongIndex versions = new LongIndex();
+    private final LongIntHashMap versions;
 
     Accesses(CommittedTransactions observed, BudgetMeter meter) {
         TransactionTable table = observed.table();
@@ -36,7 +40,7 @@ final class Accesses {
         keys = table.codes().keyCount();
         firstWrite = new int[transactions + 1];
         firstRead = new int[transactions + 1];
-        versions.reset(transactions);
+        versions = new LongIntHashMap(transactions);
         for (int k = 0; k < keys; k++) {
             key.add(k);
             writer.add(NONE);
@@ -45,7 +49,7 @@ final class Accesses {
             firstWrite[t] = key.size();
             for (int mop = table.first()[members[t]]; mop < table.end()[members[t]]; mop++) {
                 int k = table.key()[mop];
-                if (table.kind()[mop] == TransactionTable.WRITE && versions.get(id(members[t], k)) < 0) {
+                if (table.kind()[mop] == TransactionTable.WRITE && !versions.containsKey(id(members[t], k))) {
                     versions.put(id(members[t], k), key.size());
                     key.add(k);
                     writer.add(t);
@@ -84,7 +88,7 @@ final class Accesses {
      * {@link TransactionTable}.
      */
     int version(int tableNumber, int ofKey) {
-        return versions.get(id(tableNumber, ofKey));
+        return versions.getOrDefault(id(tableNumber, ofKey), ABSENT);
     }
 
     int versions() {
@@ -110,7 +114,7 @@ final class Accesses {
     }
 
     int[] readers(int version) {
-        IntList readers = new IntList(4);
+        IntArrayList readers = new IntArrayList(4);
         for (int read = lastRead[version]; read != NONE; read = previousRead.get(read)) {
             readers.add(reader.get(read));
         }

@@ -1,5 +1,9 @@
 package io.schism.checkers.txn;
 
+import static io.schism.checkers.txn.TransactionTable.ABSENT;
+
+import com.carrotsearch.hppc.IntArrayList;
+import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionTable.Codes;
@@ -35,10 +39,10 @@ final class AppendAnalysis {
     /** Per key, the micro-operation that appended each version; negative if no transaction appended it. */
     private final int[][] orders;
 
-    private final LongIndex appends = new LongIndex();
-    private final IntList tailReaders = new IntList(16);
-    private final IntList unseen = new IntList(16);
-    private final IntList updaters = new IntList(16);
+    private LongIntHashMap appends = new LongIntHashMap();
+    private final IntArrayList tailReaders = new IntArrayList(16);
+    private final IntArrayList unseen = new IntArrayList(16);
+    private final IntArrayList updaters = new IntArrayList(16);
     private int[] versionIndex = new int[64];
     private boolean[] intermediate = new boolean[64];
 
@@ -146,7 +150,7 @@ final class AppendAnalysis {
      * followed by another append of the same transaction.
      */
     private void indexAppends(int key, int[] mops, int from, int to) {
-        appends.reset(to - from);
+        appends = new LongIntHashMap(to - from);
         int before = UNSEEN;
         for (int i = from; i < to; i++) {
             int mop = mops[i];
@@ -155,7 +159,7 @@ final class AppendAnalysis {
             if (transactions.kind()[mop] != TransactionTable.WRITE) {
                 continue;
             }
-            if (appends.put(transactions.value()[mop], i - from) != LongIndex.ABSENT) {
+            if (!appends.putIfAbsent(transactions.value()[mop], i - from)) {
                 throw new UnusableHistoryException("value " + TransactionFormatter.text(formatter.valueOf(mop))
                         + " was appended to key "
                         + TransactionFormatter.text(transactions.codes().keyOf(key))
@@ -177,8 +181,8 @@ final class AppendAnalysis {
         int size = 0;
         boolean anomalous = false;
         for (int i = 0; i < length; i++) {
-            int append = appends.get(longest[i]);
-            if (append == LongIndex.ABSENT) {
+            int append = appends.getOrDefault(longest[i], ABSENT);
+            if (append == ABSENT) {
                 anomalous = true;
                 order[size] = UNSEEN;
                 appends.put(longest[i], -2 - size);
@@ -253,8 +257,8 @@ final class AppendAnalysis {
         if (last == Codes.NIL) {
             return UNSEEN;
         }
-        int append = appends.get(last);
-        if (append == LongIndex.ABSENT) {
+        int append = appends.getOrDefault(last, ABSENT);
+        if (append == ABSENT) {
             return -4;
         }
         if (append < 0) {
@@ -320,7 +324,7 @@ final class AppendAnalysis {
                 && (versionIndex[earlier] == UNSEEN || versionIndex[earlier] > versionIndex[later]);
     }
 
-    private static boolean endsWith(IntList ids, int transaction) {
+    private static boolean endsWith(IntArrayList ids, int transaction) {
         return ids.size() > 0 && ids.get(ids.size() - 1) == transaction;
     }
 

@@ -1,5 +1,8 @@
 package io.schism.checkers.txn;
 
+import static io.schism.checkers.txn.TransactionTable.ABSENT;
+
+import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import java.util.HashSet;
 import java.util.Set;
@@ -42,7 +45,7 @@ final class AppendElementChecker {
      * @param appends maps each value to its offset among the key's micro-operations; negative if it was never appended
      * @param mops the micro-operations; the key's range is from {@code from} (inclusive) to {@code to} (exclusive)
      */
-    void check(int[] order, LongIndex appends, int[] mops, int from, int to) {
+    void check(int[] order, LongIntHashMap appends, int[] mops, int from, int to) {
         dirtyUpdates(order);
         int emptyReader = UNKNOWN;
         for (int i = from; i < to && emptyReader < 0; i++) {
@@ -60,7 +63,7 @@ final class AppendElementChecker {
         }
     }
 
-    private void list(int mop, LongIndex appends, int[] mops, int from, int emptyReader) {
+    private void list(int mop, LongIntHashMap appends, int[] mops, int from, int emptyReader) {
         boolean complete =
                 hasAllAppends.test(transactions.codes().keyOf(transactions.key()[mop]));
         Set<@Nullable Object> distinct = new HashSet<>();
@@ -70,7 +73,7 @@ final class AppendElementChecker {
         int witness = emptyReader;
         for (long code : semantics.elements(mop)) {
             Object element = transactions.codes().value(code);
-            int append = appends.get(code);
+            int append = appends.getOrDefault(code, ABSENT);
             if (append >= 0) {
                 int writer = transactions.owner()[mops[from + append]];
                 witness = witness < 0 ? writer : witness;

@@ -1,5 +1,8 @@
 package io.schism.checkers.txn;
 
+import static io.schism.checkers.txn.TransactionTable.ABSENT;
+
+import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,11 +56,10 @@ record CommittedTransactions(
         Arrays.fill(source, NONE);
         Arrays.fill(readBy, NONE);
         TransactionTable.ByKey byKey = table.byKey();
-        LongIndex writers = new LongIndex();
         for (int key = 0; key < table.codes().keyCount(); key++) {
             int[] mops = Arrays.copyOfRange(byKey.mops(), byKey.start()[key], byKey.start()[key + 1]);
             meter.work(mops.length);
-            writers.reset(mops.length);
+            LongIntHashMap writers = new LongIntHashMap(mops.length);
             for (int mop : mops) {
                 if (table.kind()[mop] == TransactionTable.WRITE) {
                     writers.put(table.value()[mop], table.owner()[mop]);
@@ -69,11 +71,11 @@ record CommittedTransactions(
                 if (table.kind()[mop] == TransactionTable.WRITE) {
                     lastWriter = owner;
                 } else if (table.kind()[mop] == TransactionTable.READ && (lists || lastWriter != owner)) {
-                    int writer = writers.get(table.value()[mop]);
+                    int writer = writers.getOrDefault(table.value()[mop], ABSENT);
                     if (writer == owner && appends != null) {
                         writer = lastOtherAppender(appends.elements(mop), owner, writers);
                     }
-                    if (writer == LongIndex.ABSENT) {
+                    if (writer == ABSENT) {
                         source[mop] = INITIAL;
                     } else if (writer != owner) {
                         source[mop] = writer;
@@ -95,14 +97,14 @@ record CommittedTransactions(
         return new CommittedTransactions(table, committed, source, readBy, chains, lists);
     }
 
-    private static int lastOtherAppender(long[] list, int reader, LongIndex writers) {
+    private static int lastOtherAppender(long[] list, int reader, LongIntHashMap writers) {
         for (int i = list.length - 1; i >= 0; i--) {
-            int writer = writers.get(list[i]);
+            int writer = writers.getOrDefault(list[i], ABSENT);
             if (writer != reader) {
                 return writer;
             }
         }
-        return LongIndex.ABSENT;
+        return ABSENT;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.schism.checkers.txn;
 
+import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.Arrays;
 
@@ -76,7 +77,7 @@ final class Components {
         private final int[] index;
 
         private final boolean[] notRoot;
-        private final IntList pending = new IntList(64);
+        private final IntArrayList pending = new IntArrayList(64);
         private int[] path = new int[1024];
         private int[] edge = new int[1024];
         private int depth = -1;

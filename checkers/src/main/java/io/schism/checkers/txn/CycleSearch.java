@@ -1,5 +1,6 @@
 package io.schism.checkers.txn;
 
+import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.Components.Digraph;
 import io.schism.checkers.txn.DependencyCycle.Edge;
@@ -41,8 +42,8 @@ final class CycleSearch {
     private final Edge.Type[] via;
     private final int[] covered;
     private final int[] coveredAt;
-    private final IntList queue = new IntList(16);
-    private final IntList hubs = new IntList(4);
+    private final IntArrayList queue = new IntArrayList(16);
+    private final IntArrayList hubs = new IntArrayList(4);
     private int stamp;
     private long steps;
 

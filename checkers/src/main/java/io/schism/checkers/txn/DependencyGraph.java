@@ -1,5 +1,6 @@
 package io.schism.checkers.txn;
 
+import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -75,7 +76,7 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
          * @param maxDirectEdges the maximum number of pairs that get direct edges; above it, the number of edges is
          *     linear in the number of readers and writers
          */
-        void addAntiDependencies(IntList readers, IntList writers, int maxDirectEdges) {
+        void addAntiDependencies(IntArrayList readers, IntArrayList writers, int maxDirectEdges) {
             if ((long) readers.size() * writers.size() <= maxDirectEdges) {
                 for (int i = 0; i < readers.size(); i++) {
                     for (int j = 0; j < writers.size(); j++) {
@@ -113,7 +114,7 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
             }
         }
 
-        private int hubOfAll(IntList writers) {
+        private int hubOfAll(IntArrayList writers) {
             int hub = hub();
             for (int i = 0; i < writers.size(); i++) {
                 add(hub, writers.get(i), FROM_HUB);
@@ -125,7 +126,7 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
          * Returns one new hub per writer. Hub {@code i} leads to writer {@code i} and to all writers before it in the
          * list, or to all writers after it if {@code direction} is -1.
          */
-        private int[] chain(IntList writers, int direction) {
+        private int[] chain(IntArrayList writers, int direction) {
             int size = writers.size();
             int[] hubs = new int[size];
             int start = direction > 0 ? 0 : size - 1;

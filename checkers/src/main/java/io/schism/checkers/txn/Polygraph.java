@@ -1,5 +1,9 @@
 package io.schism.checkers.txn;
 
+import static io.schism.checkers.txn.TransactionTable.ABSENT;
+
+import com.carrotsearch.hppc.IntArrayList;
+import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.Dependency.Kind;
 import io.schism.checkers.txn.DependencyCycle.Order;
@@ -53,10 +57,10 @@ final class Polygraph {
     /** The edges of the graph, indexed by the edge numbers that {@link #order} assigns. */
     private final List<Dependency> edges = new ArrayList<>();
     /** Variable {@code v} is true if version {@code lower[v]} precedes version {@code higher[v]}. */
-    private final IntList lower = new IntList(16);
+    private final IntArrayList lower = new IntArrayList(16);
 
-    private final IntList higher = new IntList(16);
-    private final LongIndex variables = new LongIndex();
+    private final IntArrayList higher = new IntArrayList(16);
+    private final LongIntHashMap variables = new LongIntHashMap();
     private final BitSet values = new BitSet();
     private final BitSet pruned = new BitSet();
     private final Clauses clauses;
@@ -201,8 +205,8 @@ final class Polygraph {
         int low = Math.min(earlier, later);
         int high = Math.max(earlier, later);
         long pair = ((long) low << 32) | high;
-        int variable = variables.get(pair);
-        if (variable == LongIndex.ABSENT) {
+        int variable = variables.getOrDefault(pair, ABSENT);
+        if (variable == ABSENT) {
             meter.allocate(128);
             variable = lower.size();
             variables.put(pair, variable);

@@ -1,5 +1,6 @@
 package io.schism.checkers.txn;
 
+import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
@@ -38,8 +39,8 @@ final class RegisterAnalysis {
      */
     private final BitSet preloaded = new BitSet();
 
-    private final IntList initialReaders = new IntList(16);
-    private final IntList writers = new IntList(16);
+    private final IntArrayList initialReaders = new IntArrayList(16);
+    private final IntArrayList writers = new IntArrayList(16);
 
     RegisterAnalysis(
             TransactionTable transactions,
@@ -302,10 +303,10 @@ final class RegisterAnalysis {
     }
 
     private void versionDependencies(VersionEdges order) {
-        Map<Integer, IntList> readers = new HashMap<>();
+        Map<Integer, IntArrayList> readers = new HashMap<>();
         for (int access = 0; access < key.accesses; access++) {
             if (key.readVersion[access] > 0) {
-                readers.computeIfAbsent(key.readVersion[access], version -> new IntList(4))
+                readers.computeIfAbsent(key.readVersion[access], version -> new IntArrayList(4))
                         .add(key.transaction[access]);
             }
         }
@@ -319,7 +320,7 @@ final class RegisterAnalysis {
             if (before != RegisterKey.NONE) {
                 edges.add(before, writer, DependencyGraph.WW);
             }
-            IntList earlierReaders = readers.get(earlier);
+            IntArrayList earlierReaders = readers.get(earlier);
             for (int i = 0; earlierReaders != null && i < earlierReaders.size(); i++) {
                 edges.add(earlierReaders.get(i), writer, DependencyGraph.RW);
             }

@@ -1,5 +1,8 @@
 package io.schism.checkers.txn;
 
+import static io.schism.checkers.txn.TransactionTable.ABSENT;
+
+import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import io.schism.checkers.txn.TransactionTable.UnusableHistoryException;
@@ -21,7 +24,7 @@ final class RegisterKey {
     /** The encoded initial value of every key, or null to infer each key's initial value from its reads. */
     private final @Nullable Long initial;
 
-    private final LongIndex index = new LongIndex();
+    private LongIntHashMap index = new LongIntHashMap();
 
     /** The number of versions. */
     int versions;
@@ -75,14 +78,14 @@ final class RegisterKey {
             readVersion = new int[capacity];
             writtenVersion = new int[capacity];
         }
-        index.reset(maxVersions);
+        index = new LongIntHashMap(maxVersions);
         versions = 0;
         add(initial == null ? Codes.NIL : initial, NONE);
         for (int i = from(); i < to(); i++) {
             int mop = mop(i);
             if (transactions.kind()[mop] == TransactionTable.WRITE) {
-                int before = index.get(transactions.value()[mop]);
-                if (before != LongIndex.ABSENT) {
+                int before = index.getOrDefault(transactions.value()[mop], ABSENT);
+                if (before != ABSENT) {
                     throw new UnusableHistoryException("value " + TransactionFormatter.text(formatter.valueOf(mop))
                             + " was written to key "
                             + TransactionFormatter.text(transactions.codes().keyOf(key))
@@ -115,11 +118,11 @@ final class RegisterKey {
                 continue;
             }
             long value = transactions.value()[mop];
-            int version = index.get(value);
-            if (version == 0 || (version == LongIndex.ABSENT && first != Codes.NIL && first != value)) {
+            int version = index.getOrDefault(value, ABSENT);
+            if (version == 0 || (version == ABSENT && first != Codes.NIL && first != value)) {
                 return Codes.NIL;
             }
-            first = version == LongIndex.ABSENT ? value : first;
+            first = version == ABSENT ? value : first;
         }
         return first;
     }
@@ -151,7 +154,7 @@ final class RegisterKey {
                 if (writtenVersion[access] != NONE) {
                     intermediate[writtenVersion[access]] = true;
                 }
-                writtenVersion[access] = index.get(transactions.value()[mop]);
+                writtenVersion[access] = index.getOrDefault(transactions.value()[mop], ABSENT);
             } else if (kind == TransactionTable.READ) {
                 int version = read(mop);
                 if (writtenVersion[access] == NONE && readVersion[access] == NONE) {
@@ -163,8 +166,8 @@ final class RegisterKey {
 
     /** Returns the version that a micro-operation read. */
     int read(int mop) {
-        int version = index.get(transactions.value()[mop]);
-        return version == LongIndex.ABSENT ? add(transactions.value()[mop], NONE) : version;
+        int version = index.getOrDefault(transactions.value()[mop], ABSENT);
+        return version == ABSENT ? add(transactions.value()[mop], NONE) : version;
     }
 
     /** Returns the transaction that wrote a version, or {@link #NONE}. */

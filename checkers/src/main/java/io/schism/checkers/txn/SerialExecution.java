@@ -1,5 +1,6 @@
 package io.schism.checkers.txn;
 
+import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.Dependency.Kind;
 import io.schism.checkers.txn.IsolationLevel.Rule;
@@ -36,7 +37,7 @@ final class SerialExecution {
     private final int[] current;
     private final int[] previous;
     private final int[] next;
-    private final IntList undecided = new IntList(16);
+    private final IntArrayList undecided = new IntArrayList(16);
     private final List<List<Step>> cycles = new ArrayList<>();
 
     SerialExecution(

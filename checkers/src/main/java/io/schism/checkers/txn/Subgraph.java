@@ -1,5 +1,6 @@
 package io.schism.checkers.txn;
 
+import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.history.History;
 import io.schism.checkers.txn.Components.Digraph;
 import io.schism.checkers.txn.DependencyCycle.Order;
@@ -103,8 +104,8 @@ final class Subgraph {
 
         void edges(int[] local) {
             start = new int[member.length + 1];
-            IntList targets = new IntList(member.length * 4);
-            IntList kindsOf = new IntList(member.length * 4);
+            IntArrayList targets = new IntArrayList(member.length * 4);
+            IntArrayList kindsOf = new IntArrayList(member.length * 4);
             long[] edges = new long[16];
             for (int v = 0; v < member.length; v++) {
                 int from = graph.start()[member[v]];

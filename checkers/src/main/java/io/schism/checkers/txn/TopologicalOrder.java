@@ -1,5 +1,6 @@
 package io.schism.checkers.txn;
 
+import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -21,9 +22,9 @@ final class TopologicalOrder {
     private final int[] vertexAt;
     private final int[] position;
     private final int[] lastIncoming;
-    private final IntList from = new IntList(64);
-    private final IntList to = new IntList(64);
-    private final IntList previousIncoming = new IntList(64);
+    private final IntArrayList from = new IntArrayList(64);
+    private final IntArrayList to = new IntArrayList(64);
+    private final IntArrayList previousIncoming = new IntArrayList(64);
     private final int[] visited;
     private final int[] via;
     private int search;
@@ -73,7 +74,7 @@ final class TopologicalOrder {
                 ready.add(priority(v, deadline, eager));
             }
         }
-        IntList order = new IntList(waiting.length);
+        IntArrayList order = new IntArrayList(waiting.length);
         while (!ready.isEmpty()) {
             int v = ready.remove().intValue();
             order.add(v);
@@ -107,7 +108,7 @@ final class TopologicalOrder {
         meter.work(1);
         if (position[source] > position[target]) {
             if (reachesBack(source, target, certain)) {
-                IntList path = new IntList(8);
+                IntArrayList path = new IntArrayList(8);
                 for (int v = target; v != source; v = to.get(via[v])) {
                     path.add(via[v]);
                 }
@@ -163,7 +164,7 @@ final class TopologicalOrder {
 
     private void moveVisitedToFront(int first, int last) {
         meter.work(last - first);
-        IntList others = new IntList(last - first);
+        IntArrayList others = new IntArrayList(last - first);
         int next = first;
         for (int i = first; i <= last; i++) {
             if (visited[vertexAt[i]] == search) {

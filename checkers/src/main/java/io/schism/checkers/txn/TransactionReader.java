@@ -1,5 +1,7 @@
 package io.schism.checkers.txn;
 
+import com.carrotsearch.hppc.IntArrayList;
+import com.carrotsearch.hppc.IntIntHashMap;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.check.BudgetMeter;
@@ -257,22 +259,17 @@ final class TransactionReader {
         private static final int[] NONE = {};
         private static final int LINEAR_SCAN_LIMIT = 8;
 
-        private final LongIndex seen = new LongIndex();
-        private final IntList repeated = new IntList(4);
+        private final IntArrayList repeated = new IntArrayList(4);
 
         /** Returns the distinct keys that occur more than once. */
         int[] of(int[] keys) {
             if (keys.length <= LINEAR_SCAN_LIMIT && allDifferent(keys)) {
                 return NONE;
             }
-            seen.reset(keys.length);
+            IntIntHashMap counts = new IntIntHashMap(keys.length);
             repeated.clear();
             for (int key : keys) {
-                int before = seen.get(key);
-                if (before == LongIndex.ABSENT) {
-                    seen.put(key, 1);
-                } else if (before == 1) {
-                    seen.put(key, 2);
+                if (counts.addTo(key, 1) == 2) {
                     repeated.add(key);
                 }
             }

@@ -1,5 +1,6 @@
 package io.schism.checkers.txn;
 
+import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.history.History;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,6 +45,9 @@ record TransactionTable(
         int[] key,
         long[] value,
         Codes codes) {
+    /** The default for lookups in the primitive maps of this package, which never store it. */
+    static final int ABSENT = Integer.MIN_VALUE;
+
     /** The transaction committed. */
     static final byte OK = 0;
     /** The transaction is indeterminate, or still pending at the end of the history. */
@@ -103,15 +107,15 @@ record TransactionTable(
      */
     int[] nextOfProcess() {
         int[] next = new int[count];
-        LongIndex last = new LongIndex();
-        last.reset(64);
+        LongIntHashMap last = new LongIntHashMap();
         for (int t = 0; t < count; t++) {
             next[t] = History.NONE;
             if (!mayHaveCommitted(t)) {
                 continue;
             }
-            int before = last.put(process[t], t);
-            if (before != LongIndex.ABSENT && ok(before)) {
+            int before = last.getOrDefault(process[t], ABSENT);
+            last.put(process[t], t);
+            if (before != ABSENT && ok(before)) {
                 next[before] = t;
             }
         }
@@ -128,14 +132,10 @@ record TransactionTable(
 
         private static final long FIRST_INTEGER = Long.MIN_VALUE + (1L << 32);
 
-        private final LongIndex keyIds = new LongIndex();
+        private final LongIntHashMap keyIds = new LongIntHashMap();
         private final List<@Nullable Object> keys = new ArrayList<>();
         private final Map<Object, Integer> objectIds = new HashMap<>();
         private final List<Object> objects = new ArrayList<>();
-
-        Codes() {
-            keyIds.reset(1024);
-        }
 
         /** Returns the code of a value. Equal values have equal codes. */
         long code(@Nullable Object value) {
@@ -168,8 +168,8 @@ record TransactionTable(
         /** Returns the number of a key. Keys are numbered from 0 in order of first appearance. */
         int key(@Nullable Object key) {
             long code = code(key);
-            int id = keyIds.get(code);
-            if (id == LongIndex.ABSENT) {
+            int id = keyIds.getOrDefault(code, ABSENT);
+            if (id == ABSENT) {
                 id = keys.size();
                 keyIds.put(code, id);
                 keys.add(key);

@@ -1,5 +1,7 @@
 package io.schism.checkers.txn;
 
+import com.carrotsearch.hppc.IntArrayList;
+import com.carrotsearch.hppc.LongHashSet;
 import io.schism.checkers.history.History;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.Components.Digraph;
@@ -222,12 +224,10 @@ enum VersionSource {
                 if (size < 2) {
                     return;
                 }
-                LongIndex seen = new LongIndex();
-                seen.reset(size);
+                LongHashSet seen = new LongHashSet(size);
                 int kept = 0;
                 for (int i = 0; i < size; i++) {
-                    if (seen.get(pairs[i]) == LongIndex.ABSENT) {
-                        seen.put(pairs[i], kept);
+                    if (seen.add(pairs[i])) {
                         pairs[kept] = pairs[i];
                         witnesses[kept++] = witnesses[i];
                     }
@@ -305,7 +305,7 @@ enum VersionSource {
             private int[] cycle(int from, Components components) {
                 int[] parent = new int[versions];
                 Arrays.fill(parent, RegisterKey.NONE);
-                IntList queue = new IntList(16);
+                IntArrayList queue = new IntArrayList(16);
                 queue.add(from);
                 for (int next = 0; next < queue.size(); next++) {
                     int v = queue.get(next);
@@ -325,7 +325,7 @@ enum VersionSource {
             }
 
             private static int[] path(int from, int end, int[] parent) {
-                IntList reversed = new IntList(8);
+                IntArrayList reversed = new IntArrayList(8);
                 for (int v = end; v != from; v = parent[v]) {
                     reversed.add(v);
                 }

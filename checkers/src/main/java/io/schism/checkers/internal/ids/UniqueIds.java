@@ -1,5 +1,6 @@
 package io.schism.checkers.internal.ids;
 
+import com.carrotsearch.hppc.LongHashSet;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -11,7 +12,6 @@ import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.LongSet;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Operations: {@code generate} is invoked with null and returns a non-null ID. Failed and indeterminate operations
  * are ignored, because no client received their ID. If operations have keys, IDs must be unique per key.
  *
- * <p>Anomaly: {@code duplicate-id}. Incremental; retains 8 bytes per ID if IDs are integers without a key, and
+ * <p>Anomaly: {@code duplicate-id}. Incremental; retains one long per ID if IDs are integers without a key, and
  * otherwise the completion that returned each ID. Ignores the time budget.
  */
 public final class UniqueIds implements IncrementalChecker {
@@ -47,7 +47,7 @@ public final class UniqueIds implements IncrementalChecker {
         private final ViolationCollector findings;
         private final int evidence;
         private final HistoryArchive archive;
-        private final LongSet integers = new LongSet();
+        private final LongHashSet integers = new LongHashSet();
         private final Map<KeyedId, @Nullable Operation> first = new HashMap<>();
         private final List<Operation> duplicates = new ArrayList<>();
         private long invoked;
