@@ -37,14 +37,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseCheck {
 
-    /** How long after an expiration a new term may become visible and still excuse it. */
-    private static final long TERM_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** For how long after an election or a fault the revocations of a former leader may still arrive. */
-    private static final Duration FORMER_LEADER_PERIOD = Duration.ofSeconds(30);
-
-    private static final ExemptionRule FORMER_LEADER = new ExemptionRule(
-            "former-leader-revokes", "in this version, a former leader revokes leases that its successor has renewed");
     private static final ExemptionRule RETRIED_REVOKE =
             new ExemptionRule("retried-revoke", "a proxy may have repeated a revoke that then did not find the lease");
 
@@ -54,6 +46,7 @@ final class LeaseCheck {
     private final Violations violations;
     private final FaultTimeline faults;
     private final LeaseTiming timing;
+    private final LeaseTerms terms;
     private final long slack;
     private final GuaranteeTally earlyExpiry;
     private final GuaranteeTally lateExpiry;
@@ -61,11 +54,6 @@ final class LeaseCheck {
     private final LongHashSet forgotten = new LongHashSet();
     /** The forgotten leases that requests had named but whose grant was never acknowledged. */
     private final LongHashSet forgottenUngranted = new LongHashSet();
-
-    /** Maps each term to the time at which it was first observed, if no higher term had been. */
-    private final NavigableMap<Long, Long> termStarts = new TreeMap<>();
-
-    private final Map<Long, Term> terms = new HashMap<>();
 
     /** The grants that returned the ID of a forgotten lease. */
     private final Map<StoreCall, Long> repeatedGrants = new LinkedHashMap<>();
@@ -91,21 +79,6 @@ final class LeaseCheck {
 
         /** The history index at which a request or a change last named this lease. */
         long lastUse;
-    }
-
-    /** What the lease responses of one Raft term have shown. */
-    private static final class Term {
-        /**
-         * The highest revision of a grant. Keep-alives do not count: a member that has just installed a snapshot
-         * reports the snapshot's revision together with the term of the last entry that it applied before.
-         */
-        long highestRevision;
-
-        /** When the last acknowledged grant was sent. A grant needs a quorum, so the leader still had one then. */
-        long quorumUntil = -1;
-
-        /** Maps each node to the history index at which it first acknowledged a grant, and so knew the leader. */
-        final Map<@Nullable String, Long> followedSince = new HashMap<>();
     }
 
     /** An acknowledged grant or keep-alive. The lease must live for one TTL from the time the request was sent. */
@@ -153,14 +126,20 @@ final class LeaseCheck {
         this.log = log;
         this.faults = faults;
         this.timing = timing;
+        this.terms = new LeaseTerms(faults);
         this.slack = slack.toNanos();
         this.violations = violations;
         this.earlyExpiry = violations.guarantee(LeaseTiming.NO_EARLY_EXPIRY);
         this.lateExpiry = violations.guarantee(LeaseTiming.NO_LATE_EXPIRY);
     }
 
+    LeaseTerms terms() {
+        return terms;
+    }
+
     long bytes() {
-        return leases.size() * BYTES_PER_LEASE + (long) Long.BYTES * (forgotten.keys.length + forgottenUngranted.keys.length);
+        return leases.size() * BYTES_PER_LEASE
+                + (long) Long.BYTES * (forgotten.keys.length + forgottenUngranted.keys.length);
     }
 
     // ---- recording
@@ -213,14 +192,12 @@ final class LeaseCheck {
                 && completion.errorKind() == ErrorKind.NOT_FOUND
                 && lease.revokes.isEmpty()
                 && covers(lease.grant, completion.time())) {
-            long following = terms.getOrDefault(granted.leader(), new Term())
-                    .followedSince
-                    .getOrDefault(completion.node(), Long.MAX_VALUE);
+            long following = terms.followedSince(granted.leader(), completion.node());
             lease.miss = Math.max(following, lease.grant.call.completion().index()) < sent ? keepAlive : null;
         } else if (miss != null
                 && succeeded
                 && miss.completion().index() < sent
-                && hadQuorumAfter(granted.leader(), miss.completion().time())) {
+                && terms.hadQuorumAfter(granted.leader(), miss.completion().time())) {
             lease.miss = null;
             String message = "Live lease not found: " + miss + " failed as not found"
                     + Witnesses.time(miss.completion())
@@ -249,15 +226,9 @@ final class LeaseCheck {
             return; // Without timestamps no expiry is checked, and the result shows both guarantees as not tested.
         }
         timing.observeTerm(response.leader(), sent, completion.time());
-        Term term = terms.computeIfAbsent(response.leader(), each -> new Term());
+        terms.observe(call, response);
         if (grant) {
-            term.highestRevision = Math.max(term.highestRevision, response.revision());
-            term.quorumUntil = Math.max(term.quorumUntil, sent);
-            term.followedSince.putIfAbsent(completion.node(), completion.index());
             timing.observeCommit(sent, completion.time());
-        }
-        if (termStarts.isEmpty() || response.term() > termStarts.lastKey()) {
-            termStarts.put(response.term(), completion.time());
         }
         lease.lastActivity = Math.max(lease.lastActivity, completion.time());
         Extension extension = new Extension(call, sent + TimeUnit.SECONDS.toNanos(response.seconds()), response);
@@ -300,12 +271,6 @@ final class LeaseCheck {
         Lease lease = leases.get(id);
         StoreCall revoke = lease == null ? null : lease.revocation;
         return revoke != null && revoke.completion().index() < call.invocation().index() ? revoke : null;
-    }
-
-    /** Returns whether a grant shows that the leader of a term had a quorum after a time. False for term 0. */
-    boolean hadQuorumAfter(long leader, long time) {
-        Term term = terms.get(leader);
-        return leader != 0 && term != null && term.quorumUntil > time;
     }
 
     /**
@@ -388,7 +353,7 @@ final class LeaseCheck {
         Optional<Extension> binding = binding(expiry);
         if (binding.isEmpty()) {
             Extension last = expiry.keepAlives.get(expiry.keepAlives.size() - 1);
-            earlyExpiry.excuse(formerLeader(expiry)
+            earlyExpiry.excuse(terms.formerLeader(expiry)
                     .orElse(LeaseTiming.UNCONFIRMED_KEEP_ALIVE.since(last.sent(), last.call.completion())));
             return Optional.empty();
         }
@@ -407,34 +372,18 @@ final class LeaseCheck {
 
     /** Returns the grant or keep-alive that guarantees the longest life beyond an expiration. */
     private Optional<Extension> binding(Expiry expiry) {
-        boolean atFormerLeader = formerLeader(expiry).isPresent();
+        boolean atFormerLeader = terms.formerLeader(expiry).isPresent();
         return Stream.concat(
                         Stream.of(expiry.grant).filter(grant -> covers(grant, expiry.observedAt())),
                         expiry.keepAlives.stream()
-                                .filter(keepAlive -> !atFormerLeader && confirmed(keepAlive, expiry.revision.number())))
+                                .filter(keepAlive ->
+                                        !atFormerLeader && terms.confirmed(keepAlive, expiry.revision.number())))
                 .max(Comparator.comparingLong(Extension::until));
     }
 
     private Optional<Exemption> exemption(Expiry expiry, Extension binding) {
         return timing.mayEndEarly(expiry.grant.sent(), binding.sent(), expiry.observedAt())
                 .or(() -> retriedRevoke(expiry));
-    }
-
-    /**
-     * In some etcd versions, a leader that resumes after a pause revokes leases that its successor has kept alive
-     * (etcd-io/etcd#15247). For those versions the history records the term of each lease response. If the term has
-     * changed since the grant, then shortly after an election or a fault only the grant guarantees a TTL, because every
-     * leader knows of it.
-     */
-    private Optional<Exemption> formerLeader(Expiry expiry) {
-        long observed = expiry.observedAt();
-        long period = FORMER_LEADER_PERIOD.toNanos();
-        return termStarts.tailMap(expiry.grant.response.term(), false).values().stream()
-                .filter(start -> start <= observed + TERM_DELAY_NANOS)
-                .max(Comparator.naturalOrder())
-                .flatMap(elected -> observed <= elected + period
-                        ? Optional.of(FORMER_LEADER.between(elected - TERM_DELAY_NANOS, elected + period))
-                        : faults.exemption(FORMER_LEADER, fault -> true, observed, observed, FORMER_LEADER_PERIOD));
     }
 
     /** Proxies and client libraries repeat a revoke whose connection broke, although it may have been applied. */
@@ -449,19 +398,6 @@ final class LeaseCheck {
                                 revoke.completion().time())
                         .stream())
                 .findFirst();
-    }
-
-    /**
-     * Returns whether a keep-alive guarantees a TTL. A partitioned leader keeps acknowledging keep-alives from memory
-     * (etcd-io/etcd#18428). One therefore counts only if its term lasted until the lease's keys were deleted, or if a
-     * later grant in that term proves that the leader still had a quorum. Any new leader was then elected after the
-     * keep-alive, and restarted the TTL.
-     */
-    private boolean confirmed(Extension extension, long revision) {
-        Term term = terms.getOrDefault(extension.response.leader(), new Term());
-        return extension.response.leader() == 0
-                || term.highestRevision >= revision
-                || term.quorumUntil > extension.observedAt();
     }
 
     private static PendingViolation describe(Expiry expiry, Extension binding) {

@@ -56,7 +56,7 @@ final class RevokedLeases {
         while (!suspects.isEmpty()) {
             Suspect oldest = suspects.element();
             Operation renewed = oldest.keepAlive.completion();
-            if (leases.hadQuorumAfter(oldest.response.leader(), oldest.revoked.time())) {
+            if (leases.terms().hadQuorumAfter(oldest.response.leader(), oldest.revoked.time())) {
                 report(oldest);
             } else if (renewed.time() <= time) {
                 tally.excuse(LeaseTiming.UNCONFIRMED_KEEP_ALIVE.since(oldest.revoked.time(), renewed));
