@@ -29,8 +29,7 @@ import java.util.random.RandomGenerator;
  *
  * @param client the client that sends the requests; its {@link LeasePool} holds its leases, oldest first
  */
-record ColdKeys(
-        KnownState known, int client, RandomGenerator random, WorkloadOptions options, RandomRequests requests) {
+record ColdKeys(KnownState known, int client, RandomGenerator random, WorkloadOptions options, RandomReads reads) {
     private static final String PREFIX = "cold";
     private static final int KEYS = 300;
     private static final int LEASES_PER_NODE = 4;
@@ -65,7 +64,7 @@ record ColdKeys(
                 && time > BOUNDARIES_FROM_NANOS
                 && time < BOUNDARIES_UNTIL_NANOS
                 && random.nextInt(10) == 0) {
-            return requests.boundaryRead();
+            return reads.boundaryRead();
         }
         String key = has(Feature.BINARY_KEYS) && random.nextInt(20) == 0
                 ? PREFIX + BINARY_SUFFIXES.get(random.nextInt(BINARY_SUFFIXES.size()))
@@ -103,7 +102,7 @@ record ColdKeys(
         KeyRange cold = KeyRange.prefix(PREFIX);
         if (has(Feature.COMBINED_OPTIONS) && random.nextBoolean()) {
             KeyRange keys = has(Feature.OPEN_RANGES) && random.nextInt(20) == 0 ? ALL_KEYS : cold;
-            return requests.combinedGet(keys, KEYS, at);
+            return reads.combinedGet(keys, KEYS, at);
         }
         long limit = random.nextInt(4) == 0 ? ScaleParameters.logUniform(KEYS, random) : 0;
         return new Get(cold, at, limit, null, Part.ENTRIES, random.nextInt(4) == 0);

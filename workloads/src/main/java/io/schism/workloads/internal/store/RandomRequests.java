@@ -7,8 +7,6 @@ import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.EventFilter;
 import io.schism.checkers.store.Keep;
 import io.schism.checkers.store.KeyRange;
-import io.schism.checkers.store.Order;
-import io.schism.checkers.store.RevisionFilter;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Compact;
 import io.schism.checkers.store.StoreRequest.Delete;
@@ -19,7 +17,6 @@ import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.checkers.store.WatchOptions;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.RevisionedStore.Feature;
-import io.schism.workloads.client.RevisionedStore.StreamingStore;
 import io.schism.workloads.internal.store.Swarm.Trait;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,23 +38,18 @@ final class RandomRequests {
 
     private static final int MAX_VALUE_LENGTH = 30_000;
 
-    private static final KeyRange ALL = KeyRange.prefix("k");
-
-    private static final List<Column> SORTABLE =
-            List.of(Column.KEY, Column.VERSION, Column.CREATED, Column.MODIFIED, Column.VALUE);
-
-    private static final List<Part> PARTS = List.of(Part.ENTRIES, Part.KEYS, Part.COUNT);
-
     private final KnownState known;
     private final RandomGenerator random;
     private final WorkloadOptions options;
     private final ScaleParameters sizes;
+    private final RandomReads gets;
 
     RandomRequests(KnownState known, RandomGenerator random, WorkloadOptions options, ScaleParameters sizes) {
         this.known = known;
         this.random = random;
         this.options = options;
         this.sizes = sizes;
+        this.gets = new RandomReads(known, random, options);
     }
 
     /** Returns a request that may write: half are puts, and the rest are deletes and transactions. */
@@ -82,7 +74,7 @@ final class RandomRequests {
         }
         if (draw < 13) {
             return new Delete(
-                    random.nextInt(5) == 0 ? smallRange(key) : KeyRange.one(KnownState.key(key)),
+                    random.nextInt(5) == 0 ? gets.smallRange(key) : KeyRange.one(KnownState.key(key)),
                     random.nextInt(3) == 0);
         }
         return draw < 15 ? GuardedWrites.next(known, key, random) : txn();
@@ -119,7 +111,7 @@ final class RandomRequests {
     /** Returns a request that changes many keys in one revision, so that a range read could see half of it. */
     StoreRequest multiKeyWrite() {
         if (!known.store.transactions() || random.nextInt(8) == 0) {
-            return new Delete(smallRange(key()), random.nextBoolean());
+            return new Delete(gets.smallRange(key()), random.nextBoolean());
         }
         List<StoreRequest> writes = new ArrayList<>();
         int first = random.nextInt(KnownState.KEYS);
@@ -134,17 +126,18 @@ final class RandomRequests {
     /** Returns a read of many keys at the latest revision: a range, or a transaction with comparisons and gets. */
     StoreRequest multiKeyRead() {
         if (known.store.transactions() && random.nextInt(3) == 0) {
-            List<StoreRequest> reads = List.of(plainGet(key()), new Get(KnownState.key(key())), plainGet(key()));
+            List<StoreRequest> reads =
+                    List.of(gets.plainGet(key()), new Get(KnownState.key(key())), gets.plainGet(key()));
             return new Txn(List.of(comparison(key())), reads, reads);
         }
         // A serializable read does not wait for the node to apply entries, so it arrives in the middle of them.
-        Part part = random.nextBoolean() ? Part.ENTRIES : PARTS.get(random.nextInt(PARTS.size()));
-        return new Get(ALL, 0, 0, null, part, random.nextBoolean());
+        Part part = random.nextBoolean() ? Part.ENTRIES : gets.part();
+        return new Get(RandomReads.ALL, 0, 0, null, part, random.nextBoolean());
     }
 
     /** Returns a linearizable read of all shared keys. */
     static Get fullRead() {
-        return new Get(ALL);
+        return new Get(RandomReads.ALL);
     }
 
     /** Returns a linearizable read of one key. */
@@ -179,24 +172,20 @@ final class RandomRequests {
     /** Returns a get or a read-only transaction that reads the key, and possibly others. */
     StoreRequest read(int key) {
         if (!known.store.transactions() || random.nextInt(4) > 0) {
-            return get(key);
+            return gets.get(key);
         }
         if (has(Feature.COMBINED_OPTIONS) && random.nextBoolean()) {
             return allowed(() -> anyTxn(key, 0, new ArrayList<>(), random.nextInt(4) == 0));
         }
         List<StoreRequest> reads = new ArrayList<>(List.of(new Get(KnownState.key(key))));
         for (int i = random.nextInt(random.nextInt(20) == 0 ? sizes.steps() : 4); i > 0; i--) {
-            reads.add(plainGet(key()));
+            reads.add(gets.plainGet(key()));
         }
 
         return new Txn(
                 random.nextInt(3) == 0 ? List.of(comparison(key)) : List.of(),
                 reads,
                 List.of(new Get(KnownState.key(key))));
-    }
-
-    private static Get serializableGet(KeyRange keys) {
-        return new Get(keys, 0, 0, null, Part.ENTRIES, true);
     }
 
     /** Returns the options for a watch on some of the keys. */
@@ -212,10 +201,10 @@ final class RandomRequests {
     /** Each node has two such watches, so each gets half of the node's idle watches. */
     private WatchOptions watchOfFewKeys() {
         if (StreamScripts.supported(options) && random.nextInt(4) == 0) {
-            return new WatchOptions(smallRange(key()), StreamScripts.draw(random, has(Feature.EARLY_PROGRESS)));
+            return new WatchOptions(gets.smallRange(key()), StreamScripts.draw(random, has(Feature.EARLY_PROGRESS)));
         }
         return new WatchOptions(
-                random.nextBoolean() ? KeyRange.one(KnownState.key(key())) : smallRange(key()),
+                random.nextBoolean() ? KeyRange.one(KnownState.key(key())) : gets.smallRange(key()),
                 random.nextBoolean(),
                 sizes.watches() / 2,
                 has(Feature.EVENT_FILTERS) && random.nextInt(3) == 0
@@ -253,15 +242,6 @@ final class RandomRequests {
                 : random.nextInt(KnownState.KEYS);
     }
 
-    /** Returns a small range that starts at the key, or only the key if the store has no ranges. */
-    private KeyRange smallRange(int key) {
-        if (!known.store.ranges()) {
-            return KeyRange.one(KnownState.key(key));
-        }
-        return new KeyRange(
-                KnownState.key(key), KnownState.key(Math.min(KnownState.KEYS, key + 2 + random.nextInt(4))));
-    }
-
     private Put put(int key) {
         int draw = random.nextInt(10);
         String value = value()
@@ -279,139 +259,6 @@ final class RandomRequests {
         return lease;
     }
 
-    private StoreRequest get(int key) {
-        KeyRange one = KeyRange.one(KnownState.key(key));
-        int draw = random.nextInt(20);
-        if (draw < 10) {
-            return new Get(one);
-        }
-        if (draw < 12) {
-            return new Get(one, pastRevision(), 0, null, Part.ENTRIES, false);
-        }
-        if (draw == 12) {
-            return serializableGet(one);
-        }
-        if (draw == 13) {
-            return new Get(
-                    known.store.ranges() && random.nextBoolean() ? ALL : smallRange(key),
-                    pastRevision(),
-                    0,
-                    null,
-                    Part.ENTRIES,
-                    false);
-        }
-        return draw == 14 && has(Feature.COMBINED_OPTIONS) ? combinedGet(key) : plainGet(key);
-    }
-
-    /** Returns one of the {@link Feature#BOUNDARY_READS} of the shared keys. */
-    StoreRequest boundaryRead() {
-        return Stream.generate(() -> anyGet(ALL, KnownState.KEYS, 0))
-                .filter(RandomRequests::isBoundaryRead)
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static boolean isBoundaryRead(StoreRequest request) {
-        if (request instanceof Txn txn) {
-            return ((Get) txn.then().get(0)).at() < 0;
-        }
-        Get get = (Get) request;
-        return get.streamed()
-                && (get.at() < 0 || (get.order() != null && !get.order().descending() && get.limit() == 0));
-    }
-
-    private StoreRequest combinedGet(int key) {
-        KeyRange keys = has(Feature.OPEN_RANGES) && random.nextInt(4) == 0
-                ? KeyRange.from(KnownState.key(key))
-                : random.nextBoolean() ? ALL : smallRange(key);
-        return combinedGet(keys, KnownState.KEYS, random.nextBoolean() ? pastRevision() : 0);
-    }
-
-    /**
-     * Returns a range read with any options that the store is to be tested with.
-     *
-     * @param size about how many keys the range has
-     * @param at the revision to read, or 0 for the latest, which the request may spell as a negative revision
-     */
-    StoreRequest combinedGet(KeyRange keys, int size, long at) {
-        return Stream.generate(() -> anyGet(keys, size, at))
-                .filter(request -> has(Feature.BOUNDARY_READS) || !isBoundaryRead(request))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    /**
-     * Draws the options of a read independently of each other, and of how it is sent: alone, as a stream, or in a
-     * transaction. All three must return the same.
-     */
-    private StoreRequest anyGet(KeyRange keys, int size, long at) {
-        Get get = new Get(
-                keys,
-                at == 0 && random.nextBoolean() ? (random.nextBoolean() ? -1 : Long.MIN_VALUE) : at,
-                random.nextBoolean() ? 0 : random.nextInt(8) == 0 ? Long.MAX_VALUE : 1 + random.nextInt(size),
-                random.nextBoolean() ? order() : null,
-                PARTS.get(random.nextInt(PARTS.size())),
-                random.nextInt(4) == 0,
-                has(Feature.REVISION_FILTERS) && random.nextInt(3) == 0 ? filter() : null,
-                options.supports(StreamingStore.class) && random.nextBoolean());
-        return !get.streamed() && at == 0 && random.nextInt(4) == 0 ? Txn.of(get) : get;
-    }
-
-    /**
-     * Returns a recent revision or one next to the last compaction, or 0 for the latest if the store has no historical
-     * reads or may still be empty. An empty store is at revision 0 or 1, depending on the system.
-     */
-    private long pastRevision() {
-        if (known.store.history() && known.compacted > known.oldestWatchable() && random.nextInt(4) == 0) {
-            return known.compacted - random.nextInt(2);
-        }
-        if (!known.store.history()) {
-            return 0;
-        }
-        // Draw in either case, so that the current revision does not shift the random sequence.
-        long past = Math.max(1, known.revision - random.nextInt(random.nextBoolean() ? 3 : 200));
-        return known.revision > 1 ? past : 0;
-    }
-
-    /** Returns a read for use inside a transaction. */
-    private Get get(int key, int depth) {
-        return has(Feature.HISTORICAL_READS_IN_TRANSACTIONS) && depth == 0 && random.nextInt(3) == 0
-                ? new Get(KeyRange.one(KnownState.key(key)), pastRevision(), 0, null, Part.ENTRIES, false)
-                : plainGet(key);
-    }
-
-    /** Returns a read at the latest revision, which every store accepts inside a transaction. */
-    private Get plainGet(int key) {
-        if (!known.store.ranges()) {
-            return new Get(KnownState.key(key));
-        }
-        int limit = random.nextInt(4) == 0 ? 1 + random.nextInt(KnownState.KEYS) : 0;
-        return switch (random.nextInt(has(Feature.REVISION_FILTERS) ? 9 : 8)) {
-            case 8 ->
-                new Get(ALL, 0, limit, random.nextInt(3) == 0 ? order() : null, Part.ENTRIES, false, filter(), false);
-            case 0, 1, 2 -> new Get(KnownState.key(key));
-            case 3, 4 -> new Get(ALL, 0, limit, null, Part.ENTRIES, false);
-            case 5 -> new Get(anyRange(key));
-            case 6 -> new Get(ALL, 0, 1 + random.nextInt(KnownState.KEYS), order(), Part.ENTRIES, false);
-            default -> new Get(ALL, 0, limit, null, random.nextBoolean() ? Part.COUNT : Part.KEYS, false);
-        };
-    }
-
-    private Order order() {
-        return new Order(SORTABLE.get(random.nextInt(SORTABLE.size())), random.nextBoolean());
-    }
-
-    /** Returns a filter whose bounds are revisions of known entries, so that keys lie exactly on them. */
-    private RevisionFilter filter() {
-        long[] bounds = new long[4];
-        for (int i = 1 + random.nextInt(2); i > 0; i--) {
-            int bound = random.nextInt(bounds.length);
-            Entry entry = known.latest[random.nextInt(KnownState.KEYS)];
-            bounds[bound] = entry == null ? known.revision : bound < 2 ? entry.modRevision() : entry.createRevision();
-        }
-        return new RevisionFilter(bounds[0], bounds[1], bounds[2], bounds[3]);
-    }
-
     /**
      * Draws a transaction from the grammar of the API: each of its three lists may be empty, and each step may be a
      * transaction again.
@@ -422,7 +269,7 @@ final class RandomRequests {
      */
     private Txn anyTxn(int key, int depth, List<Integer> unwrittenKeys, boolean local) {
         IntFunction<StoreRequest> step =
-                each -> local ? serializableGet(anyRange(each)) : step(each, depth, unwrittenKeys);
+                each -> local ? RandomReads.serializableGet(gets.anyRange(each)) : step(each, depth, unwrittenKeys);
         return new Txn(upTo(3, key, this::comparison), upTo(4, key, step), upTo(2, key, step));
     }
 
@@ -430,18 +277,6 @@ final class RandomRequests {
         return IntStream.range(0, random.nextInt(size + 1))
                 .mapToObj(i -> element.apply(i == 0 ? firstKey : key()))
                 .toList();
-    }
-
-    /** Returns a range to read, which may be empty or have bounds that are not keys. */
-    private KeyRange anyRange(int key) {
-        String name = KnownState.key(key);
-        return switch (has(Feature.COMBINED_OPTIONS) ? random.nextInt(8) : -1) {
-            case 0 -> new KeyRange(name, name);
-            case 1 -> new KeyRange(name, name + "\0");
-            case 2 -> new KeyRange(name + "\0", ALL.end());
-            case 3 -> ALL;
-            default -> smallRange(key);
-        };
     }
 
     private StoreRequest step(int key, int depth, List<Integer> unwrittenKeys) {
@@ -458,9 +293,10 @@ final class RandomRequests {
             return draw < 5 ? put(key) : new Delete(KeyRange.one(KnownState.key(key)), random.nextBoolean());
         }
         if (draw == 7 && has(Feature.COMBINED_OPTIONS)) {
-            return serializableGet(anyRange(key)); // any other step makes the whole transaction linearizable
+            return RandomReads.serializableGet(
+                    gets.anyRange(key)); // any other step makes the whole transaction linearizable
         }
-        return draw == 6 && depth < 2 ? anyTxn(key(), depth + 1, unwrittenKeys, false) : get(key, depth);
+        return draw == 6 && depth < 2 ? anyTxn(key(), depth + 1, unwrittenKeys, false) : gets.get(key, depth);
     }
 
     /** Returns a delete of the key and of up to three following ones that the transaction does not write. */
@@ -484,7 +320,7 @@ final class RandomRequests {
                         one.column(),
                         Operator.values()[random.nextInt(4)],
                         one.operand(),
-                        anyRange(key).end())
+                        gets.anyRange(key).end())
                 : one;
     }
 
