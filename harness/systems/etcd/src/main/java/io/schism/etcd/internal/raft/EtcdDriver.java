@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.tap.FrameBuffer;
 import io.schism.api.system.LockStep;
@@ -136,7 +138,7 @@ public final class EtcdDriver implements LockStep.Driver {
         if (advertised.add(node)) {
             sockets.listen(
                     socket("peer", node),
-                    () -> PlainHttp.requestReceiver((connection, request) -> serve(node, connection, request)));
+                    () -> HttpCodecs.requestReceiver((connection, request) -> serve(node, connection, request)));
         }
     }
 
@@ -193,7 +195,7 @@ public final class EtcdDriver implements LockStep.Driver {
 
     @Override
     public Optional<RaftEvent.Configured> configuration(Node node, long time) throws IOException {
-        byte[] request = PlainHttp.request("POST", "/v3/maintenance/status", Map.of(), NO_BODY);
+        byte[] request = HttpCodecs.request(HttpMethod.POST, "/v3/maintenance/status", Map.of(), NO_BODY);
         long applied = GatewayCall.JSON
                 .readTree(ask(node, "client", request))
                 .path("raftAppliedIndex")
@@ -216,7 +218,7 @@ public final class EtcdDriver implements LockStep.Driver {
     }
 
     private String memberList(Node node) throws IOException {
-        return ask(node, "raft", PlainHttp.request("GET", "/members", Map.of(), NO_BODY));
+        return ask(node, "raft", HttpCodecs.request(HttpMethod.GET, "/members", Map.of(), NO_BODY));
     }
 
     /** Returns the body of the response that a node gives without any other input, or an empty string. */
@@ -226,7 +228,7 @@ public final class EtcdDriver implements LockStep.Driver {
                 node,
                 socket(purpose, node),
                 request,
-                PlainHttp.responseReceiver((ok, body) -> response.append(ok ? body : "")));
+                HttpCodecs.responseReceiver((ok, body) -> response.append(ok ? body : "")));
         host.settle(node);
         return response.toString();
     }
@@ -248,7 +250,7 @@ public final class EtcdDriver implements LockStep.Driver {
         }
         if (path.equals("/leases")) {
             connection.openedBy(host.reacting());
-            byte[] copy = PlainHttp.request("POST", path, Map.of(), ByteBufUtil.getBytes(request.content()));
+            byte[] copy = HttpCodecs.request(HttpMethod.POST, path, Map.of(), ByteBufUtil.getBytes(request.content()));
             host.sent(new Message(
                     KEEP_ALIVE,
                     host.reacting(),
@@ -257,7 +259,7 @@ public final class EtcdDriver implements LockStep.Driver {
                     new Forwarded(connection, ByteBuffer.wrap(copy))));
             return;
         }
-        String status = "200 OK";
+        HttpResponseStatus status = HttpResponseStatus.OK;
         String body = "";
         if (path.equals("/raft") || path.equals("/raft/snapshot")) {
             Link link = new Link(identifySender(peer, connection, request.headers()), peer);
@@ -265,7 +267,7 @@ public final class EtcdDriver implements LockStep.Driver {
             ByteBuffer message = ByteBuffer.wrap(payload);
             // A snapshot message has a length prefix, because the database follows it.
             sent(link, path.equals("/raft") ? message : message.slice(Long.BYTES, (int) message.getLong()), payload);
-            status = "204 No Content";
+            status = HttpResponseStatus.NO_CONTENT;
         } else if (path.equals("/version")) {
             body = "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
                     .formatted(version, version.replaceFirst("^(\\d+\\.\\d+).*", "$1.0"));
@@ -274,9 +276,9 @@ public final class EtcdDriver implements LockStep.Driver {
         } else if (path.equals("/members") && memberList.isPresent()) {
             body = memberList.get();
         } else {
-            status = "404 Not Found";
+            status = HttpResponseStatus.NOT_FOUND;
         }
-        connection.write(PlainHttp.responseHead(status, Map.of("X-Etcd-Cluster-ID", clusterId)));
+        connection.write(HttpCodecs.responseHead(status, Map.of("X-Etcd-Cluster-ID", clusterId)));
         if (!body.isEmpty()) {
             connection.write(body.getBytes(StandardCharsets.UTF_8));
         }
@@ -297,7 +299,7 @@ public final class EtcdDriver implements LockStep.Driver {
 
     /** Accepts a member's stream from a peer. The member then knows the peer, and accepts the opposite stream too. */
     private void openStream(Link inbound, Connection connection, String path) throws IOException {
-        connection.write(PlainHttp.responseHead("200 OK", Map.of("X-Server-Version", version)));
+        connection.write(HttpCodecs.responseHead(HttpResponseStatus.OK, Map.of("X-Server-Version", version)));
         if (!path.startsWith("/raft/stream/message/")) {
             return;
         }
@@ -314,10 +316,10 @@ public final class EtcdDriver implements LockStep.Driver {
                 }
                 return frame != null;
             });
-            byte[] request = PlainHttp.request(
-                    "GET", "/raft/stream/message/" + hexId(inbound.from()), headers(inbound), NO_BODY);
+            byte[] request = HttpCodecs.request(
+                    HttpMethod.GET, "/raft/stream/message/" + hexId(inbound.from()), headers(inbound), NO_BODY);
             Node member = inbound.to();
-            sockets.connect(member, socket("raft", member), request, PlainHttp.streamReceiver(frames::add))
+            sockets.connect(member, socket("raft", member), request, HttpCodecs.streamReceiver(frames::add))
                     .ifPresent(stream -> outboxes.put(outbound, stream));
         }
     }
@@ -365,7 +367,8 @@ public final class EtcdDriver implements LockStep.Driver {
                     .array());
             return Optional.of(inbox);
         }
-        byte[] request = PlainHttp.request("POST", snapshot ? "/raft/snapshot" : "/raft", headers(link), payload);
+        byte[] request =
+                HttpCodecs.request(HttpMethod.POST, snapshot ? "/raft/snapshot" : "/raft", headers(link), payload);
         return sockets.connect(
                 link.to(),
                 socket("raft", link.to()),
@@ -403,7 +406,7 @@ public final class EtcdDriver implements LockStep.Driver {
                     message.to(),
                     socket("raft", message.to()),
                     bytes,
-                    PlainHttp.rawResponseReceiver(response -> host.sent(new Message(
+                    HttpCodecs.rawResponseReceiver(response -> host.sent(new Message(
                             KEEP_ALIVE + "-response",
                             message.to(),
                             message.from(),
@@ -438,9 +441,12 @@ public final class EtcdDriver implements LockStep.Driver {
         sockets.connect(
                 node,
                 socket("client", node),
-                PlainHttp.request(
-                        "POST", "/v3/" + call.path(), Map.of(), call.body().getBytes(StandardCharsets.UTF_8)),
-                PlainHttp.responseReceiver((ok, body) -> response.accept(GatewayCall.response(ok, body))));
+                HttpCodecs.request(
+                        HttpMethod.POST,
+                        "/v3/" + call.path(),
+                        Map.of(),
+                        call.body().getBytes(StandardCharsets.UTF_8)),
+                HttpCodecs.responseReceiver((ok, body) -> response.accept(GatewayCall.response(ok, body))));
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.schism.etcd.internal.raft;
 
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -15,7 +14,6 @@ import io.schism.etcd.internal.client.SteppedEtcdStore.Receiver;
 import io.schism.etcd.internal.client.SteppedEtcdStore.Sender;
 import io.schism.etcd.internal.raft.UnixSockets.Connection;
 import io.schism.nemesis.control.Node;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
@@ -52,9 +50,9 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
     }
 
     UnixGrpcClient(UnixSockets sockets, Node node, Path path) throws IOException {
-        channel.config().setAllocator(PlainHttp.HEAP);
+        channel.config().setAllocator(HttpCodecs.HEAP);
         context = channel.pipeline().addLast(http).context(http);
-        socket = sockets.connect(node, path, output(), this);
+        socket = sockets.connect(node, path, HttpCodecs.output(channel), this);
     }
 
     boolean isOpen() {
@@ -64,7 +62,7 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
     /** Starts a call, which is sent with its first message. */
     Sender call(String method, Receiver receiver) {
         int stream = http.connection().local().incrementAndGetNextStreamId();
-        calls.put(stream, new Call(receiver, PlainHttp.HEAP.heapBuffer()));
+        calls.put(stream, new Call(receiver, HttpCodecs.HEAP.heapBuffer()));
         Http2Headers headers = new DefaultHttp2Headers()
                 .method("POST")
                 .scheme("http")
@@ -81,18 +79,8 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
         };
     }
 
-    private byte[] output() {
-        channel.flush();
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        for (ByteBuf piece = channel.readOutbound(); piece != null; piece = channel.readOutbound()) {
-            bytes.writeBytes(ByteBufUtil.getBytes(piece));
-            piece.release();
-        }
-        return bytes.toByteArray();
-    }
-
     private void flush() throws IOException {
-        byte[] bytes = output();
+        byte[] bytes = HttpCodecs.output(channel);
         if (!isOpen()) {
             ended();
         } else if (bytes.length > 0) {
