@@ -389,9 +389,12 @@ public final class EtcdDriver implements LockStep.Driver {
             transmit(message, ((byte[]) message.payload()).length / 2).ifPresent(broken::add);
             host.settle(end);
         }
-        // The member dials again when it loses its inbox, which also replaces the outbox.
-        Optional.ofNullable(outboxes.get(new Link(end, peer))).ifPresent(broken::add);
-        Optional.ofNullable(inboxes.get(new Link(peer, end))).ifPresent(broken::add);
+        // A leader that has not yet taken over the leases forwards keep-alives to itself, without any stream.
+        if (!peer.equals(end)) {
+            // The member dials again when it loses its inbox, which also replaces the outbox.
+            Optional.ofNullable(outboxes.get(new Link(end, peer))).ifPresent(broken::add);
+            Optional.ofNullable(inboxes.get(new Link(peer, end))).ifPresent(broken::add);
+        }
         for (Connection connection : broken) {
             connection.close();
         }
