@@ -143,6 +143,10 @@ public sealed interface Incident {
         REFUSED_WRITE("refused write"),
         /** Like {@link #REFUSED_READ}, for another attempt at an earlier write. */
         REFUSED_RETRY("refused retry"),
+        /** The leader of a settled cluster does not complete a valid transfer of its leadership. */
+        REFUSED_TRANSFER("refused transfer"),
+        /** The leader of a settled cluster does not complete a valid membership change. */
+        REFUSED_CHANGE("refused membership change"),
         /** A read gets no response under a stable leader. */
         UNANSWERED_READ("unanswered read"),
         /** A write gets no response under a stable leader. */

@@ -80,6 +80,9 @@ public interface LockStep extends VariedSettings {
         FOLLOWERS_SERVE_WRITES,
         /** A stable leader acknowledges a retried write, whatever became of its earlier attempts. */
         COMPLETES_RETRIES,
+
+        /** A stable leader completes a transfer, an addition, a promotion and a removal if all members are current. */
+        COMPLETES_ADMINISTRATION,
         /** Every voter that has caught up starts an election within 80 election timeouts if its leader is silent. */
         FOLLOWERS_CAMPAIGN,
         /** An election begins with a pre-vote, unless the candidate has received a {@code timeout-now} message. */

@@ -125,6 +125,7 @@ final class SteppedEtcd implements LockStep.Servers {
     public Set<LockStep.Guarantee> guarantees() {
         Set<LockStep.Guarantee> guarantees = EnumSet.of(
                 LockStep.Guarantee.AWAITS_TRANSFERS,
+                LockStep.Guarantee.COMPLETES_ADMINISTRATION,
                 LockStep.Guarantee.FOLLOWERS_CAMPAIGN,
                 LockStep.Guarantee.FOLLOWERS_SERVE_READS,
                 LockStep.Guarantee.FOLLOWERS_SERVE_WRITES);

@@ -110,8 +110,10 @@ final class SteppedRatis implements EmbeddedServers {
 
     @Override
     public Set<LockStep.Guarantee> guarantees() {
-        Set<LockStep.Guarantee> guarantees =
-                EnumSet.of(LockStep.Guarantee.ANSWERS_EVERY_REQUEST, LockStep.Guarantee.AWAITS_TRANSFERS);
+        Set<LockStep.Guarantee> guarantees = EnumSet.of(
+                LockStep.Guarantee.ANSWERS_EVERY_REQUEST,
+                LockStep.Guarantee.AWAITS_TRANSFERS,
+                LockStep.Guarantee.COMPLETES_ADMINISTRATION);
         if (Set.of(ReadMode.LINEARIZABLE, ReadMode.LEASE).contains(settings.get(RatisSettings.READ))) {
             guarantees.add(LockStep.Guarantee.FOLLOWERS_SERVE_READS);
         }

@@ -32,6 +32,11 @@ public final class AcknowledgedMembers {
                 || (cluster.application.isEmpty() && cluster.guarantees.contains(Guarantee.FOLLOWERS_CAMPAIGN));
     }
 
+    /** Returns whether a search may take the step {@code administer}, which tests a library and not its application. */
+    public boolean owesAdministration() {
+        return cluster.application.isEmpty() && cluster.guarantees.contains(Guarantee.COMPLETES_ADMINISTRATION);
+    }
+
     /** Returns whether all other nodes have been removed, so that no message shows the role of this one. */
     public boolean isAlone(SteppedNode node) {
         return cluster.nodes().stream()

@@ -48,7 +48,7 @@ import java.util.stream.LongStream;
  * @param unsettled how many checks of progress or lease expiry reached no verdict, for lack of a stable leader
  * @param firstRequests how often a kind of request reached a member between a {@linkplain MemberTransitions transition}
  *     and its next message, by IDs such as {@code read-after-restart}
- * @param served how many requests succeeded that a {@link StepKind#SERVE} step required
+ * @param served how many requests succeeded that a {@link StepKind#SERVE} or {@link StepKind#ADMINISTER} step required
  * @param milestones the events that tell its story
  * @param observations what is compared with another build
  * @param powerFailures what each power failure discarded, in the form that known bugs are matched against

@@ -1,6 +1,5 @@
 package io.schism.explore.internal.engine;
 
-import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.LockStep;
 import io.schism.explore.internal.engine.RetriedWrites.WriteState;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
@@ -18,7 +17,7 @@ import java.util.List;
  * earlier writes and a new write, as far as its role allows. Each is repeated until it succeeds, while no other member
  * gets a write that could repair this one. Not thread-safe.
  */
-final class MemberService {
+final class MemberService implements OwedRequests {
     /** A retry that can no longer be sent, as at the end of its window, is owed only after this many attempts. */
     private static final int MIN_RETRIES = 8;
 
@@ -59,8 +58,9 @@ final class MemberService {
         }
     }
 
-    /** Sends requests until one does not succeed at once, and returns the stall that this may turn out to be. */
-    List<Settling.Stall> attempt(int round) throws IOException {
+    /** Sends requests until one does not succeed at once. */
+    @Override
+    public List<Settling.Stall> attempt(int round) throws IOException {
         while (!owed.isEmpty() && member.running()) {
             ScheduleStep request = owed.element();
             owedSince = attempts.isEmpty() ? round : owedSince;
@@ -88,17 +88,13 @@ final class MemberService {
         return true;
     }
 
-    /** Returns the round of the first attempt at the request that is still owed. */
-    int owedSince() {
+    @Override
+    public int owedSince() {
         return owedSince;
     }
 
     private Settling.Stall stallOf(ScheduleStep request) {
-        String lastError = attempts.stream()
-                .flatMap(call -> call.response.flatMap(LockStep.Response::error).stream())
-                .reduce((older, newer) -> newer)
-                .map(error -> " (" + CrashReport.printable(error) + ")")
-                .orElse("");
+
         String refused = request.callId() > 0
                 ? "retry of " + attempts.get(0).describe()
                 : request.kind().id();
@@ -106,6 +102,6 @@ final class MemberService {
         return new Settling.Stall(
                 request.kind() == StepKind.READ ? StallKind.REFUSED_READ : ofWrite,
                 member.name(),
-                member.name() + " had caught up, but served no " + refused + lastError);
+                member.name() + " had caught up, but served no " + refused + OwedRequests.lastError(attempts));
     }
 }

@@ -53,10 +53,11 @@ final class Settling {
     /** The round since which neither the leader nor {@link #awaited} has changed. */
     private int stableSince;
 
-    /** The {@code serve} step that this is a part of, and its requests under the current leader. */
-    private Optional<ScheduleStep> serve = Optional.empty();
+    /** The {@code serve} or {@code administer} step that this is a part of. */
+    private Optional<ScheduleStep> demand = Optional.empty();
 
-    private Optional<MemberService> service = Optional.empty();
+    /** The requests of that step under the current leader. */
+    private Optional<OwedRequests> service = Optional.empty();
 
     record Stall(StallKind kind, Node node, String clause) {}
 
@@ -72,10 +73,20 @@ final class Settling {
         if (!stepper.membership().stayingVoters().contains(node)) {
             return false;
         }
-        Settling settling = new Settling(stepper, stepper.cluster);
-        settling.serve = Optional.of(step);
-        settling.run();
+        new Settling(stepper, stepper.cluster).runFor(step);
         return true;
+    }
+
+    /** Settles, and then requires the requests of a {@code serve} or {@code administer} step to succeed. */
+    void runFor(ScheduleStep step) throws IOException {
+        demand = Optional.of(step);
+        run();
+    }
+
+    private OwedRequests requestsOf(ScheduleStep step, SteppedNode leader) throws IOException {
+        return step.kind() == StepKind.SERVE
+                ? new MemberService(stepper, step, leader)
+                : new AdminService(stepper, step, leader);
     }
 
     void run() throws IOException {
@@ -99,12 +110,15 @@ final class Settling {
                 term = leader.get().state().term();
                 stableSince = rounds.count();
                 reads.clear();
+                if (service.isPresent()) {
+                    // A new leader owes nothing of an administration that has begun.
+                    demand = demand.filter(step -> step.kind() == StepKind.SERVE);
+                }
                 service = Optional.empty();
             }
             stalls = stallsUnder(leader.get(), rounds);
-            if (stalls.isEmpty() && serve.isPresent()) {
-                MemberService requests =
-                        service.orElseGet(() -> new MemberService(stepper, serve.orElseThrow(), leader.get()));
+            if (stalls.isEmpty() && demand.isPresent()) {
+                OwedRequests requests = service.isPresent() ? service.get() : requestsOf(demand.get(), leader.get());
                 service = Optional.of(requests);
                 stalls = requests.attempt(rounds.count());
                 stableSince = Math.max(stableSince, requests.owedSince());

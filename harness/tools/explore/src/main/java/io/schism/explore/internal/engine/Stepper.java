@@ -318,7 +318,7 @@ public final class Stepper {
         return applied;
     }
 
-    /** Sends a write or a read as a part of the current step, and delivers all messages. */
+    /** Sends a request as a part of the current step, and delivers all messages. */
     Invocation call(StepKind kind, SteppedNode node) throws IOException {
         return call(ScheduleStep.of(kind, node.name()), node);
     }
@@ -363,6 +363,9 @@ public final class Stepper {
                 new StoreAudit(this, cluster, store().get()).inspect();
             }
             return true;
+        } else if (step.kind() == StepKind.ADMINISTER) {
+            new Settling(this, cluster).runFor(step);
+            return true;
         } else if (step.kind() == StepKind.CHECK_LOGS) {
             cluster.internalErrors.check();
             return true;
@@ -392,7 +395,7 @@ public final class Stepper {
             case PARK, UNPARK -> cluster.threads.apply(node, step);
             case HOLD_SYNC, SYNC -> shape.disks() && outages.holdSyncs(node, step);
             case REQUEST, RETRY, PROGRESS, CANCEL -> store().orElseThrow().apply(node, step);
-            case DELIVER, JOIN, CHECK_LOGS, BACKUP, RESTORE, SETTLE, HEAL ->
+            case DELIVER, JOIN, CHECK_LOGS, BACKUP, RESTORE, SETTLE, ADMINISTER, HEAL ->
                 throw new IllegalArgumentException(step + " needs no running node");
             default -> invoke(node, step);
         };

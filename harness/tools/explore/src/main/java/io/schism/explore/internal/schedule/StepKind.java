@@ -96,6 +96,8 @@ public enum StepKind {
     SETTLE(0),
     /** Like {@link #SETTLE}, after which the voter A must serve requests. For an application, it gets this query. */
     SERVE(1, CommandText.OPTIONAL, CommandText.EXAMPLE),
+    /** Like {@link #SETTLE}, after which the leader must complete a transfer, or add a member and remove it again. */
+    ADMINISTER(0, "transfer|add-voter|add-learner", "transfer"),
     /**
      * Drops all waiting messages, then runs all nodes fairly until each has served a new write. With {@code campaign},
      * followers must then start an election. For an application, the argument is the command to write.
@@ -164,7 +166,7 @@ public enum StepKind {
 
     /** Returns whether a step of this kind ends all faults, and then takes other steps that adapt to the cluster. */
     public boolean adapts() {
-        return this == SETTLE || this == SERVE || this == HEAL;
+        return this == SETTLE || this == SERVE || this == ADMINISTER || this == HEAL;
     }
 
     /** Returns whether a step of this kind belongs to the {@code store} workload. */

@@ -123,6 +123,10 @@ abstract sealed class Policy permits SingleSteps, Rounds, WholeOperations {
             restartAll();
         }
         first.serve();
+        if (cluster.membership().owesAdministration() && chance(0.4)) {
+            StepKind operation = anyOf(List.of(StepKind.TRANSFER, StepKind.ADD_VOTER, StepKind.ADD_LEARNER));
+            cluster.apply(ScheduleStep.of(StepKind.ADMINISTER).with(operation.id()));
+        }
         boolean campaigns = cluster.membership().mayOweCampaigns();
         cluster.apply(ScheduleStep.of(StepKind.HEAL).with(campaigns ? "campaign" : ""));
         if (cluster.application().isPresent()) {

@@ -51,6 +51,8 @@ class SettlingTest {
         "idle-admin, transfer n1 n2; heal, impossible-response (transfer without effect)",
         "idle-admin, add-learner n1 n4; heal, lost-member (learner)",
         "all-vote, add-learner n1 n4; heal, impossible-response (role of a member)",
+        "failing-admin, administer add-learner, no-progress (refused membership change)",
+        "mute-admin, administer add-voter, no-progress (refused membership change)",
         "greedy, compact n1; settle, lost-member (voter)"
     })
     void detectsASeededBugThatTheControlLacks(String flaw, String steps, String anomaly) throws IOException {
@@ -71,6 +73,16 @@ class SettlingTest {
     void aFollowerMustServeWhatTheSystemGuarantees() throws IOException {
         assertThat(failures("none", "settle; serve n1; heal")).isEmpty();
         assertThat(failures("none", "serve n2")).containsOnly("no-progress (refused read)");
+    }
+
+    @Test
+    void aLeaderOwesOnlyTheAdministrationThatIsSureToBeValid() throws IOException {
+        assertThat(failures("none", "administer transfer")).containsOnly("no-progress (refused transfer)");
+        assertThat(failures("none", "prefer n1 n3; administer transfer")).isEmpty();
+        assertThat(failures("failing-admin", "add-learner n1 n4; administer add-learner"))
+                .isEmpty();
+        assertThat(run(new PrimaryBackup(), 3, "none", "administer add-learner").served())
+                .isEqualTo(3);
     }
 
     @Test
