@@ -111,7 +111,7 @@ final class FailureSearch {
             search.checkLogs();
         }
         Deadline budget = running.within(options.timeLimit().plus(options.shrinkLimit()));
-        Deadline shrinking = running.within(options.timeLimit().plus(shrinkShare(3)));
+
         Catalog catalog = new Catalog(target.system(), pool, reference);
         EpisodeSource source = search.episodes(options.voters(), variants);
         BuildComparison comparison = new BuildComparison(
@@ -119,7 +119,7 @@ final class FailureSearch {
                 reference,
                 catalog,
                 source,
-                new BuildComparison.Limits(running, budget, shrinking, shrinkShare(3)),
+                new BuildComparison.Limits(running, budget, extendedLimit(), shrinkShare(3)),
                 episode -> episode.result().verdict() == Verdict.INVALID ? rejectedIn(episode) : List.of());
         comparison.onMismatch(this::announce);
         if (!reference.build().unchanged() && !reference.isControl() && sought.isEmpty()) {
@@ -195,7 +195,7 @@ final class FailureSearch {
         progress.enter("searching");
         long start = System.nanoTime();
         Duration serialBefore = SerialTime.of(pool);
-        Deadline extended = running.within(options.timeLimit().plus(shrinkShare(3)));
+        Deadline extended = extendedLimit();
         BooleanSupplier needsEpisodes = () -> progress.totals().episodes() == 0
                 || (change.filter(ChangeAnalysis::needsEpisodes).isPresent() && extended.getAsBoolean());
         try {
@@ -359,6 +359,11 @@ final class FailureSearch {
                 investigation.addHarm(ScheduleShrinker.shrink(pool, harm.get(), deadline), confirmation);
             }
         }
+    }
+
+    /** Returns the time limit from now, extended by all of the shrink limit that the final replays can spare. */
+    private Deadline extendedLimit() {
+        return running.within(options.timeLimit().plus(shrinkShare(3)));
     }
 
     /** Returns the time for each kind of result that does not fail the run. */
