@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Exports a campaign as console text, a Markdown build summary, JSON and Prometheus metrics. */
 final class CampaignExports {
+    /** A release can have dozens of old failures, which must not push a new one off the screen. */
+    private static final int MAX_OLD_ON_CONSOLE = 5;
+
     /** The verdicts in the order of their exit codes. */
     private static final List<String> VERDICT_VALUES = List.of("valid", "invalid", "unknown");
 
@@ -90,6 +93,13 @@ final class CampaignExports {
         lines.add("");
     }
 
+    private static void listOld(List<ComparedFailure> failures, List<String> lines) {
+        list("old", failures.stream().limit(MAX_OLD_ON_CONSOLE).toList(), lines);
+        if (failures.size() > MAX_OLD_ON_CONSOLE) {
+            lines.add("old  " + (failures.size() - MAX_OLD_ON_CONSOLE) + " more; see the report");
+        }
+    }
+
     private static void list(String label, List<ComparedFailure> failures, List<String> lines) {
         for (ComparedFailure failure : failures) {
             lines.add(label + "  " + failure.describe());
@@ -142,7 +152,7 @@ final class CampaignExports {
         campaign.changes().forEach(change -> listAnswers(change, lines));
         int notesFrom = lines.size();
         list("UNDECIDED", campaign.unclassified(), lines);
-        list("old", campaign.old(), lines);
+        listOld(campaign.old(), lines);
         campaign.fixed().forEach(fixed -> lines.add("FIXED  " + fixed.describe()));
         campaign.accepted()
                 .forEach(kind -> lines.add("accepted  " + kind.id() + "  " + kind.heading() + ", "

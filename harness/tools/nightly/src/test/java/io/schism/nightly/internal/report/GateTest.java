@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -298,6 +299,17 @@ class GateTest {
     }
 
     @Test
+    void consoleListsOnlyTheMostUrgentOldFailures() {
+        List<ReferenceComparison.Finding> old = IntStream.range(0, 8)
+                .mapToObj(rule -> finding("rule-" + rule, 1, 4))
+                .toList();
+        search(1, old, List.of());
+
+        assertThat(report().consoleLines()).contains("old  3 more; see the report");
+        assertThat(report().html()).contains("rule-0", "rule-7");
+    }
+
+    @Test
     void surveyFollowsAnUpstreamBugFromFirstSeenToGone() {
         search(1, List.of(finding(2, 9)), List.of());
         search(2, List.of(finding(3, 4)), List.of());
@@ -344,8 +356,12 @@ class GateTest {
     }
 
     private static ReferenceComparison.Finding finding(long episodes, int steps) {
+        return finding("read-index", episodes, steps);
+    }
+
+    private static ReferenceComparison.Finding finding(String rule, long episodes, int steps) {
         return new ReferenceComparison.Finding(
-                Anomaly.of("read-index"),
+                Anomaly.of(rule),
                 episodes,
                 "Early read.",
                 "old.schedule",
