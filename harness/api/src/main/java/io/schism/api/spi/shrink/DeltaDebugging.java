@@ -32,10 +32,10 @@ public final class DeltaDebugging {
         int removeFirstUnneeded(List<List<Integer>> chunks) throws X;
     }
 
-    /** Returns the needed elements in their original order. Runs one test at a time. */
+    /** Returns the needed elements in their original order. Runs one test at a time, starting with halves. */
     public static <T, X extends Exception> List<T> of(List<T> elements, SubsetTest<T, X> test) throws X {
         ReducibleList<T, X> list = new ReducibleList<>(elements, test);
-        reduce(list);
+        reduce(list, (elements.size() + 1) / 2);
         return list.remaining;
     }
 
