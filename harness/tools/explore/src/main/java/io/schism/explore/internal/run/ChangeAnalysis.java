@@ -109,11 +109,14 @@ final class ChangeAnalysis {
         }
     }
 
-    /** Looks for fixes and shrinks the differences, each within a time limit. */
-    void finish(Deadline budget, Duration limit) throws IOException {
+    /** Looks for fixes. This takes its time limit only if the reference has shown a symptom that the build has not. */
+    void findFixes(Deadline budget, Duration limit) throws IOException {
         progress.enter("looking for fixes");
         fixes.playKnownSchedules(budget);
         fixes.verify(budget.within(limit), limit.dividedBy(3));
+    }
+
+    void shrinkDifferences(Deadline budget, Duration limit) throws IOException {
         progress.enter("shrinking differences");
         Deadline deadline = budget.within(limit);
         List<Differences.Group> groups = differences.groups();

@@ -155,7 +155,8 @@ final class FailureSearch {
         }
         boolean differs = change.flatMap(ChangeAnalysis::unexpectedDifference).isPresent();
         if (newFailure.isEmpty() && change.isPresent() && !differs) {
-            change.get().finish(budget, followUpLimit());
+            change.get().findFixes(budget, shrinkShare(2));
+            change.get().shrinkDifferences(budget, followUpLimit());
         }
         if (newFailure.isPresent()) {
             reportNew(newFailure.get(), reference, catalog, search);
@@ -366,7 +367,7 @@ final class FailureSearch {
         return running.within(options.timeLimit().plus(shrinkShare(3)));
     }
 
-    /** Returns the time for each kind of result that does not fail the run. */
+    /** Returns the time for shrinking each kind of result that does not fail the run. */
     private Duration followUpLimit() {
         return Collections.min(List.of(shrinkShare(2), options.timeLimit().dividedBy(4)));
     }
