@@ -6,6 +6,7 @@ import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.simulation.ClusterModel;
+import io.schism.simulation.LeaderPauses;
 import io.schism.simulation.StallForecast;
 import io.schism.simulation.StallTimeline;
 import io.schism.tune.internal.observation.ClusterLogs;
@@ -38,6 +39,14 @@ final class NeedlessElections {
     private static final Map<Replay, StallForecast.Estimate> DAILY_ELECTIONS = new ConcurrentHashMap<>();
 
     private record Replay(Conditions conditions, Timeouts setting, boolean clients, StallTimeline stalls, long seed) {}
+
+    /** The tolerated pause is the minimum of a sample, so a pause above this share of it gets further trials. */
+    private static final double BORDERLINE = 0.8;
+
+    private static final int BORDERLINE_TRIALS = 4_000;
+    private static final Map<BorderlinePause, Long> BORDERLINE_ELECTIONS = new ConcurrentHashMap<>();
+
+    private record BorderlinePause(Conditions conditions, Timeouts setting, Duration length, long seed) {}
 
     private final TunedDeployment deployment;
     private final Conditions conditions;
@@ -118,6 +127,28 @@ final class NeedlessElections {
     }
 
     private Requirement predict(Forecast setting) {
+        Requirement row = predictFromForecast(setting);
+        Duration pause = deployment.mandatoryPause();
+        if (row.verdict() != Verdict.VALID
+                || row.onlyReports()
+                || pause.toNanos() <= BORDERLINE * setting.toleratedPause().toNanos()) {
+            return row;
+        }
+        ClusterModel idle =
+                conditions.model(setting.timeouts(), conditions.sync()).withClients(false);
+        long elections = BORDERLINE_ELECTIONS.computeIfAbsent(
+                new BorderlinePause(conditions, setting.timeouts(), pause, seed),
+                any -> Math.round(BORDERLINE_TRIALS * LeaderPauses.elections(idle, pause, BORDERLINE_TRIALS, seed)));
+        return elections == 0
+                ? row
+                : row.and(
+                        Verdict.UNKNOWN,
+                        "A leader pause of " + format(pause) + " is borderline: it caused an election in " + elections
+                                + " of " + Formats.count(BORDERLINE_TRIALS, "simulated trial")
+                                + ". Use a longer timeout.");
+    }
+
+    private Requirement predictFromForecast(Forecast setting) {
         String tolerates = "tolerates " + format(setting.toleratedPause());
         if (deployment.limits().elections().isEmpty()) {
             return unchecked(tolerates);

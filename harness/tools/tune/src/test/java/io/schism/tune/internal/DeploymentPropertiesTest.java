@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests properties of the advice on generated deployments. The name of each test is its seed. */
 class DeploymentPropertiesTest {
@@ -72,6 +73,14 @@ class DeploymentPropertiesTest {
     @MethodSource("many")
     @Tag("soak")
     void holdOnAThousandDeployments(int seed) {
+        assertProperties(generate(seed, NETWORKS));
+    }
+
+    /** Whether a few hundred trials meet the rare election of these pauses depends on their seed. */
+    @ParameterizedTest
+    @ValueSource(ints = {621, 871})
+    @Tag("slow")
+    void holdForABorderlinePause(int seed) {
         assertProperties(generate(seed, NETWORKS));
     }
 
