@@ -227,6 +227,7 @@ final class AdviceText {
             case FEWER_ELECTIONS, FEWER_ELECTIONS_BUT_OUTLIERS -> {
                 reasons.add(name(proposed) + " tolerates " + format(proposed.toleratedPause())
                         + outlook(current)
+                                .filter(outlook -> outlook.elections().mean() > 0)
                                 .map(outlook -> ", which in the simulation cuts needless elections from "
                                         + number(outlook.elections().mean())
                                         + " to "
