@@ -131,7 +131,9 @@ class TwoNodeCampaignIT {
         Path runs = Files.createDirectory(directory.resolve("runs"));
         assertThat(runs.toFile().setWritable(true, false)).isTrue();
         Process dryRun = callers.start(
-                cluster, NIGHTLY + " --binary /runs/etcd --against none --max-runs 2 --budget 2m --dry-run");
+                cluster,
+                NIGHTLY + " --binary /runs/etcd --against none --baseline builtin:known-bugs"
+                        + " --max-runs 2 --budget 2m --dry-run");
         assertThat(dryRun.waitFor()).as(callers::output).isZero();
         Path manifests =
                 Files.writeString(directory.resolve("cronjob.yaml"), VOLUME.formatted(runs) + callers.output());
