@@ -1,5 +1,6 @@
 package io.schism.checkers.history;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -30,9 +31,9 @@ public record FaultPeriod(
         String family,
         String variant,
         String name,
-        Reach reach,
-        Timing timing,
-        MeasuredEffect effect,
+        @JsonUnwrapped Reach reach,
+        @JsonUnwrapped Timing timing,
+        @JsonUnwrapped MeasuredEffect effect,
         String problem) {
     /** The family of a {@linkplain #stallsHarness harness stall}. */
     public static final String STALL = "stall";
