@@ -2,6 +2,7 @@ package io.schism.learn.internal.play;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.learn.internal.play.ClusterSampler.Sample;
 import io.schism.learn.internal.play.Frame.LinkState;
@@ -9,6 +10,7 @@ import io.schism.learn.internal.play.Frame.NodeState;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
+import io.schism.results.spi.store.Json;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -65,5 +67,22 @@ class FrameTest {
                 new FaultPeriod.Timing(null, begun, healed, null, 0),
                 new FaultPeriod.MeasuredEffect(true, "", Map.of()),
                 "");
+    }
+
+    @Test
+    void faultsHaveTheKeysThatThePageReads() throws Exception {
+        FaultPeriod fault = new FaultPeriod(
+                1,
+                "pause",
+                "",
+                "pause n1",
+                new FaultPeriod.Reach(List.of("n1"), List.of(), List.of()),
+                new FaultPeriod.Timing(0L, null, null, null, 0),
+                new FaultPeriod.MeasuredEffect(true, "no response", Map.of()),
+                "");
+
+        assertThat(new ObjectMapper().readTree(Json.line(fault)).fieldNames())
+                .toIterable()
+                .contains("targets", "cut", "happened", "evidence");
     }
 }
