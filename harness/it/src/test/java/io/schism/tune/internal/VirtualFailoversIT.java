@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,17 +29,7 @@ class VirtualFailoversIT {
                         || Stream.of(System.getenv("PATH").split(":"))
                                 .anyMatch(each -> Files.isExecutable(Path.of(each, "etcd"))),
                 "needs etcd on the PATH");
-        Conditions conditions = new Conditions(
-                system,
-                Topology.uniform(3, Duration.ofMillis(10)),
-                Duration.ZERO,
-                0,
-                Duration.ZERO,
-                false,
-                Map.of(),
-                Optional.of("3.7").filter(any -> system.equals("etcd")),
-                Optional.empty(),
-                Plugins.installed());
+        Conditions conditions = conditions(system, 10);
         Timeouts timeouts = new Timeouts(Duration.ofMillis(heartbeat), Duration.ofSeconds(5));
 
         Measurement measured = new FailoverTrials(
@@ -57,5 +48,32 @@ class VirtualFailoversIT {
                 .isGreaterThan(measured.outages().percentile(0).plusSeconds(1));
         assertThat(measured.pausesWithElection()).isBetween(elections * 3 / 4, elections);
         assertThat(measured.outages().median()).isCloseTo(simulated, simulated.dividedBy(3));
+    }
+
+    @Test
+    void addsNoSplitVotesToANarrowRangeOfTimeouts() throws IOException {
+        Conditions conditions = conditions("ratis", 80);
+        Timeouts timeouts = new Timeouts(Duration.ofMillis(800), Duration.ofSeconds(2));
+
+        Measurement measured = new FailoverTrials(conditions, timeouts, Way.PAUSE, Duration.ZERO, Duration.ZERO, 1)
+                .measureVirtually(150, Duration.ofMinutes(5));
+
+        Duration simulated = Forecast.of(conditions, timeouts, Way.PAUSE, conditions.sync(), 1)
+                .p90();
+        assertThat(measured.outages().percentile(90)).isCloseTo(simulated, simulated.dividedBy(4));
+    }
+
+    private static Conditions conditions(String system, int roundTripMillis) {
+        return new Conditions(
+                system,
+                Topology.uniform(3, Duration.ofMillis(roundTripMillis)),
+                Duration.ZERO,
+                0,
+                Duration.ZERO,
+                false,
+                Map.of(),
+                Optional.of("3.7").filter(any -> system.equals("etcd")),
+                Optional.empty(),
+                Plugins.installed());
     }
 }

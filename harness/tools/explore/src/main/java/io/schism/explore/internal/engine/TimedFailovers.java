@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 public final class TimedFailovers implements Stepper.Script {
     private static final int TIMEOUTS_TO_RECOVER = 50;
     private static final int FAILOVERS_PER_PAUSE = 5;
+    private static final int ELECTION_STEPS_PER_HEARTBEAT = 100;
 
     private record Arrival(long time, HeldMessages.Held held) {}
 
@@ -192,7 +193,7 @@ public final class TimedFailovers implements Stepper.Script {
                         .filter(node -> node != frozen)
                         .reduce((one, other) -> moved[one] <= moved[other] ? one : other)
                         .orElseThrow();
-                long tick = moved[next] + resolution;
+                long tick = moved[next] + clockStep();
                 long event = network.isEmpty() ? tick : Math.min(tick, network.element().time);
                 now = Math.max(now, Math.min(event, end));
                 if (event > end) {
@@ -203,6 +204,14 @@ public final class TimedFailovers implements Stepper.Script {
                     deliver(network.remove());
                 }
             }
+        }
+
+        /**
+         * The messages of all timers in one step leave at the same moment. Coarse steps would blur which follower times
+         * out first, and so cause split votes.
+         */
+        private long clockStep() {
+            return ticking || leader != frozen ? resolution : heartbeat / ELECTION_STEPS_PER_HEARTBEAT;
         }
 
         private void catchUp(int node) throws IOException {
