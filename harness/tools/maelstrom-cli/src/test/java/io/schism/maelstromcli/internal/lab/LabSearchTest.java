@@ -38,7 +38,7 @@ class LabSearchTest {
 
     @Test
     void stopsAtSeededBugAndKeepsOnlyTheShortestRun() {
-        CaseOutcome outcome = search(ThreadEnvironment.lab(Bug.CRASHES_ON_READ_BEFORE_LEADING, runs), 10);
+        CaseOutcome outcome = search(ThreadEnvironment.lab(Bug.CRASHES_ON_READS_AS_FOLLOWER, runs), 10);
 
         assertThat(outcome.verdict()).as(outcome.reason()).isEqualTo(Verdict.INVALID);
         assertThat(outcome.reason()).contains("exited");

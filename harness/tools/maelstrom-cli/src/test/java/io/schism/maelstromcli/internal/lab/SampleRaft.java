@@ -25,7 +25,7 @@ final class SampleRaft {
         FORGETS_VOTE,
         IGNORES_CANDIDATE_LOG,
         READS_LOCALLY,
-        CRASHES_ON_READ_BEFORE_LEADING
+        CRASHES_ON_READS_AS_FOLLOWER
     }
 
     private enum Role {
@@ -53,6 +53,7 @@ final class SampleRaft {
     private final Map<String, Integer> next = new HashMap<>();
     private final Map<String, Integer> match = new HashMap<>();
     private final Map<JsonNode, JsonNode> values = new HashMap<>();
+    private final Set<JsonNode> rejectedKeys = new HashSet<>();
     private Role role = Role.FOLLOWER;
     private int commit;
     private long deadline;
@@ -131,6 +132,7 @@ final class SampleRaft {
         votes.add(peer);
         if (votes.size() >= peers.size() / 2) {
             role = Role.LEADER;
+            rejectedKeys.clear();
             for (String follower : peers) {
                 next.put(follower, log.size());
                 match.put(follower, 0);
@@ -195,7 +197,11 @@ final class SampleRaft {
 
     private void onRequest(JsonNode request) {
         boolean read = isRead(request);
-        if (read && bug == Bug.CRASHES_ON_READ_BEFORE_LEADING && next.isEmpty()) {
+        if (read && role != Role.LEADER) {
+            rejectedKeys.add(request.at("/body/key"));
+        }
+        // A single read can reach a leader that has just been deposed, which depends on the timers.
+        if (bug == Bug.CRASHES_ON_READS_AS_FOLLOWER && rejectedKeys.size() > 1) {
             throw new IllegalStateException("seeded bug");
         } else if (role != Role.LEADER) {
             respond(request, Map.of("type", "error", "code", 11));
