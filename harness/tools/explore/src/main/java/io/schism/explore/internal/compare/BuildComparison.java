@@ -130,6 +130,16 @@ public final class BuildComparison {
             countReproduced(index, episode, violations, new ReferenceEvidence.SameBuild());
             return Optional.empty();
         }
+        try {
+            gatherEvidence(index, episode, violations, guided);
+            return takeNew(false);
+        } finally {
+            tested.resumeQueued();
+        }
+    }
+
+    private void gatherEvidence(int index, Episode episode, List<Occurrence> violations, boolean guided)
+            throws IOException {
         // Whether an episode is a trial must not depend on its own result.
         if (!guided && (previousMismatched || any(Suspect::needsEpisodes))) {
             compareEpisode(index, episode, limits.evidence());
@@ -150,7 +160,6 @@ public final class BuildComparison {
                         || (limits.shrinking().getAsBoolean() && any(Suspect::awaitsShrinking)))) {
             searchReference();
         }
-        return takeNew(false);
     }
 
     /**
@@ -214,6 +223,10 @@ public final class BuildComparison {
 
         for (Map.Entry<Symptom, Hit> mismatch :
                 catalog.symptomsIn(episode, unmatched).entrySet()) {
+            if (!onReference.contains(mismatch.getKey())) {
+                // This probably ends the search, whose queued episodes would otherwise run between the trials.
+                tested.suspendQueued();
+            }
             onReference.playKnownSchedules(mismatch.getKey(), limits.running());
             Hit hit = mismatch.getValue();
             Suspect suspect = suspects.computeIfAbsent(

@@ -253,15 +253,11 @@ public final class EpisodePool implements AutoCloseable {
     }
 
     /**
-     * Queues an episode. Get its result with {@link #await}.
+     * Queues an episode, and passes it to a listener on its own thread before the result is available. Get that with
+     * {@link #await}.
      *
      * @param proceed is asked before each step, on another thread; the result is empty once it returns false
      */
-    public Future<Optional<Episode>> submit(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed) {
-        return submit(shape, script, proceed, episode -> {});
-    }
-
-    /** Queues an episode, and passes it to a listener on its own thread before the result is available. */
     Future<Optional<Episode>> submit(
             ClusterShape shape, Stepper.Script script, BooleanSupplier proceed, Consumer<Episode> listener) {
         return threads.submit(() -> {
@@ -269,6 +265,19 @@ public final class EpisodePool implements AutoCloseable {
             episode.ifPresent(listener);
             return episode;
         });
+    }
+
+    /**
+     * Keeps the queued episodes of this pool and its siblings from starting, so that all threads are free for {@link
+     * #run} and {@link #submitNext}. Call {@link #resumeQueued} before waiting for one of them.
+     */
+    public void suspendQueued() {
+        threads.suspendQueued();
+    }
+
+    /** Undoes {@link #suspendQueued}. Idempotent. */
+    public void resumeQueued() {
+        threads.resumeQueued();
     }
 
     /** Runs an episode, and returns empty if {@code proceed} abandons it. See {@link Stepper#run}. */

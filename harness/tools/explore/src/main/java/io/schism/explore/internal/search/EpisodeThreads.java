@@ -1,5 +1,7 @@
 package io.schism.explore.internal.search;
 
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
@@ -22,9 +24,16 @@ import java.util.concurrent.atomic.AtomicLong;
 final class EpisodeThreads {
     private final int size;
     private final BlockingDeque<Runnable> queue = new LinkedBlockingDeque<>();
+    private final Queue<Runnable> suspended = new ConcurrentLinkedQueue<>();
     private final ExecutorService executor;
     private final Set<Thread> members = ConcurrentHashMap.newKeySet();
     private final AtomicLong awaitedNanos = new AtomicLong();
+
+    private static final class Suspendable<T> extends FutureTask<T> {
+        Suspendable(Callable<T> task) {
+            super(task);
+        }
+    }
 
     EpisodeThreads(int size) {
         this.size = size;
@@ -58,8 +67,27 @@ final class EpisodeThreads {
         return results;
     }
 
+    /** Queues a task that can be {@linkplain #suspendQueued suspended}. */
     <T> Future<T> submit(Callable<T> task) {
-        return executor.submit(task);
+        FutureTask<T> result = new Suspendable<>(task);
+        executor.execute(result);
+        return result;
+    }
+
+    /** Keeps the tasks that {@link #submit} has queued so far from starting, until {@link #resumeQueued}. */
+    void suspendQueued() {
+        for (Runnable task : queue) {
+            if (task instanceof Suspendable<?> && queue.remove(task)) {
+                suspended.add(task);
+            }
+        }
+    }
+
+    /** Queues the suspended tasks again, in their order. */
+    void resumeQueued() {
+        for (Runnable task = suspended.poll(); task != null; task = suspended.poll()) {
+            executor.execute(task);
+        }
     }
 
     /**
@@ -99,6 +127,7 @@ final class EpisodeThreads {
 
     /** Ends the threads after the queued tasks. */
     void shutdown() {
+        resumeQueued();
         executor.shutdown();
     }
 }

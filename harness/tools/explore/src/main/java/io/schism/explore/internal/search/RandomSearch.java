@@ -283,7 +283,7 @@ public final class RandomSearch {
             throws IOException {
         // More episodes than threads are queued, so that a long one does not leave the other threads idle.
         Queue<Queued> queued = new ArrayDeque<>();
-        // Shrinking waits for the queued episodes, and those of an application can be slow.
+        // Queued episodes run between the trials of a failure, and those of an application can be slow.
         int capacity = pool.application().isPresent() ? pool.size() + 1 : 4 * pool.size();
         AtomicBoolean ended = new AtomicBoolean();
         BooleanSupplier searching = () -> !ended.get() && proceed.getAsBoolean();

@@ -240,7 +240,7 @@ public final class ScheduleShrinker {
                 ShrinkTrial trial = trials.get(next);
                 if (isPromising(trial)) {
                     indexes.add(next);
-                    episodes.add(pool.submit(trial.shape(), trial, proceed));
+                    episodes.add(pool.submitNext(() -> pool.run(trial.shape(), trial, proceed)));
                 }
             }
             for (int i = 0; i < episodes.size(); i++) {
