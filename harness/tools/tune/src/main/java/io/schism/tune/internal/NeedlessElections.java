@@ -170,7 +170,7 @@ final class NeedlessElections {
         boolean restsOnData = !stalls.observed().isEmpty() && deployment.pause().isEmpty();
         if (stalls.longest().compareTo(setting.toleratedPause()) <= 0) {
             if (restsOnData) {
-                return noneInTheData(Requirement.SIMULATED, ", or state your longest stall with --pause.");
+                return noneInTheData(", or state your longest stall with --pause.");
             }
             return stalls.hasRates() || pause.isZero() ? weekly(0, 0, 0, Requirement.SIMULATED) : afterPause;
         }
@@ -183,10 +183,10 @@ final class NeedlessElections {
                 any -> StallForecast.meanElections(model, timeline.withAnyLeader(), DAY, seed));
         Requirement simulated = weekly(daily.mean(), daily.low(), daily.high(), Requirement.SIMULATED);
         if (simulated.verdict() != Verdict.VALID && survivedEveryStall(setting, model, timeline)) {
-            return noneInTheData("observed", ".");
+            return survived(simulated);
         }
         if (simulated.verdict() == Verdict.VALID && restsOnData) {
-            Requirement unseen = noneInTheData(Requirement.SIMULATED, ".");
+            Requirement unseen = noneInTheData(".");
             simulated = daily.mean() == 0 ? unseen : simulated.orWorse(unseen);
         }
         int seen = stalls.observed().elections(ClusterLogs.Cause.STALL).size();
@@ -221,16 +221,22 @@ final class NeedlessElections {
                         == 0;
     }
 
+    /** Surviving the stalls can be luck, so it overrules the simulation only if the data shows the weekly limit. */
+    private Requirement survived(Requirement simulated) {
+        Requirement observed = weekly(0, 0, unseenPerDay(), "observed");
+        return observed.verdict() == Verdict.VALID
+                ? observed
+                : tooShort(observed, ". The cluster had none, but the simulation predicts " + simulated.value() + " per week from its stalls.");
+    }
+
     /**
      * Evaluates a setting with which the stalls in the data cause no election. If the data is too short to show the
      * weekly limit, a stated limit is unknown, and the default one gives way to a claim about the observed time alone.
      *
      * @param alternative ends the sentence that asks for more data
      */
-    private Requirement noneInTheData(String source, String alternative) {
-        Duration span = stalls.observed().span();
-        double mostPerDay = UNSEEN_EVENTS * DAY.toSeconds() / Math.max(1, span.toSeconds());
-        Requirement row = weekly(0, 0, mostPerDay, source);
+    private Requirement noneInTheData(String alternative) {
+        Requirement row = weekly(0, 0, unseenPerDay(), Requirement.SIMULATED);
         if (row.verdict() == Verdict.VALID) {
             return row;
         }
@@ -240,10 +246,19 @@ final class NeedlessElections {
                     "0 in the data",
                     "0",
                     "",
-                    source + "; too short for a weekly rate",
+                    row.source() + "; too short for a weekly rate",
                     Verdict.VALID,
                     "");
         }
+        return tooShort(row, alternative);
+    }
+
+    /** Returns the highest daily rate of an event that the data could have missed. */
+    private double unseenPerDay() {
+        return UNSEEN_EVENTS * DAY.toSeconds() / Math.max(1, stalls.observed().span().toSeconds());
+    }
+
+    private Requirement tooShort(Requirement row, String ending) {
         double limit = deployment.limits().elections().orElseThrow();
         String remedy = limit == 0
                 ? "Raise --max-elections"
@@ -253,10 +268,10 @@ final class NeedlessElections {
                 row.limit(),
                 row.value(),
                 row.interval(),
-                source,
+                row.source(),
                 Verdict.UNKNOWN,
                 "The data is too short to show that needless elections stay within " + row.limit() + ". " + remedy
-                        + alternative);
+                        + ending);
     }
 
     /** Compares a daily rate and its bounds with the weekly limit. */

@@ -52,6 +52,8 @@ class PlannedDeploymentTest {
             --from-logs @entrypoint-banner --current 100ms/1s | 0 | KEEP & 0 in the data & too short for a weekly rate
             --from-logs @entrypoint-banner --current 100ms/1s --max-elections 1 | 2 | too short to show & Collect 33 days
             --from-logs @entrypoint-banner --current 100ms/1s --max-elections 1 --pause 500ms | 0 | KEEP & 1 per week
+            --from-logs @../recorded/harmless/logs | 2 | too short to show & but the simulation predicts
+            --from-logs @../recorded/harmless/logs --max-elections 5000 | 0 | KEEP & 5000 per week
             --from-logs @../recorded/harmless/logs --max-elections 1 | 2 | too short to show
             --from-logs @follower-stall-is-no-election.log --current 100ms/1s --max-elections 2 | 0 | KEEP & 2 per week
             --from-logs @single-member-log.log --max-outage 1s | 64 | at least three members
