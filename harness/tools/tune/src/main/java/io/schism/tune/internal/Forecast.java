@@ -8,9 +8,7 @@ import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.simulation.LeaderPauses;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The simulated behavior of one setting: a heartbeat interval and an election timeout. Immutable.
@@ -36,10 +34,10 @@ public record Forecast(
 
     private static final int PAUSES = 200;
 
-    /** A forecast is small and takes thousands of trials, so each one is simulated once per process. */
-    private static final Map<Inputs, Forecast> CACHE = new ConcurrentHashMap<>();
+    /** A forecast is small and takes thousands of trials, so all searches of a process share it. */
+    private static final SimulationCache<Inputs, Forecast> CACHE = new SimulationCache<>();
 
-    private static final Map<Loss, AfterLoss> LOSSES = new ConcurrentHashMap<>();
+    private static final SimulationCache<Loss, AfterLoss> LOSSES = new SimulationCache<>();
 
     private record Inputs(Conditions conditions, Timeouts timeouts, Way way, Duration disk, long seed) {}
 

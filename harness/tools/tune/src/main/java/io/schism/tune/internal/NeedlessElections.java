@@ -36,7 +36,7 @@ final class NeedlessElections {
     private static final int MAX_INJECTED_TIMEOUTS = 3;
 
     /** Replays take most of the time of a search, and depend neither on the limits nor on the harmless stalls. */
-    private static final Map<Replay, StallForecast.Estimate> DAILY_ELECTIONS = new ConcurrentHashMap<>();
+    private static final SimulationCache<Replay, StallForecast.Estimate> DAILY_ELECTIONS = new SimulationCache<>();
 
     private record Replay(Conditions conditions, Timeouts setting, boolean clients, StallTimeline stalls, long seed) {}
 
@@ -44,7 +44,7 @@ final class NeedlessElections {
     private static final double BORDERLINE = 0.8;
 
     private static final int BORDERLINE_TRIALS = 4_000;
-    private static final Map<BorderlinePause, Long> BORDERLINE_ELECTIONS = new ConcurrentHashMap<>();
+    private static final SimulationCache<BorderlinePause, Long> BORDERLINE_ELECTIONS = new SimulationCache<>();
 
     private record BorderlinePause(Conditions conditions, Timeouts setting, Duration length, long seed) {}
 
