@@ -3,6 +3,7 @@ package io.schism.results.spi.store;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.BufferedInputStream;
 import java.io.BufferedWriter;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.FileInputStream;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -46,24 +48,59 @@ public final class JsonLines implements Closeable {
     }
 
     private static <T> List<T> read(Path file, Class<T> type, int limit) {
-        if (Json.isMissing(file)) {
-            return List.of();
-        }
-        List<T> records = new ArrayList<>();
-        // Not a channel, which an interrupt would close: a run that was stopped must still read its files.
-        try (InputStream in = new BufferedInputStream(new FileInputStream(file.toFile()))) {
-            boolean more = true;
-            for (int number = 1; more && records.size() < limit; number++) {
-                String line = nextLine(in);
-                more = line.endsWith("\n");
-                if (!line.isBlank() && !isTorn(line)) {
-                    records.add(parse(file, number, line, type));
-                }
-            }
+        try (InputStream in = open(file)) {
+            return parseLines(file, in, type, limit);
         } catch (IOException e) {
             throw new RunStoreException("cannot read", file, e);
         }
+    }
+
+    private static InputStream open(Path file) throws IOException {
+        // Not a channel, which an interrupt would close: a run that was stopped must still read its files.
+        return Json.isMissing(file)
+                ? InputStream.nullInputStream()
+                : new BufferedInputStream(new FileInputStream(file.toFile()));
+    }
+
+    private static <T> List<T> parseLines(Path file, InputStream in, Class<T> type, int limit) throws IOException {
+        List<T> records = new ArrayList<>();
+        boolean more = true;
+        for (int number = 1; more && records.size() < limit; number++) {
+            String line = nextLine(in);
+            more = line.endsWith("\n");
+            if (!line.isBlank() && !isTorn(line)) {
+                records.add(parse(file, number, line, type));
+            }
+        }
         return List.copyOf(records);
+    }
+
+    /** Reads a file of immutable records repeatedly, and parses it only when its content has changed. Thread-safe. */
+    public static final class CachingReader<T> {
+        private final Path file;
+        private final Class<T> type;
+        private byte[] parsed = new byte[0];
+        private List<T> records = List.of();
+
+        /** Creates a reader of a file that need not exist yet. */
+        public CachingReader(Path file, Class<T> type) {
+            this.file = file;
+            this.type = type;
+        }
+
+        /** Reads all records, as {@link JsonLines#read(Path, Class)} does. */
+        public synchronized List<T> read() {
+            try (InputStream in = open(file)) {
+                byte[] content = in.readAllBytes();
+                if (!Arrays.equals(content, parsed)) {
+                    records = parseLines(file, new ByteArrayInputStream(content), type, Integer.MAX_VALUE);
+                    parsed = content;
+                }
+                return records;
+            } catch (IOException e) {
+                throw new RunStoreException("cannot read", file, e);
+            }
+        }
     }
 
     /** Reads the first record that {@link #read(Path, Class)} would return, without reading the rest of the file. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,24 @@ class JsonLinesTest {
         AtomicFile.write(file, "{\"number\":1}");
         JsonLines.add(file, new Line(2));
         assertThat(JsonLines.read(file, Line.class)).containsExactly(new Line(1), new Line(2));
+    }
+
+    @Test
+    void parsesAgainOnlyAfterAChange(@TempDir Path directory) {
+        Path file = directory.resolve("lines.jsonl");
+        JsonLines.CachingReader<Line> reader = new JsonLines.CachingReader<>(file, Line.class);
+        assertThat(reader.read()).isEmpty();
+
+        JsonLines.add(file, new Line(1));
+        List<Line> first = reader.read();
+        assertThat(reader.read()).containsExactly(new Line(1)).isSameAs(first);
+
+        AtomicFile.write(file, "{\"number\":2}\n");
+        assertThat(reader.read()).containsExactly(new Line(2));
+
+        AtomicFile.write(file, "text\n");
+        assertThatThrownBy(reader::read).isInstanceOf(RunStoreException.class);
+        assertThatThrownBy(reader::read).as("the damage is reported again").isInstanceOf(RunStoreException.class);
     }
 
     @ParameterizedTest

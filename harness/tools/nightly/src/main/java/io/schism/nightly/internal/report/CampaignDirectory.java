@@ -43,13 +43,11 @@ public final class CampaignDirectory {
 
     private final Path path;
 
-    /** A campaign asks for its runs far more often than they change, and parsing costs more than reading. */
-    private volatile ParsedRuns parsed = new ParsedRuns("", List.of());
-
-    private record ParsedRuns(String content, List<CampaignRun> runs) {}
+    private final JsonLines.CachingReader<CampaignRun> runsReader;
 
     private CampaignDirectory(Path path) {
         this.path = path;
+        runsReader = new JsonLines.CachingReader<>(path.resolve(RUNS_FILE), CampaignRun.class);
     }
 
     /**
@@ -215,19 +213,7 @@ public final class CampaignDirectory {
      * @throws RunStoreException if {@code campaign.jsonl} is unreadable or damaged
      */
     public List<CampaignRun> runs() {
-        String content;
-        try {
-            content = Files.readString(runsFile());
-        } catch (IOException e) {
-            // It distinguishes a missing file and a torn character from an error.
-            return JsonLines.read(runsFile(), CampaignRun.class);
-        }
-        ParsedRuns latest = parsed;
-        if (!latest.content().equals(content)) {
-            latest = new ParsedRuns(content, JsonLines.read(runsFile(), CampaignRun.class));
-            parsed = latest;
-        }
-        return latest.runs();
+        return runsReader.read();
     }
 
     /** Replaces the record of one of the {@link #runs}, once more is known about its failures. */
