@@ -88,7 +88,7 @@ final class JobScheduler {
             progress.accept("collecting " + assignment.planned().workload() + " on "
                     + assignment.planned().target() + ", which was running when the campaign was killed");
             job.runner().stopAfter(time.stopped() ? Duration.ZERO : time.untilDeadline());
-            // The pressure was not sampled in the meantime, so it explains no stall.
+            // The machine's load was not measured while the campaign was down, so overload excuses no failure.
             job.runner()
                     .adopt(assignment.started())
                     .flatMap(outcome -> executor.record(new Attempt(job, assignment, outcome), Overloads.NONE, gate))
