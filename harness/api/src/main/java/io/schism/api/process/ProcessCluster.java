@@ -95,6 +95,7 @@ public abstract class ProcessCluster
     private volatile Map<String, String> overrides = Map.of();
     private volatile Optional<String> program = Optional.empty();
     private volatile Optional<LibraryBuild> library = Optional.empty();
+    private volatile Optional<String> libraryDigest = Optional.empty();
     private volatile @Nullable ProcessRun run;
 
     /**
@@ -243,7 +244,7 @@ public abstract class ProcessCluster
         Map<String, String> description = new LinkedHashMap<>(Database.super.description());
         description.put("version", version());
         program.ifPresent(path -> description.put("binary", path));
-        library.ifPresent(build -> description.put("sha256", build.sha256()));
+        libraryDigest.ifPresent(digest -> description.put("sha256", digest));
         new TreeMap<>(settings()).keySet().forEach(name -> description.put(name, setting(name)));
         return description;
     }
@@ -270,6 +271,7 @@ public abstract class ProcessCluster
         library = options.program()
                 .filter(LibraryBuild::isNamedBy)
                 .map(path -> LibraryBuild.of(Path.of(path).toAbsolutePath().normalize(), getClass()));
+        libraryDigest = library.map(LibraryBuild::sha256);
         program = options.program().filter(path -> library.isEmpty()).map(ProcessCluster::findProgram);
         run = new ProcessRun(this);
         return this;

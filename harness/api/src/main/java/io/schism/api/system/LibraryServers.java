@@ -37,7 +37,7 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
             quorums = library.quorums();
         }
         build = options.program().map(path -> LibraryBuild.of(Path.of(path), library.nodeClass()));
-        build.ifPresent(other -> description.put("sha256", other.sha256()));
+        build.ifPresent(other -> description.computeIfAbsent("sha256", key -> other.sha256()));
         if (tick.isNegative() || tick.isZero() || electionTimeout.compareTo(tick) < 0) {
             throw new UsageException("the heartbeat interval (" + tick.toMillis() + " ms) of "
                     + library.name() + " must be positive, and at most its election timeout ("

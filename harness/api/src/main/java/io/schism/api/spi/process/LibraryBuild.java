@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 /**
  * Another build of a Java library, whose classes take precedence over those on the class path.
  *
- * @param sha256 the digest of its jars, classes and resources, in the order of their paths
+ * @param files its jars, classes and resources, in the order of their paths
  */
-public record LibraryBuild(List<Path> classPath, String sha256) {
+public record LibraryBuild(List<Path> classPath, List<Path> files) {
     /** Returns whether a value of {@code --binary} names a jar or a directory, rather than a program. */
     public static boolean isNamedBy(String binary) {
         return binary.endsWith(".jar") || Files.isDirectory(Path.of(binary));
@@ -51,10 +51,23 @@ public record LibraryBuild(List<Path> classPath, String sha256) {
             return new LibraryBuild(
                     Stream.concat(Stream.of(root).filter(Files::isDirectory), jars.stream())
                             .toList(),
-                    Sha256.of(content));
+                    content);
         } catch (IOException | UncheckedIOException e) {
             throw new UsageException(
                     "cannot read " + path + "; name the library's jar, or a directory with its jars or classes", e);
+        }
+    }
+
+    /**
+     * Reads all files and returns their digest.
+     *
+     * @throws UsageException if one cannot be read
+     */
+    public String sha256() {
+        try {
+            return Sha256.of(files);
+        } catch (IOException e) {
+            throw new UsageException("cannot read the build in " + classPath + "; check its permissions", e);
         }
     }
 
