@@ -34,7 +34,7 @@ public final class AccompaniedRun {
 
     private final TestRun run;
     private final CompletableFuture<LiveCluster> started = new CompletableFuture<>();
-    private final CompletableFuture<ApplicationLog> log = started.thenApply(ApplicationLog::new);
+    private final CompletableFuture<ApplicationLog> log = started.thenApply(ApplicationLog::of);
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
     private final CompletableFuture<RunOutcome> ended = new CompletableFuture<>();
     private final Map<Integer, List<FaultEvent>> faults = new ConcurrentHashMap<>();
@@ -183,7 +183,13 @@ public final class AccompaniedRun {
     /** Lets the run end, and waits for its outcome. Idempotent. */
     public RunOutcome finish() {
         released.complete(true);
-        return join(ended);
+        try {
+            return join(ended);
+        } finally {
+            if (log.isDone() && !log.isCompletedExceptionally()) {
+                log().close();
+            }
+        }
     }
 
     private static <T> T join(CompletableFuture<T> future) {

@@ -4,18 +4,22 @@ import io.schism.core.spi.run.LiveCluster;
 import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.ApplicationEvents.Event;
 import io.schism.results.spi.logs.MergedLog;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** Writes the log of each instance of the user's application, and keeps the latest events for the report. Thread-safe. */
 public final class ApplicationLog {
@@ -25,34 +29,66 @@ public final class ApplicationLog {
     private static final int MAX_EVENTS = 1_000;
     private static final int MAX_EVENT_LENGTH = 200;
 
-    private final LiveCluster cluster;
+    private final Path directory;
+    private final Instant origin;
+    private final LongSupplier clock;
+    private final Map<String, OutputStream> files = new HashMap<>();
     private final Deque<Event> events = new ArrayDeque<>();
+    private boolean closed;
 
-    ApplicationLog(LiveCluster cluster) {
-        this.cluster = cluster;
+    /** Creates the logs of a run whose clock counts nanoseconds from {@code origin}. */
+    ApplicationLog(Path runDirectory, Instant origin, LongSupplier clock) {
+        directory = runDirectory.resolve(MergedLog.APPLICATION);
+        this.origin = origin;
+        this.clock = clock;
+    }
+
+    static ApplicationLog of(LiveCluster cluster) {
+        return new ApplicationLog(
+                cluster.directory().path(), Objects.requireNonNull(cluster.info().origin()), cluster::nanos);
     }
 
     /** Appends a line to the log of an instance. */
     public synchronized void output(String instance, String line) {
-        Path directory =
-                cluster.directory().path().resolve(MergedLog.APPLICATION).resolve(instance);
-        Instant now = Objects.requireNonNull(cluster.info().origin()).plusNanos(cluster.nanos());
+        Instant now = origin.plusNanos(clock.getAsLong());
         try {
-            Files.createDirectories(directory);
-            Files.write(
-                    directory.resolve("output.log"),
-                    (now + " " + line + "\n").getBytes(StandardCharsets.UTF_8),
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.APPEND);
+            fileOf(instance).write((now + " " + line + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write the log in " + directory, e);
+            throw new UncheckedIOException("cannot write the log in " + directory.resolve(instance), e);
+        }
+        if (closed) {
+            close();
+        }
+    }
+
+    private OutputStream fileOf(String instance) throws IOException {
+        OutputStream file = files.get(instance);
+        if (file == null) {
+            Path path = Files.createDirectories(directory.resolve(instance)).resolve("output.log");
+            // Not a channel, which the interrupt of one thread would close for all.
+            file = new FileOutputStream(path.toFile(), true);
+            files.put(instance, file);
+        }
+        return file;
+    }
+
+    /** Closes the files. A later line is still written, but leaves no file open. Idempotent. */
+    synchronized void close() {
+        closed = true;
+        try {
+            for (OutputStream file : files.values()) {
+                file.close();
+            }
+            files.clear();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot close the logs in " + directory, e);
         }
     }
 
     /** Logs a line and puts it on the timeline. */
     public void event(String instance, String text) {
         String label = text.length() > MAX_EVENT_LENGTH ? text.substring(0, MAX_EVENT_LENGTH) + "…" : text;
-        add(new Event(instance, label, cluster.nanos(), Optional.empty()));
+        add(new Event(instance, label, clock.getAsLong(), Optional.empty()));
         output(instance, text);
     }
 
