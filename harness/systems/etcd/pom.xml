@@ -79,6 +79,12 @@
       <artifactId>jetcd-grpc</artifactId>
     </dependency>
     <dependency>
+      <!-- Dependents get it through gRPC. Passing on our version would mix Netty 4.2 with the 4.1 of their gRPC. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
     </dependency>
