@@ -64,7 +64,7 @@ final class FairRounds {
         starts.add(cluster.log.now());
         // A long tick shortens the wait for the servers' slow retries.
         for (SteppedNode node : stepper.running()) {
-            stepper.perform(ScheduleStep.of(stepper.longestTick(), node.name()));
+            stepper.perform(ScheduleStep.of(stepper.time.longestTick(), node.name()));
             stepper.drain();
         }
         return !stepper.ended();

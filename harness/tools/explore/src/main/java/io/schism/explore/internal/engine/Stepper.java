@@ -13,7 +13,6 @@ import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -36,17 +35,12 @@ public final class Stepper {
     /** A leader may answer each heartbeat response with another heartbeat, until one of its timers fires. */
     private static final int MAX_ECHOES = 8;
 
-    /** A leader needs two timeouts to step down, and its next randomized timeout can take two more. */
-    private static final int TIMEOUTS_TO_CAMPAIGN = 4;
-
     final SteppedCluster cluster;
+    final TimeSteps time;
     private final OutageSteps outages;
     private final BackupSteps backups;
     private final ClusterShape shape;
     private final BooleanSupplier proceed;
-    private final Duration tick;
-    private final long electionTicks;
-    private final boolean skipsMissedTicks;
     private final Map<StepKind, Long> counts = new EnumMap<>(StepKind.class);
 
     private final List<ScheduleStep> unrolled = new ArrayList<>();
@@ -82,9 +76,7 @@ public final class Stepper {
         this.shape = shape;
         outages = new OutageSteps(cluster, shape.disks());
         backups = new BackupSteps(cluster, shape.disks());
-        tick = servers.tick();
-        skipsMissedTicks = servers.skipsMissedTicks();
-        electionTicks = servers.electionTimeout().dividedBy(tick);
+        time = new TimeSteps(cluster, servers, shape.kind().sharedClock());
     }
 
     /**
@@ -156,11 +148,6 @@ public final class Stepper {
                 perform(next);
             }
         }
-    }
-
-    /** Returns the longest step of time that counts as one tick for elections. */
-    StepKind longestTick() {
-        return skipsMissedTicks ? StepKind.PAUSE : StepKind.TICK;
     }
 
     /** Returns the cluster that the episode started from. */
@@ -353,9 +340,7 @@ public final class Stepper {
 
     private boolean dispatch(ScheduleStep step) throws IOException {
         if (step.kind() == StepKind.HEAL) {
-
             new FinalHeal(this, cluster, step).run();
-
             return true;
         } else if (step.kind() == StepKind.SETTLE) {
             new Settling(this, cluster).run();
@@ -389,7 +374,7 @@ public final class Stepper {
 
     private boolean actOn(SteppedNode node, ScheduleStep step) throws IOException {
         return switch (step.kind()) {
-            case TICK, WAIT, TIMEOUT, PAUSE -> passTime(node, step.kind());
+            case TICK, WAIT, TIMEOUT, PAUSE -> time.apply(node, step.kind());
             case SERVE -> Settling.serve(this, node, step);
             case RESTART -> GracefulRestart.run(this, cluster, node);
             case PARK, UNPARK -> cluster.threads.apply(node, step);
@@ -414,35 +399,6 @@ public final class Stepper {
             cluster.log.milestone(step.nodes().get(1) + " received a snapshot");
         }
         cluster.deliver(held.get());
-        return true;
-    }
-
-    /**
-     * An independent clock stands still during a held log sync: whether a node then handles the sync or the tick first
-     * cannot be controlled. A shared clock cannot wait.
-     */
-    private boolean frozen(SteppedNode node) {
-        return node.gate.held() > 0 && !shape.kind().sharedClock();
-    }
-
-    private boolean passTime(SteppedNode node, StepKind kind) throws IOException {
-        if (frozen(node)) {
-            return false;
-        }
-        if (kind == StepKind.PAUSE) {
-            cluster.advance(node, tick.multipliedBy(2 * electionTicks));
-            return true;
-        }
-        long ticks = kind == StepKind.TICK ? 1 : electionTicks * (kind == StepKind.WAIT ? 1 : TIMEOUTS_TO_CAMPAIGN);
-        int campaigns = node.campaigns;
-        // Timers skip the ticks that they have missed, so the clock moves one at a time.
-        for (long i = 0; i < ticks && node.campaigns == campaigns && !frozen(node); i++) {
-            cluster.advance(node, tick);
-        }
-        if (kind == StepKind.TIMEOUT && node.running() && node.parked().isEmpty()) {
-            node.passive = node.campaigns == campaigns;
-        }
-        node.followsLeader &= kind == StepKind.TICK;
         return true;
     }
 

@@ -179,7 +179,7 @@ final class StoreAudit {
 
     private void round() throws IOException {
         for (SteppedNode node : stepper.running()) {
-            stepper.perform(ScheduleStep.of(stepper.longestTick(), node.name()));
+            stepper.perform(ScheduleStep.of(stepper.time.longestTick(), node.name()));
         }
         stepper.drain();
     }
