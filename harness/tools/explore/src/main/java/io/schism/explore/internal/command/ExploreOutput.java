@@ -219,6 +219,10 @@ final class ExploreOutput {
             missed.add(Formats.count(totals.unsettled(), "check")
                     + " of progress or lease expiry, for lack of a stable leader");
         }
+        if (totals.waived() > 0) {
+            missed.add(Formats.count(totals.waived(), "check")
+                    + " of administration, because the leader changed or was free to refuse");
+        }
         if (totals.ioErrors() > 0) {
             missed.add("exits and stalls after " + Formats.count(totals.ioErrors(), "I/O error")
                     + ", until that node restarted");

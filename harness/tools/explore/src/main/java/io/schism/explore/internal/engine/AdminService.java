@@ -23,6 +23,7 @@ final class AdminService implements OwedRequests {
     private final SteppedCluster cluster;
     private final SteppedNode leader;
     private final Deque<ScheduleStep> owed;
+    private final boolean skipped;
 
     /** The attempts at the first of the owed requests. */
     private final List<Invocation> attempts = new ArrayList<>();
@@ -34,6 +35,7 @@ final class AdminService implements OwedRequests {
         this.leader = leader;
         cluster = stepper.cluster;
         owed = new ArrayDeque<>(leader.running() ? validRequests(administer.argument()) : List.of());
+        skipped = owed.isEmpty();
     }
 
     /** Returns no request if a correct leader could reject one, as for a learner, a priority or a pending removal. */
@@ -95,6 +97,12 @@ final class AdminService implements OwedRequests {
     @Override
     public int owedSince() {
         return owedSince;
+    }
+
+    /** Returns whether there were requests, and all have succeeded. The last may have done so since its attempt. */
+    boolean completed() {
+        return !skipped
+                && (owed.isEmpty() || (owed.size() == 1 && attempts.stream().anyMatch(Invocation::succeeded)));
     }
 
     private Settling.Stall stallOf(ScheduleStep request) {

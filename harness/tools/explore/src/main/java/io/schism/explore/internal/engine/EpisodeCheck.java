@@ -65,6 +65,7 @@ final class EpisodeCheck {
                 log.elections(),
                 log.shutdowns,
                 log.unsettled,
+                log.waived,
                 cluster.transitions.firstRequests(),
                 log.served,
                 log.milestones,
@@ -91,6 +92,9 @@ final class EpisodeCheck {
         if (cluster.log.unsettled > 0) {
             excused += "; " + Formats.count(cluster.log.unsettled, "check")
                     + " of progress or lease expiry reached no verdict";
+        }
+        if (cluster.log.waived > 0) {
+            excused += "; " + Formats.count(cluster.log.waived, "check") + " of administration reached no verdict";
         }
         long impairments = cluster.nodes().stream()
                 .mapToLong(node -> node.impairedLog.size())

@@ -51,6 +51,9 @@ final class EpisodeLog {
     /** See {@link Episode#unsettled}. */
     int unsettled;
 
+    /** See {@link Episode#waived}. */
+    int waived;
+
     /** See {@link Episode#served}. */
     int served;
 

@@ -8,7 +8,12 @@ import java.util.List;
 
 /** Requests that must succeed once a cluster has {@linkplain Settling settled}, as long as it keeps its leader. */
 interface OwedRequests {
-    /** Sends requests, and returns the stall that the open one may turn out to be; empty once all have succeeded. */
+    /**
+     * Sends or repeats the requests that are due in this round.
+     *
+     * @return the stalls to report if no later attempt makes progress; empty if nothing more is owed, because all
+     *     requests have succeeded or the rest cannot be sent
+     */
     List<Settling.Stall> attempt(int round) throws IOException;
 
     /** Returns the round of the first attempt at the request that is still owed. */

@@ -59,6 +59,9 @@ final class Settling {
     /** The requests of that step under the current leader. */
     private Optional<OwedRequests> service = Optional.empty();
 
+    /** The requests of an {@code administer} step, which stay here after a change of leader. */
+    private Optional<AdminService> administration = Optional.empty();
+
     record Stall(StallKind kind, Node node, String clause) {}
 
     Settling(Stepper stepper, SteppedCluster cluster) {
@@ -84,9 +87,12 @@ final class Settling {
     }
 
     private OwedRequests requestsOf(ScheduleStep step, SteppedNode leader) throws IOException {
-        return step.kind() == StepKind.SERVE
-                ? new MemberService(stepper, step, leader)
-                : new AdminService(stepper, step, leader);
+        if (step.kind() == StepKind.SERVE) {
+            return new MemberService(stepper, step, leader);
+        }
+        AdminService requests = new AdminService(stepper, step, leader);
+        administration = Optional.of(requests);
+        return requests;
     }
 
     void run() throws IOException {
@@ -124,6 +130,9 @@ final class Settling {
                 stableSince = Math.max(stableSince, requests.owedSince());
             }
             if (stalls.isEmpty()) {
+                if (administration.isPresent() && !administration.get().completed() && !stepper.ended()) {
+                    cluster.log.waived++;
+                }
                 if (leader.get().running()) {
                     long now = cluster.log.now();
                     cluster.recordConfiguration(leader.get().name());

@@ -30,6 +30,7 @@ public final class SearchTotals {
     private long shutdowns;
     private long ioErrors;
     private long unsettled;
+    private long waived;
     private long operations;
     private long storeEpisodes;
     private long sharedClockEpisodes;
@@ -54,6 +55,7 @@ public final class SearchTotals {
                 .filter(step -> step.kind() == StepKind.FAIL_AT)
                 .count();
         unsettled += episode.unsettled();
+        waived += episode.waived();
         served += episode.served();
         episode.firstRequests().forEach((id, count) -> firstRequests.merge(id, count, Long::sum));
         operations += episode.history().invocations();
@@ -148,6 +150,11 @@ public final class SearchTotals {
     /** Returns the number of checks that {@linkplain Episode#unsettled reached no verdict}. */
     public synchronized long unsettled() {
         return unsettled;
+    }
+
+    /** Returns the sum of {@link Episode#waived}. */
+    public synchronized long waived() {
+        return waived;
     }
 
     /** Returns the sums of {@link Episode#firstRequests}. */

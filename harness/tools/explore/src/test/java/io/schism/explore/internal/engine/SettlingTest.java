@@ -69,6 +69,21 @@ class SettlingTest {
         assertThat(totals.unsettled()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "none, administer add-learner, 0",
+        "failing-admin, administer add-learner, 0",
+        "none, prefer n1 n3; administer transfer, 1",
+        "reelected, administer add-learner, 1"
+    })
+    void countsTheAdministrationThatItWaives(String flaw, String steps, long expected) throws IOException {
+        SearchTotals totals = new SearchTotals();
+        totals.add(run(new PrimaryBackup(), 3, flaw, steps));
+
+        assertThat(totals.waived()).isEqualTo(expected);
+        assertThat(totals.unsettled()).isZero();
+    }
+
     @Test
     void aFollowerMustServeWhatTheSystemGuarantees() throws IOException {
         assertThat(failures("none", "settle; serve n1; heal")).isEmpty();
@@ -172,6 +187,7 @@ class SettlingTest {
         private Set<String> members;
         private Context context;
         private String flaw;
+        private long term = 1;
 
         private record State(List<byte[]> log, Set<String> members) {}
 
@@ -201,7 +217,7 @@ class SettlingTest {
                             member,
                             "heartbeat",
                             new State(List.copyOf(entries), Set.copyOf(members)),
-                            Optional.of(RaftMessage.of(RaftMessage.MessageType.HEARTBEAT, "n1", member, 1)));
+                            Optional.of(RaftMessage.of(RaftMessage.MessageType.HEARTBEAT, "n1", member, term)));
                 }
             }
         }
@@ -254,6 +270,9 @@ class SettlingTest {
         public CompletableFuture<?> administer(Request request) {
             if (flaw.equals("idle-admin")) {
                 return CompletableFuture.completedFuture(true);
+            } else if (flaw.equals("reelected")) {
+                term++;
+                throw new IllegalStateException("the leader stepped down");
             } else if (flaw.equals("half-removing")) {
                 flaw = "ignoring";
                 throw new IllegalStateException("the removal failed");
