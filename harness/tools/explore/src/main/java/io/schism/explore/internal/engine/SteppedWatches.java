@@ -29,6 +29,10 @@ final class SteppedWatches {
     private final Map<Node, Watches> streams = new HashMap<>();
     private final Map<Node, Watch> observers = new HashMap<>();
     private final List<Watch> open = new ArrayList<>();
+
+    /** The revision of the latest event that each node has delivered since its start. */
+    private final Map<Node, Long> latestEvents = new HashMap<>();
+
     private long delivered;
 
     /** One watch. */
@@ -47,12 +51,16 @@ final class SteppedWatches {
         /** Whether it has reported progress since the last request for that. */
         boolean notified;
 
+        /** A revision that its node had applied before the watch was requested. */
+        private final long appliedBefore;
+
         private boolean compacted;
 
         private Watch(Node node, Changes request, boolean observer) {
             this.node = node;
             this.request = request;
             this.observer = observer;
+            appliedBefore = latestEvents.getOrDefault(node, 0L);
             start = request.from();
             next = start;
         }
@@ -64,9 +72,11 @@ final class SteppedWatches {
                 next = start;
                 return;
             } else if (request.from() == 0 && next == start && !events.isEmpty()) {
-                // A write can fall between the creation of the watch and its confirmation.
-                next = Math.min(next, events.get(0).modRevision());
+                // A write can fall between the creation of the watch and its confirmation. The checker rejects the
+                // events of earlier writes, because they precede the start of the poll.
+                next = Math.min(next, Math.max(appliedBefore + 1, events.get(0).modRevision()));
             }
+            events.forEach(event -> latestEvents.merge(node, event.modRevision(), Math::max));
             notified |= events.isEmpty();
             react(
                     events.isEmpty()
@@ -181,5 +191,6 @@ final class SteppedWatches {
         open.removeAll(at(node));
         streams.remove(node);
         observers.remove(node);
+        latestEvents.remove(node);
     }
 }

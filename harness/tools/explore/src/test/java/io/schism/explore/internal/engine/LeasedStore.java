@@ -21,6 +21,7 @@ import io.schism.explore.ToyStore;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.RevisionedStore.Feature;
+import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.RevisionedStore.LeaseStore;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -44,8 +45,8 @@ public final class LeasedStore extends ToyStore {
                 Map.of(
                         "storeSupport",
                                 none -> Optional.of(new SteppedStore.Support(
-                                        Set.of(LeaseStore.class),
-                                        Set.of(Feature.PROGRESS, Feature.LEASE_LISTS),
+                                        Set.of(LeaseStore.class, FilteredWatchStore.class),
+                                        Set.of(Feature.PROGRESS, Feature.LEASE_LISTS, Feature.CURRENT_WATCHES),
                                         Optional.of(Duration.ofSeconds(10)))),
                         "drive",
                                 arguments -> {
@@ -138,7 +139,14 @@ public final class LeasedStore extends ToyStore {
 
         @Override
         public void create(long id, Changes watch, Listener listener) {
-            if (events.isEmpty() || !flaw.equals("mute")) {
+            if (watch.from() == 0) {
+                watches.put(id, listener);
+                // A late confirmation names the revision of the next write, which the watch delivers too.
+                listener.received(new WatchResponse(events.size() + (flaw.equals("late") ? 1L : 0L), List.of()));
+                if (flaw.equals("replaying")) {
+                    listener.received(new WatchResponse(events.size(), List.copyOf(events)));
+                }
+            } else if (events.isEmpty() || !flaw.equals("mute")) {
                 watches.put(id, listener);
                 int skipped = flaw.equals("gap") ? 1 : 0;
                 listener.received(new WatchResponse(

@@ -72,6 +72,19 @@ class StoreEpisodeTest {
     }
 
     @Test
+    void aWatchWithoutAStartRevisionMustNotDeliverOldEvents() throws IOException {
+        String steps = """
+            request n1 put {"key":"a","value":"v1"}
+            request n1 changes {"key":"a","to":"z","from":0}
+            request n1 put {"key":"b","value":"v2"}
+            """;
+
+        assertThat(play("replaying", steps).violations()).contains(new Occurrence(2, Anomaly.EVENTS_OUT_OF_ORDER));
+        assertThat(play("late", steps).violations()).isEmpty();
+        assertThat(play("none", steps).violations()).isEmpty();
+    }
+
+    @Test
     void countsAnAuditOfLeasesWhoseReadGetsNoResponse() throws IOException {
         assertThat(play("unreadable", STEPS).unsettled()).isOne();
         assertThat(play("none", STEPS).unsettled()).isZero();
