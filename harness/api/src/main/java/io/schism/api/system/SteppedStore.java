@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The client of the {@code store} workload in lock-step. Like the {@link LockStep.Driver} that provides it, it has no
@@ -36,6 +37,14 @@ public interface SteppedStore {
         }
     }
 
+    /**
+     * A node's hash of its data up to a revision.
+     *
+     * @param reported what the node has returned
+     * @param expected what follows from the events that it has delivered
+     */
+    record Hash(long revision, long reported, long expected) {}
+
     /** Receives the outcome of a request, or the responses of a watch. */
     interface Listener {
         /** Takes a response. */
@@ -60,6 +69,12 @@ public interface SteppedStore {
 
         /** Asks the node to report the progress of all these watches. Needs {@link Feature#PROGRESS}. */
         void requestProgress() throws IOException;
+
+        /**
+         * Asks the node for its hash of what an open watch of all keys has delivered. The listener is not called if the
+         * node returns none, or if those events do not determine it. By default, it never is.
+         */
+        default void requestHash(long id, Consumer<Hash> listener) throws IOException {}
     }
 
     /**

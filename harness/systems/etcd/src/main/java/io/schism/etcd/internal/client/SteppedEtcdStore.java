@@ -1,5 +1,8 @@
 package io.schism.etcd.internal.client;
 
+import io.etcd.jetcd.api.HashKVRequest;
+import io.etcd.jetcd.api.HashKVResponse;
+import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.WatchCancelRequest;
@@ -130,7 +133,20 @@ public final class SteppedEtcdStore implements SteppedStore {
         return new WatchCall(node);
     }
 
-    private record Watch(Changes request, Listener listener) {}
+    private record HashCall(long revision, long expected, Consumer<Hash> listener) implements Receiver {
+        @Override
+        public void received(byte[] message) throws IOException {
+            HashKVResponse response = HashKVResponse.parseFrom(message);
+            if (response.getCompactRevision() <= 0) {
+                listener.accept(new Hash(revision, Integer.toUnsignedLong(response.getHash()), expected));
+            }
+        }
+
+        @Override
+        public void ended(Status status) {}
+    }
+
+    private record Watch(Changes request, Listener listener, EventHash hash) {}
 
     private final class WatchCall implements Watches, Receiver {
         private final Node node;
@@ -151,7 +167,7 @@ public final class SteppedEtcdStore implements SteppedStore {
             WatchCreateRequest create = options == null
                     ? GrpcWatchStream.watch(StoreRpcs.FIRST_KEY, StoreRpcs.KEYSPACE_END, 1, false)
                     : StoreRpcs.filtered(StoreRpcs.watch(options.keys(), 1, options.previous()), options.events());
-            open.put(id, new Watch(watch, listener));
+            open.put(id, new Watch(watch, listener, new EventHash()));
             unconfirmed.add(id);
             send(WatchRequest.newBuilder()
                     .setCreateRequest(create.toBuilder()
@@ -170,6 +186,20 @@ public final class SteppedEtcdStore implements SteppedStore {
         @Override
         public void requestProgress() throws IOException {
             send(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()));
+        }
+
+        @Override
+        public void requestHash(long id, Consumer<Hash> listener) throws IOException {
+            Watch watch = open.get(id);
+            if (watch == null || watch.hash().revision() == 1) {
+                return;
+            }
+            long revision = watch.hash().revision();
+            HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
+            Receiver receiver = new HashCall(revision, watch.hash().value(), listener);
+            transport
+                    .call(node, MaintenanceGrpc.getHashKVMethod().getFullMethodName(), receiver)
+                    .send(request.toByteArray(), true);
         }
 
         private void send(WatchRequest.Builder request) throws IOException {
@@ -196,6 +226,7 @@ public final class SteppedEtcdStore implements SteppedStore {
                 cancel(id);
             } else if (watch != null
                     && (!message.getCreated() || watch.request().from() == 0)) {
+                watch.hash().add(message.getEventsList());
                 watch.listener().received(StoreRpcs.toWatchResponse(message, true));
             }
         }

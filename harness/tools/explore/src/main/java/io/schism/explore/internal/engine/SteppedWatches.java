@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * The watches of an episode. Those of the schedule share one stream per node. Each node also has an observer: a watch of
@@ -41,6 +42,7 @@ final class SteppedWatches {
         final Node node;
         final Changes request;
         final boolean observer;
+        private final Watches stream;
 
         /** The first revision that it covers; 0 until the node has chosen one. */
         long start;
@@ -56,10 +58,11 @@ final class SteppedWatches {
 
         private boolean compacted;
 
-        private Watch(Node node, Changes request, boolean observer) {
+        private Watch(Node node, Changes request, boolean observer, Watches stream) {
             this.node = node;
             this.request = request;
             this.observer = observer;
+            this.stream = stream;
             appliedBefore = latestEvents.getOrDefault(node, 0L);
             start = request.from();
             next = start;
@@ -152,9 +155,9 @@ final class SteppedWatches {
             return false;
         }
         // After a restart, it repeats all events that the node has recovered.
-        Watch observer = new Watch(node, new Changes((last == null ? compacted : delivered) + 1, false), true);
+        Watch observer = new Watch(node, new Changes((last == null ? compacted : delivered) + 1, false), true, store.watches(node));
         observers.put(node, observer);
-        create(observer, store.watches(node));
+        create(observer);
         return true;
     }
 
@@ -164,22 +167,31 @@ final class SteppedWatches {
     }
 
     void create(Node node, Changes request) throws IOException {
-        create(new Watch(node, request, false), stream(node));
+        create(new Watch(node, request, false, stream(node)));
     }
 
-    private void create(Watch watch, Watches stream) throws IOException {
+    private void create(Watch watch) throws IOException {
         open.add(watch);
-        stream.create(watch.process, watch.request, history.listener(watch.process, watch::received, watch::failed));
+        watch.stream.create(watch.process, watch.request, history.listener(watch.process, watch::received, watch::failed));
     }
 
     void cancel(Watch watch) throws IOException {
         open.remove(watch);
-        stream(watch.node).cancel(watch.process);
+        watch.stream.cancel(watch.process);
     }
 
     void requestProgress(Node node) throws IOException {
         at(node).forEach(watch -> watch.notified = false);
         stream(node).requestProgress();
+    }
+
+    /** Asks a node for its hash of what its observer has delivered. */
+    void requestHash(Node node, Consumer<SteppedStore.Hash> listener) throws IOException {
+        for (Watch watch : at(node)) {
+            if (watch.observer) {
+                watch.stream.requestHash(watch.process, listener);
+            }
+        }
     }
 
     private Watches stream(Node node) {

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.engine;
 
+import io.schism.api.system.SteppedStore;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.store.Entry;
@@ -64,6 +65,7 @@ final class StoreAudit {
         for (Map.Entry<SteppedNode, Call> read : reads.entrySet()) {
             if (read.getValue().response.isPresent()) {
                 awaitWatches(read.getKey(), read.getValue().response.get().revision());
+                verifyHash(read.getKey());
                 // Both are linearizable, so they show what the node has lost.
                 var unused = execute(read.getKey(), has(Feature.LEASE_LISTS) ? new ListLeases(0) : new Get(ALL));
             }
@@ -164,6 +166,24 @@ final class StoreAudit {
                 return;
             }
             round();
+        }
+    }
+
+    /** Compares a node's hash with its events. Replicas would also agree on a hash that ignores part of the data. */
+    private void verifyHash(SteppedNode node) throws IOException {
+        if (!store.mayBeCompacted() && !stepper.ended()) {
+            cluster.prompt(node, () -> store.watches.requestHash(node.name(), hash -> compare(node.name(), hash)));
+        }
+    }
+
+    private void compare(Node node, SteppedStore.Hash hash) {
+        store.history.checked("hashes");
+        if (hash.reported() != hash.expected()) {
+            store.history.violated(
+                    Anomaly.of("wrong-hash"),
+                    node,
+                    "Wrong hash: %s returned %x for revision %s, but the events that it delivered have the hash %x"
+                            .formatted(node, hash.reported(), hash.revision(), hash.expected()));
         }
     }
 

@@ -145,6 +145,11 @@ public final class StoreClients {
         return revisions.getOrDefault(node, 0L);
     }
 
+    /** Returns whether a compaction was requested, whatever its outcome. */
+    boolean mayBeCompacted() {
+        return compacted > 0;
+    }
+
     long openAt(Node node) {
         return open.stream().filter(attempt -> attempt.node().equals(node)).count();
     }

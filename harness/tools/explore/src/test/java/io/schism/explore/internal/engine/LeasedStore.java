@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A single node whose store has leases, watches and a retry cache. The setting {@code flaw} seeds a bug in one of them. */
@@ -153,6 +154,11 @@ public final class LeasedStore extends ToyStore {
                         events.size(),
                         events.stream().skip(watch.from() - 1 + skipped).toList()));
             }
+        }
+
+        @Override
+        public void requestHash(long id, Consumer<Hash> listener) {
+            listener.accept(new Hash(events.size(), flaw.equals("unhashed") ? 0 : events.size(), events.size()));
         }
 
         @Override

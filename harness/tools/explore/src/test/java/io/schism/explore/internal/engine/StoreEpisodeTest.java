@@ -51,6 +51,7 @@ class StoreEpisodeTest {
         "unrenewed, lease-expired-early, 10",
         "mute, watch-stuck, 11",
         "deaf, progress-stuck, 11",
+        "unhashed, wrong-hash, 11",
         "immortal, lease-never-expired, 12"
     })
     void detectsASeededBugInItsStep(String flaw, String anomaly, int step) throws IOException {
@@ -68,7 +69,7 @@ class StoreEpisodeTest {
         assertThat(episode.result().allGuarantees())
                 .filteredOn(Guarantee::tested)
                 .map(Guarantee::id)
-                .contains("no-early-expiry", "retries", "watch-progress", "leases-retained");
+                .contains("no-early-expiry", "retries", "watch-progress", "leases-retained", "hashes");
     }
 
     @Test
