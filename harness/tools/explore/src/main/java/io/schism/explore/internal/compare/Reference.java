@@ -77,7 +77,7 @@ public final class Reference implements AutoCloseable {
         boolean followed(Hit hit) {
             boolean brokenRule = hit.failure().checker().equals(ProtocolReport.NAME);
             boolean checkedProgress = hit.failure().systemFailure().isEmpty()
-                    || episode.unsettled() <= hit.episode().unsettled();
+                    || episode.unsettled() + episode.waived() <= hit.episode().unsettled() + hit.episode().waived();
             return script.appliedThrough(hit.step())
                     && checkedProgress
                     && !haltedBefore(hit)

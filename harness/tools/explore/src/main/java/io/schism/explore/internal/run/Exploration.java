@@ -347,6 +347,7 @@ public final class Exploration {
                         totals.steps(StepKind.CRASH, StepKind.POWER),
                         totals.shutdowns(),
                         totals.unsettled(),
+ totals.waived(),
                         inconclusive,
                         totals.cases(),
                         accepted));
@@ -369,6 +370,7 @@ public final class Exploration {
             long restarts,
             long shutdowns,
             long unsettled,
+ long waived,
             InconclusiveEpisodes.Summary inconclusive,
             Map<String, Long> cases,
 
