@@ -45,7 +45,9 @@ public final class ApplicationLog {
 
     static ApplicationLog of(LiveCluster cluster) {
         return new ApplicationLog(
-                cluster.directory().path(), Objects.requireNonNull(cluster.info().origin()), cluster::nanos);
+                cluster.directory().path(),
+                Objects.requireNonNull(cluster.info().origin()),
+                cluster::nanos);
     }
 
     /** Appends a line to the log of an instance. */

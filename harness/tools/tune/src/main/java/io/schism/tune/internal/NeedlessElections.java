@@ -226,7 +226,10 @@ final class NeedlessElections {
         Requirement observed = weekly(0, 0, unseenPerDay(), "observed");
         return observed.verdict() == Verdict.VALID
                 ? observed
-                : tooShort(observed, ". The cluster had none, but the simulation predicts " + simulated.value() + " per week from its stalls.");
+                : tooShort(
+                        observed,
+                        ". The cluster had none, but the simulation predicts " + simulated.value()
+                                + " per week from its stalls.");
     }
 
     /**
@@ -255,7 +258,9 @@ final class NeedlessElections {
 
     /** Returns the highest daily rate of an event that the data could have missed. */
     private double unseenPerDay() {
-        return UNSEEN_EVENTS * DAY.toSeconds() / Math.max(1, stalls.observed().span().toSeconds());
+        return UNSEEN_EVENTS
+                * DAY.toSeconds()
+                / Math.max(1, stalls.observed().span().toSeconds());
     }
 
     private Requirement tooShort(Requirement row, String ending) {

@@ -40,7 +40,8 @@ final class EventHash {
                     .flip());
             if (event.getType() == Event.EventType.DELETE) {
                 checksum.update('t');
-                checksum.update(KeyValue.newBuilder().setKey(kv.getKey()).build().toByteArray());
+                checksum.update(
+                        KeyValue.newBuilder().setKey(kv.getKey()).build().toByteArray());
             } else {
                 checksum.update(kv.toByteArray());
             }

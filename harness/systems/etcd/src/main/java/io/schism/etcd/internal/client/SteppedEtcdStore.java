@@ -195,7 +195,8 @@ public final class SteppedEtcdStore implements SteppedStore {
                 return;
             }
             long revision = watch.hash().revision();
-            HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
+            HashKVRequest request =
+                    HashKVRequest.newBuilder().setRevision(revision).build();
             Receiver receiver = new HashCall(revision, watch.hash().value(), listener);
             transport
                     .call(node, MaintenanceGrpc.getHashKVMethod().getFullMethodName(), receiver)

@@ -77,7 +77,8 @@ public final class Reference implements AutoCloseable {
         boolean followed(Hit hit) {
             boolean brokenRule = hit.failure().checker().equals(ProtocolReport.NAME);
             boolean checkedProgress = hit.failure().systemFailure().isEmpty()
-                    || episode.unsettled() + episode.waived() <= hit.episode().unsettled() + hit.episode().waived();
+                    || episode.unsettled() + episode.waived()
+                            <= hit.episode().unsettled() + hit.episode().waived();
             return script.appliedThrough(hit.step())
                     && checkedProgress
                     && !haltedBefore(hit)

@@ -155,7 +155,8 @@ final class SteppedWatches {
             return false;
         }
         // After a restart, it repeats all events that the node has recovered.
-        Watch observer = new Watch(node, new Changes((last == null ? compacted : delivered) + 1, false), true, store.watches(node));
+        Watch observer = new Watch(
+                node, new Changes((last == null ? compacted : delivered) + 1, false), true, store.watches(node));
         observers.put(node, observer);
         create(observer);
         return true;
@@ -172,7 +173,8 @@ final class SteppedWatches {
 
     private void create(Watch watch) throws IOException {
         open.add(watch);
-        watch.stream.create(watch.process, watch.request, history.listener(watch.process, watch::received, watch::failed));
+        watch.stream.create(
+                watch.process, watch.request, history.listener(watch.process, watch::received, watch::failed));
     }
 
     void cancel(Watch watch) throws IOException {

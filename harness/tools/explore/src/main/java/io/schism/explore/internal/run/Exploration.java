@@ -347,7 +347,7 @@ public final class Exploration {
                         totals.steps(StepKind.CRASH, StepKind.POWER),
                         totals.shutdowns(),
                         totals.unsettled(),
- totals.waived(),
+                        totals.waived(),
                         inconclusive,
                         totals.cases(),
                         accepted));
@@ -370,7 +370,7 @@ public final class Exploration {
             long restarts,
             long shutdowns,
             long unsettled,
- long waived,
+            long waived,
             InconclusiveEpisodes.Summary inconclusive,
             Map<String, Long> cases,
 
