@@ -110,6 +110,11 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
             this.context = context;
             flaw = context.setting("flaw");
             firstStart = STARTS.incrementAndGet() == 1;
+            if (flaw.equals("uninitialized")) {
+                throw new NullPointerException("log");
+            } else if (flaw.equals("misconfigured")) {
+                throw new IllegalArgumentException("unknown option");
+            }
             Path file = context.data().resolve("log");
             if (flaw.startsWith("unreadable_") && Files.exists(file)) {
                 throw new IllegalStateException("cannot open the log", new IOException(flaw + " at offset 12"));

@@ -53,6 +53,11 @@ final class ReplayScript implements Stepper.Script {
     }
 
     @Override
+    public boolean checksSetup() {
+        return Stepper.Script.of(steps).checksSetup();
+    }
+
+    @Override
     public void play(Stepper cluster) throws IOException {
         for (int number = 1; number <= steps.size(); number++) {
             ScheduleStep step = steps.get(number - 1);

@@ -14,7 +14,11 @@ final class ClusterSetup {
     private final Stepper stepper;
     private final SteppedCluster cluster;
 
-    ClusterSetup(Stepper stepper, SteppedCluster cluster) {
+    /** See {@link StepKind#CHECK_SETUP}. */
+    private final boolean checked;
+
+    ClusterSetup(Stepper stepper, SteppedCluster cluster, boolean checked) {
+        this.checked = checked;
         this.stepper = stepper;
         this.cluster = cluster;
     }
@@ -29,7 +33,9 @@ final class ClusterSetup {
         for (Node voter : ClusterShape.nodes(shape.voters())) {
             var unused = cluster.start(cluster.add(voter));
         }
-        if (stepper.ended()) {
+        if (checked && cluster.failures.stream().anyMatch(exit -> InternalErrors.showsBug(exit.log()))) {
+            return false;
+        } else if (stepper.ended()) {
             // Wrong settings are more likely than a bug, so the exit does not count against the system.
             String exit = cluster.failures.get(0).message();
             cluster.failures.clear();
@@ -62,7 +68,14 @@ final class ClusterSetup {
         boolean formed = running.size() == shape.size()
                 && (shape.size() == 1 || running.get(0).leads());
         if (!formed && stepper.check().failures().isEmpty()) {
-            throw new IOException("the cluster did not form in lock-step: " + cause());
+            String cause = cause();
+            if (checked) {
+                // A correct build may merely need other steps than those above.
+                stepper.perform(ScheduleStep.of(StepKind.HEAL));
+            }
+            if (!stepper.ended()) {
+                throw new IOException("the cluster did not form in lock-step: " + cause);
+            }
         }
         return formed;
     }

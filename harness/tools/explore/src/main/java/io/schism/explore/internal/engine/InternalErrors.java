@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The step {@code check-logs}. A Java server catches the failed assertion that would end a Go program, logs it, and goes on
@@ -46,13 +47,23 @@ public final class InternalErrors {
     void responded(Invocation call, LockStep.Response response) {
         if (call.applicationCall.isEmpty()
                 && !cluster.find(call.node).orElseThrow().impaired()) {
-            PROGRAMMING_ERROR
-                    .matcher(response.error().orElse(""))
-                    .results()
-                    .map(error -> error.group(2))
-                    .filter(type -> !type.equals("IllegalStateException"))
-                    .forEach(type -> failedRequests.putIfAbsent(type, call));
+            bugsIn(response.error().orElse("")).forEach(type -> failedRequests.putIfAbsent(type, call));
         }
+    }
+
+    /** Returns whether the log of a crash shows a Go panic or a programming error, rather than a rejected setting. */
+    static boolean showsBug(List<String> log) {
+        return log.stream()
+                .anyMatch(line ->
+                        line.startsWith("panic: ") || bugsIn(line).findAny().isPresent());
+    }
+
+    private static Stream<String> bugsIn(String error) {
+        return PROGRAMMING_ERROR
+                .matcher(error)
+                .results()
+                .map(found -> found.group(2))
+                .filter(type -> !type.equals("IllegalStateException"));
     }
 
     /** Adds one failure for each kind of error that the nodes have logged or responded with. */

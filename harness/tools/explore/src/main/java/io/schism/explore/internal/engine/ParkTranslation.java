@@ -50,6 +50,11 @@ public final class ParkTranslation implements Stepper.Script {
     }
 
     @Override
+    public boolean checksSetup() {
+        return script.checksSetup();
+    }
+
+    @Override
     public void play(Stepper stepper) throws IOException {
         stepper.cluster.threads.translation = this;
         script.play(stepper);

@@ -60,13 +60,35 @@ public final class Stepper {
             return true;
         }
 
+        /** Returns whether the setup is checked, as with the step {@link StepKind#CHECK_SETUP}. */
+        default boolean checksSetup() {
+            return false;
+        }
+
         /** Returns the script that applies these steps. */
         static Script of(List<ScheduleStep> steps) {
-            return stepper -> {
+            return playing(steps, stepper -> {
                 for (ScheduleStep step : steps) {
                     stepper.apply(step);
                 }
-            };
+            });
+        }
+
+        /** Returns a script that takes the steps of a player, after the setup that a schedule asks for. */
+        static Script playing(List<ScheduleStep> schedule, Script player) {
+            return withSetup(schedule.contains(ScheduleStep.of(StepKind.CHECK_SETUP)), player);
+        }
+
+        /** Returns a script that takes the steps of a player, after a setup that is checked or not. */
+        static Script withSetup(boolean checked, Script player) {
+            return new WithSetup(checked, player);
+        }
+    }
+
+    private record WithSetup(boolean checksSetup, Script player) implements Script {
+        @Override
+        public void play(Stepper stepper) throws IOException {
+            player.play(stepper);
         }
     }
 
@@ -99,14 +121,15 @@ public final class Stepper {
             cluster.nodeSeed = script.nodeSeed();
             cluster.replayable = script.isReplayable();
             Stepper stepper = new Stepper(cluster, servers, shape, proceed);
-            if (stepper.attempt(() -> new ClusterSetup(stepper, cluster).run())) {
+            if (stepper.attempt(() -> new ClusterSetup(stepper, cluster, script.checksSetup()).run())) {
                 stepper.counts.clear();
                 stepper.unrolled.clear();
                 script.play(stepper);
             } else {
                 // A schedule needs a step, although the failure precedes it.
                 cluster.log.beginStep();
-                var unused = cluster.log.endStep(ScheduleStep.of(StepKind.HEAL));
+                var unused = cluster.log.endStep(
+                        ScheduleStep.of(script.checksSetup() ? StepKind.CHECK_SETUP : StepKind.HEAL));
             }
             return stepper.check();
         }
@@ -354,6 +377,8 @@ public final class Stepper {
         } else if (step.kind() == StepKind.CHECK_LOGS) {
             cluster.internalErrors.check();
             return true;
+        } else if (step.kind() == StepKind.CHECK_SETUP) {
+            return true; // no step follows a failed setup
         } else if (step.kind() == StepKind.DELIVER) {
             return deliver(step);
         } else if (step.kind() == StepKind.BACKUP || step.kind() == StepKind.RESTORE) {
@@ -380,7 +405,7 @@ public final class Stepper {
             case PARK, UNPARK -> cluster.threads.apply(node, step);
             case HOLD_SYNC, SYNC -> shape.disks() && outages.holdSyncs(node, step);
             case REQUEST, RETRY, PROGRESS, CANCEL -> store().orElseThrow().apply(node, step);
-            case DELIVER, JOIN, CHECK_LOGS, BACKUP, RESTORE, SETTLE, ADMINISTER, HEAL ->
+            case DELIVER, JOIN, CHECK_LOGS, CHECK_SETUP, BACKUP, RESTORE, SETTLE, ADMINISTER, HEAL ->
                 throw new IllegalArgumentException(step + " needs no running node");
             default -> invoke(node, step);
         };

@@ -72,7 +72,7 @@ final class Confirmation {
             }
         };
         return !pool.mayShareClasses(episode.shape())
-                || pool.runFresh(episode.shape(), untilFailure, running)
+                || pool.runFresh(episode.shape(), Stepper.Script.playing(steps, untilFailure), running)
                         .flatMap(hit::in)
                         .isPresent();
     }

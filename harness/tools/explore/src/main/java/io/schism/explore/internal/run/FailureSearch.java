@@ -107,8 +107,8 @@ final class FailureSearch {
     void searchAgainst(Reference reference, RandomSearch search, SettingSpace variants) throws IOException {
         reference.open(options.voters().orElse(3));
         if (options.reference().acceptsOld() && !reference.build().unchanged() && !reference.isControl()) {
-            // Some servers log such errors routinely, so only a difference between two builds counts.
-            search.checkLogs();
+            // Some servers log internal errors routinely, and a wrong adapter fails the setup of every build.
+            search.checkStrictly();
         }
         Deadline budget = running.within(options.timeLimit().plus(options.shrinkLimit()));
 

@@ -32,8 +32,10 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
         Failure failure = hit.failure();
         ClusterShape shape = episode.shape();
         List<String> events = new ArrayList<>();
-        events.add("n1 led " + Formats.count(shape.voters(), "voter")
-                + (shape.learners() == 0 ? "" : " and " + Formats.count(shape.learners(), "learner")) + ".");
+        String members = Formats.count(shape.voters(), "voter")
+                + (shape.learners() == 0 ? "" : " and " + Formats.count(shape.learners(), "learner"));
+        events.add(
+                episode.stepOf(failure) == 0 ? "A cluster of " + members + " was forming." : "n1 led " + members + ".");
 
         List<Episode.Milestone> before = episode.milestones().stream()
                 .filter(milestone -> milestone.step() <= hit.step())

@@ -14,6 +14,7 @@ import io.schism.explore.internal.compare.Attribution;
 import io.schism.explore.internal.compare.Catalog;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Occurrence;
@@ -137,7 +138,7 @@ public final class ScheduleReplay {
     private Played play(EpisodePool pool, ClusterShape shape) throws IOException {
         List<Divergence> divergences = new ArrayList<>();
         List<Divergence> skipped = new ArrayList<>();
-        Episode episode = pool.runFresh(shape, cluster -> {
+        Stepper.Script player = cluster -> {
             for (int i = 0; i < schedule.lines().size(); i++) {
                 Line expected = schedule.lines().get(i);
                 int number = i + 1;
@@ -150,7 +151,8 @@ public final class ScheduleReplay {
                     divergence.ifPresent(skipped::add);
                 }
             }
-        });
+        };
+        Episode episode = pool.runFresh(shape, Stepper.Script.playing(schedule.steps(), player));
         return new Played(
                 episode, divergences.stream().findFirst(), skipped.stream().findFirst());
     }

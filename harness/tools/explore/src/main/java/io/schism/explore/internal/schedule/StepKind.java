@@ -88,6 +88,8 @@ public enum StepKind {
     JOIN(1),
     /** Fails if a Java node has logged or responded with a failed assertion or a similar programming error. */
     CHECK_LOGS(0),
+    /** Makes it a failure if a node crashes at its first start, or if the new cluster makes no progress. */
+    CHECK_SETUP(0),
     /** Copies the data directories of all nodes. */
     BACKUP(0),
     /** Kills all nodes, and starts them from the last {@link #BACKUP}. */

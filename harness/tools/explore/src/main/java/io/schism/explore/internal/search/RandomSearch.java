@@ -51,7 +51,7 @@ public final class RandomSearch {
     private final long seed;
     private final SplittableRandom seeds;
     private SearchFocus focus = SearchFocus.NONE;
-    private boolean checksLogs;
+    private boolean strict;
     private final Set<ExtraSteps> extras;
 
     /**
@@ -136,9 +136,12 @@ public final class RandomSearch {
         seeds = new SplittableRandom(seed);
     }
 
-    /** Ends the episodes of Java nodes with {@code check-logs}. Call this before {@link #explore}. */
-    public void checkLogs() {
-        checksLogs = true;
+    /**
+     * Adds the checks that need a working reference: {@code check-setup}, and {@code check-logs} for Java nodes. Call
+     * this before {@link #explore}.
+     */
+    public void checkStrictly() {
+        strict = true;
     }
 
     /** Adds a guide of {@link #explore}. The first guide that has a proposal decides. */
@@ -188,7 +191,7 @@ public final class RandomSearch {
                     Stepper.Script.of(prefix).play(cluster);
                     play(cluster, random, cluster.length() + anyOf(prefix.isEmpty() ? LENGTHS : EXTENSIONS, random));
                 };
-                return new Draw(proposal.get().shape(), script, proposal);
+                return new Draw(proposal.get().shape(), Stepper.Script.withSetup(strict, script), proposal);
             }
         }
         return drawn;
@@ -210,7 +213,7 @@ public final class RandomSearch {
         return new Draw(
                 new ClusterShape(
                         shape.voters(), hasLearners(servers) ? shape.learners() : 0, onDisks, shape.settings(), kind),
-                cluster -> play(cluster, random, length));
+                Stepper.Script.withSetup(strict, cluster -> play(cluster, random, length)));
     }
 
     private static boolean hasLearners(LockStep.Servers servers) {
@@ -220,7 +223,7 @@ public final class RandomSearch {
 
     private void play(Stepper cluster, RandomGenerator random, int length) throws IOException {
         Policy.play(cluster, random, length, extras, focus);
-        if (checksLogs && pool.servers(cluster.shape().settings()) instanceof EmbeddedServers) {
+        if (strict && pool.servers(cluster.shape().settings()) instanceof EmbeddedServers) {
             cluster.apply(ScheduleStep.of(StepKind.CHECK_LOGS));
         }
     }

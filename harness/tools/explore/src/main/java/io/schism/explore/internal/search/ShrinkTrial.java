@@ -103,6 +103,11 @@ record ShrinkTrial(ClusterShape shape, List<Item> items) implements Stepper.Scri
     }
 
     @Override
+    public boolean checksSetup() {
+        return Stepper.Script.of(steps()).checksSetup();
+    }
+
+    @Override
     public void play(Stepper cluster) throws IOException {
         Map<Integer, Integer> renumbered = new HashMap<>();
         for (Item item : items) {

@@ -126,6 +126,15 @@ class SettlingTest {
     }
 
     @Test
+    void aClusterThatDoesNotFormFailsOnlyIfItAlsoMakesNoProgress() throws IOException {
+        assertThat(failures("mute-write-and-silent", "check-setup")).containsOnly("no-progress (no leader)");
+        assertThat(run(new PrimaryBackup(), 3, "mute-write-and-silent", "heal").stuck())
+                .isPresent();
+        assertThat(run(new PrimaryBackup(), 3, "silent", "check-setup").stuck()).isPresent();
+        assertThat(failures("none", "check-setup")).isEmpty();
+    }
+
+    @Test
     void aNewWriteHidesAFollowerThatLags() throws IOException {
         assertThat(failures("lazy", "write n1; heal")).isEmpty();
     }
@@ -197,7 +206,7 @@ class SettlingTest {
             flaw = context.setting("flaw");
             members = new TreeSet<>(context.voters());
             Path marker = context.data().resolve("started");
-            boolean abdicates = flaw.equals("abdicating") && Files.exists(marker);
+            boolean abdicates = flaw.endsWith("silent") || (flaw.equals("abdicating") && Files.exists(marker));
             Files.writeString(marker, "");
             if (flaw.endsWith("campaign") && context.name().equals("n4")) {
                 RaftMessage vote = RaftMessage.of(RaftMessage.MessageType.PRE_VOTE, "n4", "n1", 2);
@@ -248,7 +257,9 @@ class SettlingTest {
             if (flaw.equals("null-write")) {
                 return CompletableFuture.completedFuture(null);
             }
-            return flaw.equals("mute-write") ? new CompletableFuture<>() : CompletableFuture.completedFuture(response);
+            return flaw.startsWith("mute-write")
+                    ? new CompletableFuture<>()
+                    : CompletableFuture.completedFuture(response);
         }
 
         @Override

@@ -1,0 +1,62 @@
+package io.schism.explore.internal.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.explore.ToyStore;
+import io.schism.explore.internal.search.SearchFocus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FailedSetupTest {
+    @TempDir
+    Path runs;
+
+    private Exploration.Result search(String flaw, boolean withReference) throws IOException {
+        LockStepTarget target = new LockStepTarget(
+                new ToyStore(),
+                Optional.empty(),
+                Map.of("flaw", flaw),
+                Optional.empty(),
+                Baseline.EMPTY,
+                runs,
+                List.of());
+        ReferenceOptions reference =
+                ReferenceOptions.of(withReference ? Optional.of("target/test-classes") : Optional.empty(), true);
+        Duration limit = Duration.ofMinutes(1);
+        Exploration.Options options = new Exploration.Options(
+                OptionalInt.of(1), limit, limit, 1, SearchFocus.NONE, reference, Optional.empty());
+        return new Exploration(target, options, line -> {}).execute();
+    }
+
+    @Test
+    void aBugAtTheFirstStartIsNewIfTheReferenceStarts() throws IOException {
+        Exploration.Result result = search("uninitialized", true);
+
+        assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.found().orElseThrow().reproducer().file()).content().contains("check-setup");
+        assertThat(result.found().orElseThrow().replays()).containsOnly(true);
+        assertThat(result.found().orElseThrow().reproducer().story().events())
+                .containsExactly("A cluster of 1 voter was forming.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"misconfigured, true", "uninitialized, false"})
+    void anExitThatTheSettingsOrTheAdapterMayHaveCausedIsUnknown(String flaw, boolean withReference)
+            throws IOException {
+        Exploration.Result result = search(flaw, withReference);
+
+        assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.outcome().verdict().reason()).contains("the cluster did not start");
+    }
+}
