@@ -34,6 +34,9 @@ public final class StandaloneReport {
         if (counts.cases.get() > 0) {
             describeCounts(application, counts);
         }
+        if (failures.isEmpty() && search.outOfTime()) {
+            addRow("stopped", "at the time limit; for more cases, use .check().timeLimit(...).verify()");
+        }
         if (instances.isolated()) {
             addRow("isolation", "each instance had its own static fields");
         }
@@ -71,6 +74,9 @@ public final class StandaloneReport {
     }
 
     private void describeFailures() {
+        // Beside a wrong response, a differing field is more likely its cause than harmless.
+        boolean mayBeHarmless =
+                failures.stream().noneMatch(failure -> failure.category() == ReplicaFailure.Category.RESPONSE);
         for (int rank = 0; rank < failures.size(); rank++) {
             ReplicaFailure failure = failures.get(rank);
             lines.add("");
@@ -79,7 +85,14 @@ public final class StandaloneReport {
                 failure.steps().forEach(step -> lines.add("    " + step));
             }
             failure.ignoreLine()
+                    .filter(line -> mayBeHarmless || failure.category() != ReplicaFailure.Category.STATE)
                     .ifPresent(line -> lines.add("  If this field may differ between replicas, add " + line));
+        }
+        if (!mayBeHarmless
+                && failures.stream().anyMatch(failure -> failure.category() == ReplicaFailure.Category.STATE)) {
+            lines.add("");
+            lines.add("The diverged state may explain the wrong responses. Check that it depends only on the log,");
+            lines.add("and that a snapshot saves and replaces all of it.");
         }
         if (!failures.isEmpty()) {
             lines.add("");

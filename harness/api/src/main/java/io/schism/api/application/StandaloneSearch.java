@@ -43,6 +43,7 @@ final class StandaloneSearch {
     private final Map<String, Counterexample> found = new ConcurrentHashMap<>();
 
     private boolean triedIsolation;
+    private volatile boolean outOfTime;
 
     private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<CaseStep> steps) {}
 
@@ -54,6 +55,11 @@ final class StandaloneSearch {
 
     CheckCounts counts() {
         return counts;
+    }
+
+    /** Returns whether the time limit ended the search before its last case. */
+    boolean outOfTime() {
+        return outOfTime;
     }
 
     List<ReplicaFailure> failures() {
@@ -85,7 +91,11 @@ final class StandaloneSearch {
         RandomGenerator random = new SplittableRandom(seed);
         runCase(CaseStep.drawCase(application, random));
         long deadline = System.nanoTime() + timeLimit.toNanos();
-        for (int left = cases - 1; left > 0 && System.nanoTime() - deadline < 0; left--) {
+        for (int left = cases - 1; left > 0; left--) {
+            if (System.nanoTime() - deadline >= 0) {
+                outOfTime = true;
+                return;
+            }
             runCase(CaseStep.drawCase(application, random));
             if (!found.isEmpty()) {
                 left = Math.min(left, CASES_AFTER_FAILURE);

@@ -44,7 +44,21 @@ class StandaloneCheckTest {
         assertThat(check(Bank.application(Bug.NONE)).verify().toString())
                 .startsWith("VALID  bank on ratis without a cluster, seed 1")
                 .containsPattern("in 25 cases, with [1-9]\\d+ restarts and [1-9]\\d installed snapshots")
-                .doesNotContain("not checked", "isolation");
+                .doesNotContain("not checked", "isolation", "time limit");
+    }
+
+    @Test
+    void saysThatTheTimeLimitEndedTheCheck() {
+        StandaloneCheck check = check(Bank.application(Bug.NONE)).clockOffset(Duration.ZERO);
+
+        assertThat(check.timeLimit(Duration.ZERO).run().toString()).contains("in 1 case,", "at the time limit");
+    }
+
+    @Test
+    void doesNotSuggestIgnoringAFieldBesideAWrongResponse() {
+        assertThat(run(Bank.application(Bug.FIELD_NOT_IN_SNAPSHOT)).toString())
+                .contains("State diverged", "may explain the wrong responses")
+                .doesNotContain(".ignore(");
     }
 
     @ParameterizedTest

@@ -84,7 +84,8 @@ public final class SnapshotRules {
         return violation(
                 "not-paused",
                 "getLifeCycleState() is " + state + " after pause(), but Ratis requires PAUSED;"
-                        + " transition getLifeCycle() in initialize, pause and reinitialize");
+                        + " transition getLifeCycle() to PAUSING and PAUSED in pause,"
+                        + " and call its startAndTransition in initialize and reinitialize");
     }
 
     /**
