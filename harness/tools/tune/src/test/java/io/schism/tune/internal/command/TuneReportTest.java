@@ -52,8 +52,9 @@ class TuneReportTest {
         assertThat(Files.readString(directory.resolve("summary.md"))).startsWith("## Timeouts: " + verdict);
         assertThat(Files.readString(directory.resolve("tune.json"))).startsWith("{\"verdict\":\"" + verdict.id());
         assertThat(Files.readString(directory.resolve("tune.html")))
-                .containsSubsequence(
-                        "class=\"verdict " + verdict.id(), "id=\"requirements\"", "data-tune=\"failovers\"")
+                // AssertJ's containsSubsequence takes quadratic time in the length of the page.
+                .containsPattern(
+                        "(?s)class=\"verdict " + verdict.id() + ".*id=\"requirements\".*data-tune=\"failovers\"")
                 .doesNotContain("src=\"http");
     }
 
