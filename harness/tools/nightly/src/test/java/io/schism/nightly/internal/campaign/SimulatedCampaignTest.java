@@ -4,6 +4,7 @@ import static io.schism.nightly.internal.campaign.SimulatedCampaign.INCONCLUSIVE
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
@@ -36,6 +37,7 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,10 +63,20 @@ class SimulatedCampaignTest {
     }
 
     @Test
-    void equalBuildsAreNewAtMostOnePercentOfTheTime() {
+    void tellsEqualRatesFromARiseInAFewCampaigns() throws IOException {
+        assertThat(simulate(8, number -> 0.3, number -> 0.3))
+                .containsKey("accepted")
+                .doesNotContainKey("invalid");
+        assertThat(simulate(8, number -> 0.8, number -> 0.05)).containsOnlyKeys("invalid");
+    }
+
+    @Test
+    @Tag("slow")
+    void equalBuildsAreNewAtMostOnePercentOfTheTime() throws IOException {
         // Intermediate rates give the most false alarms.
         List<Double> rates = List.of(0.13, 0.3, 0.5, 0.7);
-        Map<String, Integer> results = simulate(number -> rates.get(number % 4), number -> rates.get(number % 4));
+        Map<String, Integer> results =
+                simulate(CAMPAIGNS, number -> rates.get(number % 4), number -> rates.get(number % 4));
 
         assertThat(results.getOrDefault("invalid", 0))
                 .as("seed %d: %s", SEED, results)
@@ -73,8 +85,9 @@ class SimulatedCampaignTest {
     }
 
     @Test
-    void failureThatBecomesFrequentIsOldAtMostOnePercentOfTheTime() {
-        Map<String, Integer> results = simulate(number -> 0.8, number -> 0.05);
+    @Tag("slow")
+    void failureThatBecomesFrequentIsOldAtMostOnePercentOfTheTime() throws IOException {
+        Map<String, Integer> results = simulate(CAMPAIGNS, number -> 0.8, number -> 0.05);
 
         assertThat(results.getOrDefault("accepted", 0))
                 .as("seed %d: %s", SEED, results)
@@ -83,10 +96,11 @@ class SimulatedCampaignTest {
     }
 
     /** Counts the results of campaigns whose planned run fails, and whose replays fail at the given rates. */
-    private Map<String, Integer> simulate(IntFunction<Double> onBuild, IntFunction<Double> onReference) {
+    private static Map<String, Integer> simulate(
+            int campaigns, IntFunction<Double> onBuild, IntFunction<Double> onReference) throws IOException {
         SplittableRandom random = new SplittableRandom(SEED);
         Map<String, Integer> results = new TreeMap<>();
-        for (int number = 0; number < CAMPAIGNS; number++) {
+        for (int number = 0; number < campaigns; number++) {
             Map<Kind, Double> rates = Map.of(
                     Kind.PLANNED,
                     1.0,
@@ -94,9 +108,15 @@ class SimulatedCampaignTest {
                     onBuild.apply(number),
                     Kind.ON_REFERENCE,
                     onReference.apply(number));
-            CampaignReport report = new SimulatedCampaign(directory.resolve("campaign-" + number))
-                    .run(call -> when(random.nextDouble() < rates.get(call.kind()), LOST));
-            results.merge(report.status(), 1, Integer::sum);
+            // On a disk, syncing the files takes half of the time.
+            Path scratch = ScratchFiles.directoryInMemory("campaign");
+            try {
+                CampaignReport report = new SimulatedCampaign(scratch)
+                        .run(call -> when(random.nextDouble() < rates.get(call.kind()), LOST));
+                results.merge(report.status(), 1, Integer::sum);
+            } finally {
+                DirectoryTree.remove(scratch);
+            }
         }
         System.out.println("simulated campaigns with seed " + SEED + ": " + results);
         return results;
