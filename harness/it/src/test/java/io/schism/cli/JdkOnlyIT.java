@@ -74,8 +74,8 @@ class JdkOnlyIT {
 
     @Test
     void exploresApplicationWithSeveralJobs() throws IOException {
-        assertThat(run(0, schism(MAC, "--plugin=" + bank, "explore", "--jobs=2", "--seed=1", "--time-limit=15s")))
-                .contains("VALID");
+        assertThat(run(0, schism(MAC, "--plugin=" + bank, "explore", "--jobs=2", "--seed=2", "--time-limit=15s")))
+                .contains("no violation by the application");
     }
 
     @Test
