@@ -74,7 +74,8 @@ class JdkOnlyIT {
 
     @Test
     void exploresApplicationWithSeveralJobs() throws IOException {
-        assertThat(run(0, schism(MAC, "--plugin=" + bank, "explore", "--jobs=2", "--seed=2", "--time-limit=15s")))
+        // The search must go on past its time limit until every kind of request has succeeded.
+        assertThat(run(0, schism(MAC, "--plugin=" + bank, "explore", "--jobs=2", "--seed=2", "--time-limit=1s")))
                 .contains("no violation by the application");
     }
 

@@ -20,6 +20,7 @@ import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
+import io.schism.explore.internal.search.SearchTotals;
 import io.schism.results.Decision;
 import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunVerdict;
@@ -41,6 +42,9 @@ import java.util.stream.Stream;
  * far remain available if a phase throws. Not thread-safe.
  */
 final class FailureSearch {
+    /** If a request of an application has not succeeded in this many episodes, its generator is the likely cause. */
+    private static final int EPISODES_FOR_ALL_REQUESTS = 30;
+
     private final LockStepTarget target;
     private final Exploration.Options options;
     private final EpisodePool pool;
@@ -197,8 +201,8 @@ final class FailureSearch {
         long start = System.nanoTime();
         Duration serialBefore = SerialTime.of(pool);
         Deadline extended = extendedLimit();
-        BooleanSupplier needsEpisodes = () -> progress.totals().episodes() == 0
-                || (change.filter(ChangeAnalysis::needsEpisodes).isPresent() && extended.getAsBoolean());
+        BooleanSupplier needsEpisodes =
+                () -> progress.totals().episodes() == 0 || (needsEpisodesToPass() && extended.getAsBoolean());
         try {
             return search.explore(
                     options.voters(),
@@ -209,6 +213,18 @@ final class FailureSearch {
             searchTime = Duration.ofNanos(System.nanoTime() - start);
             serialTime = SerialTime.of(pool).minus(serialBefore);
         }
+    }
+
+    /** Returns whether the search would be unknown only because a busy machine has cut it short. Thread-safe. */
+    private boolean needsEpisodesToPass() {
+        SearchTotals totals = progress.totals();
+        boolean untestedRequests = target.application()
+                .filter(application -> !totals.requestOutcomes()
+                        .neverSucceeded(application.requestNames())
+                        .isEmpty())
+                .isPresent();
+        return (untestedRequests && totals.episodes() < EPISODES_FOR_ALL_REQUESTS)
+                || change.filter(ChangeAnalysis::needsEpisodes).isPresent();
     }
 
     /** Counts an episode, and returns its violations that are sought and that the baseline does not accept. */
