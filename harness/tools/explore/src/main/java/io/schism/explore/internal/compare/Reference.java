@@ -10,6 +10,7 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.InternalErrors;
 import io.schism.explore.internal.engine.ParkTranslation;
+import io.schism.explore.internal.engine.SetupOptions;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.process.SiteAlignment;
@@ -345,8 +346,8 @@ public final class Reference implements AutoCloseable {
     /** Keeps the commands out of the control's log that the application kept out of its own. */
     private record WithRejections(Episode original, Stepper.Script steps) implements Stepper.Script {
         @Override
-        public int nodeSeed() {
-            return steps.nodeSeed();
+        public SetupOptions setup() {
+            return steps.setup();
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.SetupOptions;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.Occurrence;
@@ -48,13 +49,8 @@ final class ReplayScript implements Stepper.Script {
     }
 
     @Override
-    public int nodeSeed() {
-        return nodeSeed;
-    }
-
-    @Override
-    public boolean checksSetup() {
-        return Stepper.Script.of(steps).checksSetup();
+    public SetupOptions setup() {
+        return SetupOptions.of(steps).withNodeSeed(nodeSeed);
     }
 
     @Override

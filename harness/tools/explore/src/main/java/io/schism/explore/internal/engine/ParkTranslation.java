@@ -50,24 +50,14 @@ public final class ParkTranslation implements Stepper.Script {
     }
 
     @Override
-    public boolean checksSetup() {
-        return script.checksSetup();
+    public SetupOptions setup() {
+        return script.setup();
     }
 
     @Override
     public void play(Stepper stepper) throws IOException {
         stepper.cluster.threads.translation = this;
         script.play(stepper);
-    }
-
-    @Override
-    public int nodeSeed() {
-        return script.nodeSeed();
-    }
-
-    @Override
-    public boolean isReplayable() {
-        return script.isReplayable();
     }
 
     /** Translates a step. The original stop may be that of another node, because variants of a schedule swap nodes. */

@@ -63,13 +63,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     final List<Node> voters;
     final Set<LockStep.Guarantee> guarantees;
 
-    /**
-     * The offset of all clocks in hours. It varies the random numbers of the nodes, which are seeded from their clocks.
-     */
-    int nodeSeed;
-
-    /** See {@link Stepper.Script#isReplayable}. */
-    boolean replayable = true;
+    SetupOptions setup = SetupOptions.DEFAULT;
 
     private final Workspace workspace;
     private final ClassLoading loading;
@@ -143,7 +137,8 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     SteppedNode add(Node name) {
         SteppedNode node = new SteppedNode(name, nodes.size(), new SyncGate(decoder.files()));
-        node.clock += Duration.ofHours(nodeSeed).toNanos();
+        // The nodes seed their random numbers from their clocks.
+        node.clock += Duration.ofHours(setup.nodeSeed()).toNanos();
         nodes.put(name, node);
         return node;
     }
@@ -179,7 +174,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         SteppedNode node = starting(name);
 
         SteppedProcess process = SteppedProcess.start(program, directory(), workspace.log(name), node.clock);
-        if (!replayable) {
+        if (!setup.replayable()) {
             process.keepRandomTimeouts();
         }
         node.process = new ControlledProcess.Native(process, node.gate::blocked);

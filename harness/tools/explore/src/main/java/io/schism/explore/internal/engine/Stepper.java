@@ -50,42 +50,27 @@ public final class Stepper {
         /** Applies steps, and returns to end the episode. */
         void play(Stepper stepper) throws IOException;
 
-        /** Returns a number that varies the nodes' random numbers, and with them their election timeouts. */
-        default int nodeSeed() {
-            return 0;
-        }
-
-        /** Returns whether the episode must be repeatable, for which native servers draw the same timeout every time. */
-        default boolean isReplayable() {
-            return true;
-        }
-
-        /** Returns whether the setup is checked, as with the step {@link StepKind#CHECK_SETUP}. */
-        default boolean checksSetup() {
-            return false;
+        /** Returns how the cluster is set up. A script that wraps another must forward this. */
+        default SetupOptions setup() {
+            return SetupOptions.DEFAULT;
         }
 
         /** Returns the script that applies these steps. */
         static Script of(List<ScheduleStep> steps) {
-            return playing(steps, stepper -> {
+            return withSetup(SetupOptions.of(steps), stepper -> {
                 for (ScheduleStep step : steps) {
                     stepper.apply(step);
                 }
             });
         }
 
-        /** Returns a script that takes the steps of a player, after the setup that a schedule asks for. */
-        static Script playing(List<ScheduleStep> schedule, Script player) {
-            return withSetup(schedule.contains(ScheduleStep.of(StepKind.CHECK_SETUP)), player);
-        }
-
-        /** Returns a script that takes the steps of a player, after a setup that is checked or not. */
-        static Script withSetup(boolean checked, Script player) {
-            return new WithSetup(checked, player);
+        /** Returns a script that takes the steps of a player, after the given setup instead of the player's own. */
+        static Script withSetup(SetupOptions setup, Script player) {
+            return new WithSetup(setup, player);
         }
     }
 
-    private record WithSetup(boolean checksSetup, Script player) implements Script {
+    private record WithSetup(SetupOptions setup, Script player) implements Script {
         @Override
         public void play(Stepper stepper) throws IOException {
             player.play(stepper);
@@ -118,18 +103,18 @@ public final class Stepper {
             BooleanSupplier proceed)
             throws IOException {
         try (SteppedCluster cluster = new SteppedCluster(servers, shape, workspace, loading)) {
-            cluster.nodeSeed = script.nodeSeed();
-            cluster.replayable = script.isReplayable();
+            SetupOptions setup = script.setup();
+            cluster.setup = setup;
             Stepper stepper = new Stepper(cluster, servers, shape, proceed);
-            if (stepper.attempt(() -> new ClusterSetup(stepper, cluster, script.checksSetup()).run())) {
+            if (stepper.attempt(() -> new ClusterSetup(stepper, cluster, setup.checked()).run())) {
                 stepper.counts.clear();
                 stepper.unrolled.clear();
                 script.play(stepper);
             } else {
                 // A schedule needs a step, although the failure precedes it.
                 cluster.log.beginStep();
-                var unused = cluster.log.endStep(
-                        ScheduleStep.of(script.checksSetup() ? StepKind.CHECK_SETUP : StepKind.HEAL));
+                var unused =
+                        cluster.log.endStep(ScheduleStep.of(setup.checked() ? StepKind.CHECK_SETUP : StepKind.HEAL));
             }
             return stepper.check();
         }

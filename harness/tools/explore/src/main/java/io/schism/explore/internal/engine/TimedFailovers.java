@@ -54,13 +54,8 @@ public final class TimedFailovers implements Stepper.Script {
     }
 
     @Override
-    public int nodeSeed() {
-        return Math.floorMod(plan.seed(), 1000);
-    }
-
-    @Override
-    public boolean isReplayable() {
-        return false;
+    public SetupOptions setup() {
+        return new SetupOptions(Math.floorMod(plan.seed(), 1000), /* replayable= */ false, /* checked= */ false);
     }
 
     @Override

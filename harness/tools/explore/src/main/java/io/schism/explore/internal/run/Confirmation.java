@@ -1,6 +1,7 @@
 package io.schism.explore.internal.run;
 
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.SetupOptions;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.search.Deadline;
@@ -72,7 +73,10 @@ final class Confirmation {
             }
         };
         return !pool.mayShareClasses(episode.shape())
-                || pool.runFresh(episode.shape(), Stepper.Script.playing(steps, untilFailure), running)
+                || pool.runFresh(
+                                episode.shape(),
+                                Stepper.Script.withSetup(SetupOptions.of(steps), untilFailure),
+                                running)
                         .flatMap(hit::in)
                         .isPresent();
     }

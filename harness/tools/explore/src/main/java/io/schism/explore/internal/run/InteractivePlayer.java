@@ -17,6 +17,7 @@ import io.schism.core.spi.run.Replayer.Stepwise.State;
 import io.schism.core.spi.run.Replayer.Stepwise.Waiting;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.HeldMessages;
+import io.schism.explore.internal.engine.SetupOptions;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.StoreLimits;
@@ -80,7 +81,7 @@ public final class InteractivePlayer {
             StoreLimits.require(servers, shape.kind(), schedule.steps());
             pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
             Observer observer = new Observer(schedule.system(), servers);
-            Episode episode = pool.runFresh(shape, cluster -> {
+            Stepper.Script player = cluster -> {
                 observer.observe(cluster);
                 for (Line line : schedule.lines()) {
                     observer.apply(cluster, line);
@@ -93,7 +94,8 @@ public final class InteractivePlayer {
                     }
                     observer.apply(cluster, new Line(ScheduleStep.parse(step.get()), Optional.empty()));
                 }
-            });
+            };
+            Episode episode = pool.runFresh(shape, Stepper.Script.withSetup(SetupOptions.of(schedule.steps()), player));
             return observer.state(episode.requireComplete());
         }
     }

@@ -14,6 +14,7 @@ import io.schism.explore.internal.compare.Attribution;
 import io.schism.explore.internal.compare.Catalog;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.SetupOptions;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -152,7 +153,7 @@ public final class ScheduleReplay {
                 }
             }
         };
-        Episode episode = pool.runFresh(shape, Stepper.Script.playing(schedule.steps(), player));
+        Episode episode = pool.runFresh(shape, Stepper.Script.withSetup(SetupOptions.of(schedule.steps()), player));
         return new Played(
                 episode, divergences.stream().findFirst(), skipped.stream().findFirst());
     }

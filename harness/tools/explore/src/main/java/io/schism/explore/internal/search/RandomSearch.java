@@ -5,6 +5,7 @@ import io.schism.api.system.LockStep;
 import io.schism.api.system.SettingSpace;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.SetupOptions;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.EpisodeKind;
@@ -191,7 +192,7 @@ public final class RandomSearch {
                     Stepper.Script.of(prefix).play(cluster);
                     play(cluster, random, cluster.length() + anyOf(prefix.isEmpty() ? LENGTHS : EXTENSIONS, random));
                 };
-                return new Draw(proposal.get().shape(), Stepper.Script.withSetup(strict, script), proposal);
+                return new Draw(proposal.get().shape(), Stepper.Script.withSetup(setup(), script), proposal);
             }
         }
         return drawn;
@@ -213,7 +214,11 @@ public final class RandomSearch {
         return new Draw(
                 new ClusterShape(
                         shape.voters(), hasLearners(servers) ? shape.learners() : 0, onDisks, shape.settings(), kind),
-                Stepper.Script.withSetup(strict, cluster -> play(cluster, random, length)));
+                Stepper.Script.withSetup(setup(), cluster -> play(cluster, random, length)));
+    }
+
+    private SetupOptions setup() {
+        return SetupOptions.DEFAULT.withChecked(strict);
     }
 
     private static boolean hasLearners(LockStep.Servers servers) {

@@ -3,6 +3,7 @@ package io.schism.explore.internal.search;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.HeldMessages.Held;
+import io.schism.explore.internal.engine.SetupOptions;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.RequestText;
@@ -103,8 +104,8 @@ record ShrinkTrial(ClusterShape shape, List<Item> items) implements Stepper.Scri
     }
 
     @Override
-    public boolean checksSetup() {
-        return Stepper.Script.of(steps()).checksSetup();
+    public SetupOptions setup() {
+        return SetupOptions.of(steps());
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.schism.explore.internal.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.Replayer.Stepwise;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.explore.ToyStore;
 import io.schism.explore.internal.search.SearchFocus;
@@ -48,6 +50,20 @@ class FailedSetupTest {
         assertThat(result.found().orElseThrow().replays()).containsOnly(true);
         assertThat(result.found().orElseThrow().reproducer().story().events())
                 .containsExactly("A cluster of 1 voter was forming.");
+    }
+
+    @Test
+    void playChecksTheSetupIfTheScheduleAsksForIt() throws IOException {
+        String schedule = "system toy-store\ncluster voters=1 learners=0 disks=off\n\ncheck-setup\n";
+
+        Stepwise.State state = InteractivePlayer.play(
+                Plugins.load(getClass().getClassLoader(), List.of(new ToyStore())),
+                schedule,
+                Optional.empty(),
+                Map.of("flaw", "uninitialized"),
+                unused -> Optional.empty());
+
+        assertThat(state.verdict()).isEqualTo(Verdict.INVALID);
     }
 
     @ParameterizedTest
