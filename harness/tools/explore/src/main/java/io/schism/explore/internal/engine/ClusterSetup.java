@@ -96,6 +96,9 @@ final class ClusterSetup {
 
     private void heartbeat(Node leader) throws IOException {
         stepper.perform(ScheduleStep.of(StepKind.TICK, leader));
+        if (cluster.find(leader).orElseThrow().missedOneHeartbeat) {
+            stepper.perform(ScheduleStep.of(StepKind.TICK, leader));
+        }
         stepper.drain();
     }
 }

@@ -93,12 +93,13 @@ final class FairRounds {
     }
 
     /**
-     * Lets one node time out, unless there is a leader. With equal timeouts, a node that cannot win could be the first to
-     * campaign forever. Strict rotation can repeat a split vote forever too, so the turns become longer.
+     * Lets one node time out, unless there may be a leader: a needless election would repair its stalls. With equal
+     * timeouts, a node that cannot win could be the first to campaign forever. Strict rotation can repeat a split vote
+     * forever too, so the turns become longer.
      */
     void elect() throws IOException {
         List<SteppedNode> running = stepper.running();
-        if (running.isEmpty() || running.stream().anyMatch(SteppedNode::leads)) {
+        if (running.isEmpty() || mayHaveLeader()) {
             return;
         }
         for (SteppedNode node : running) {
@@ -110,6 +111,11 @@ final class FairRounds {
         stepper.perform(ScheduleStep.of(
                 StepKind.TIMEOUT, running.get(turn % running.size()).name()));
         stepper.drain();
+    }
+
+    /** Returns whether a node leads, or may turn out to do so with its next tick. */
+    boolean mayHaveLeader() {
+        return stepper.running().stream().anyMatch(node -> node.leads() || node.missedOneHeartbeat);
     }
 
     /** Classifies a member that lags by its messages in the second half of the rounds. */

@@ -108,8 +108,10 @@ final class Settling {
             rounds.elect();
             Optional<SteppedNode> leader = leader();
             if (leader.isEmpty()) {
-                leaderless++;
-                stalls = List.of();
+                if (!rounds.mayHaveLeader()) {
+                    leaderless++;
+                    stalls = List.of();
+                }
                 continue;
             }
             if (leader.get().state().term() != term) {

@@ -243,10 +243,12 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             node.process.advanceTo(node.clock);
             long before = messages.sent();
             settle(node);
-            if (node.leads()
+            boolean silentLeader = node.leads()
                     && node.gate.held() == 0
                     && messages.sent() == before
-                    && node.parked().isEmpty()) {
+                    && node.parked().isEmpty();
+            node.missedOneHeartbeat = silentLeader && time.compareTo(servers.tick()) <= 0;
+            if (silentLeader) {
                 node.steppedDown();
             }
         }

@@ -10,6 +10,7 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.ToyStore;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.statemachine.KeyValueStateMachine;
@@ -140,6 +141,21 @@ class SettlingTest {
     }
 
     @Test
+    void startsNoElectionAgainstALeaderWhoseHeartbeatsAreLate() throws IOException {
+        Episode stalled = run(new PrimaryBackup(), 3, "ignoring-and-late", "write n1; settle");
+
+        assertThat(stalled.counts()).containsKey(StepKind.SETTLE).doesNotContainKey(StepKind.TIMEOUT);
+        assertThat(failures("ignoring-and-late", "write n1; settle")).containsOnly("no-progress (ignored member)");
+        assertThat(failures("late", "write n1; settle")).isEmpty();
+    }
+
+    @Test
+    void startsAnElectionIfTheLeaderStaysSilent() throws IOException {
+        assertThat(run(new PrimaryBackup(), 3, "abdicating", "crash n1; settle").counts())
+                .containsKey(StepKind.TIMEOUT);
+    }
+
+    @Test
     void readsWhatARestartHasRecovered() throws IOException {
         String steps = "write n1; write n1; read n1; crash n1; settle";
 
@@ -197,6 +213,7 @@ class SettlingTest {
         private Context context;
         private String flaw;
         private long term = 1;
+        private int ticks;
 
         private record State(List<byte[]> log, Set<String> members) {}
 
@@ -215,13 +232,19 @@ class SettlingTest {
             }
             if (context.name().equals("n1") && !abdicates) {
                 var unused = Executors.newSingleThreadScheduledExecutor()
-                        .scheduleAtFixedRate(() -> send(flaw.equals("lazy") ? List.of() : log), 1, 1, TimeUnit.SECONDS);
+                        .scheduleAtFixedRate(this::heartbeat, 1, 1, TimeUnit.SECONDS);
+            }
+        }
+
+        private void heartbeat() {
+            if (!flaw.endsWith("late") || ++ticks % 5 != 0) {
+                send(flaw.equals("lazy") ? List.of() : log);
             }
         }
 
         private void send(List<byte[]> entries) {
             for (String member : members) {
-                if (!member.equals("n1") && !(flaw.equals("ignoring") && member.equals("n3"))) {
+                if (!member.equals("n1") && !(flaw.startsWith("ignoring") && member.equals("n3"))) {
                     context.send(
                             member,
                             "heartbeat",
