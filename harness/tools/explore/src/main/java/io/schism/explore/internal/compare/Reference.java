@@ -77,9 +77,8 @@ public final class Reference implements AutoCloseable {
         /** Returns whether it took and checked every step that led to a failure of the tested build. */
         boolean followed(Hit hit) {
             boolean brokenRule = hit.failure().checker().equals(ProtocolReport.NAME);
-            boolean checkedProgress = hit.failure().systemFailure().isEmpty()
-                    || episode.unsettled() + episode.waived()
-                            <= hit.episode().unsettled() + hit.episode().waived();
+            boolean checkedProgress =
+                    hit.failure().systemFailure().isEmpty() || episode.checkedProgressLike(hit.episode());
             return script.appliedThrough(hit.step())
                     && checkedProgress
                     && !haltedBefore(hit)

@@ -169,6 +169,11 @@ public record Episode(
         return true;
     }
 
+    /** Returns whether it has skipped no kind of progress check more often than another episode. */
+    public boolean checkedProgressLike(Episode original) {
+        return unsettled <= original.unsettled && waived <= original.waived;
+    }
+
     /** Returns why the episode proves nothing beyond its violations: it got stuck, or a checker reached no verdict. */
     public Optional<String> inconclusiveReason() {
         return stuck.map(Stuck::describe)

@@ -86,6 +86,18 @@ class SettlingTest {
     }
 
     @Test
+    void oneKindOfSkippedCheckDoesNotOffsetAnother() throws IOException {
+        Episode checked = run(new PrimaryBackup(), 3, "none", "settle");
+        Episode unsettled = run(new PrimaryBackup(), 3, "abdicating", "crash n1; settle");
+        Episode waived = run(new PrimaryBackup(), 3, "reelected", "administer add-learner");
+
+        assertThat(waived.checkedProgressLike(unsettled)).isFalse();
+        assertThat(unsettled.checkedProgressLike(waived)).isFalse();
+        assertThat(checked.checkedProgressLike(waived)).isTrue();
+        assertThat(waived.checkedProgressLike(waived)).isTrue();
+    }
+
+    @Test
     void aFollowerMustServeWhatTheSystemGuarantees() throws IOException {
         assertThat(failures("none", "settle; serve n1; heal")).isEmpty();
         assertThat(failures("none", "serve n2")).containsOnly("no-progress (refused read)");
