@@ -2,7 +2,10 @@ package io.schism.explore.internal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class InternalErrorsTest {
     @Test
@@ -26,5 +29,16 @@ class InternalErrorsTest {
 
         assertThat(InternalErrors.in(log))
                 .containsOnlyKeys("IllegalStateException in Index.raise", "NullPointerException in Log$Segment.load");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'panic: runtime error: index out of range', true",
+        "'java.lang.NullPointerException: log', true",
+        "'flag provided but not defined: -panic', false",
+        "'java.lang.IllegalArgumentException: unknown option', false"
+    })
+    void tellsABugFromARejectedSetting(String line, boolean bug) {
+        assertThat(InternalErrors.showsBug(List.of("starting", line))).isEqualTo(bug);
     }
 }
