@@ -319,7 +319,7 @@ public final class Exploration {
                 .or(() -> failures.listing().flatMap(FailureListing::doubt))
                 .or(failures.inconclusive()::doubt)
                 .or(() -> failures.change().flatMap(ChangeAnalysis::doubt))
-                .or(this::neverSucceeded)
+                .or(failures::untestedRequests)
                 .or(() -> sought.map(
                         guarantee -> "the search looked only for violations of " + guarantee + ", and found none"))
                 .or(() -> progress.stopped()
@@ -351,14 +351,6 @@ public final class Exploration {
                         inconclusive,
                         totals.cases(),
                         accepted));
-    }
-
-    /** Describes the commands and queries of an application that no episode has tested. */
-    private Optional<String> neverSucceeded() {
-        return target.application()
-                .map(application -> progress.totals().requestOutcomes().neverSucceeded(application.requestNames()))
-                .filter(lines -> !lines.isEmpty())
-                .map(lines -> String.join(". ", lines));
     }
 
     /** The details of the result {@code search}. */

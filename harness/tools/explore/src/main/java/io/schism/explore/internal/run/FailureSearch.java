@@ -20,7 +20,6 @@ import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
-import io.schism.explore.internal.search.SearchTotals;
 import io.schism.results.Decision;
 import io.schism.results.ReferenceEvidence;
 import io.schism.results.RunVerdict;
@@ -217,14 +216,16 @@ final class FailureSearch {
 
     /** Returns whether the search would be unknown only because a busy machine has cut it short. Thread-safe. */
     private boolean needsEpisodesToPass() {
-        SearchTotals totals = progress.totals();
-        boolean untestedRequests = target.application()
-                .filter(application -> !totals.requestOutcomes()
-                        .neverSucceeded(application.requestNames())
-                        .isEmpty())
-                .isPresent();
-        return (untestedRequests && totals.episodes() < EPISODES_FOR_ALL_REQUESTS)
+        return (untestedRequests().isPresent() && progress.totals().episodes() < EPISODES_FOR_ALL_REQUESTS)
                 || change.filter(ChangeAnalysis::needsEpisodes).isPresent();
+    }
+
+    /** Describes the commands and queries of an application that have succeeded in no episode. Thread-safe. */
+    Optional<String> untestedRequests() {
+        return target.application()
+                .map(application -> progress.totals().requestOutcomes().neverSucceeded(application.requestNames()))
+                .filter(lines -> !lines.isEmpty())
+                .map(lines -> String.join(". ", lines));
     }
 
     /** Counts an episode, and returns its violations that are sought and that the baseline does not accept. */
