@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -233,9 +232,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
         if (division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED
                 && !division.getInfo().isCandidate()
                 && members().contains(context.name())) {
-            System.err.println("Exception in thread \"main\" java.lang.IllegalStateException: the "
-                    + division.getInfo().getCurrentRole().name().toLowerCase(Locale.ROOT) + " closed itself");
-            Runtime.getRuntime().halt(1);
+            ShutdownWatch.crash(division);
         }
     }
 

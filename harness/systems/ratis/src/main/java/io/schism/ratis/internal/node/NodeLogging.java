@@ -7,8 +7,11 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.ILoggerFactory;
@@ -36,7 +39,9 @@ final class NodeLogging {
     /** The exception of a thread's latest message, if that was an error. */
     private static final ThreadLocal<Optional<Throwable>> LAST_ERROR = ThreadLocal.withInitial(Optional::empty);
 
-    private static volatile Optional<Throwable> shutdownCause = Optional.empty();
+    /** The cause of each member's latest shutdown. Nodes in lock-step share this class. */
+    private static final Map<RaftGroupMemberId, Optional<Throwable>> SHUTDOWN_CAUSES = new ConcurrentHashMap<>();
+
     private static volatile boolean lockStep;
     private static volatile boolean ownBinding;
 
@@ -78,11 +83,10 @@ final class NodeLogging {
     }
 
     /**
-     * Returns the error that a thread logged just before it closed the group of a real-time node. Ratis passes that
-     * error to no callback.
+     * Returns the error that a thread logged just before it closed a member. Ratis passes that error to no callback.
      */
-    static Optional<Throwable> shutdownCause() {
-        return shutdownCause;
+    static Optional<Throwable> shutdownCause(RaftGroupMemberId member) {
+        return SHUTDOWN_CAUSES.getOrDefault(member, Optional.empty());
     }
 
     /** Prints a message and closes the log, so that other threads cannot append their own stack traces to it. */
@@ -91,9 +95,13 @@ final class NodeLogging {
         System.err.close();
     }
 
-    private static void trackShutdown(Level level, String logger, String pattern, @Nullable Throwable failure) {
-        if (SHUTDOWN.equals(pattern) && logger.equals(RaftServer.Division.class.getName())) {
-            shutdownCause = LAST_ERROR.get();
+    private static void trackShutdown(
+            Level level, String logger, String pattern, Object @Nullable [] arguments, @Nullable Throwable failure) {
+        if (SHUTDOWN.equals(pattern)
+                && logger.equals(RaftServer.Division.class.getName())
+                && arguments != null
+                && arguments[0] instanceof RaftGroupMemberId member) {
+            SHUTDOWN_CAUSES.put(member, LAST_ERROR.get());
         }
         LAST_ERROR.set(level == Level.ERROR ? Optional.ofNullable(failure) : Optional.empty());
     }
@@ -163,9 +171,7 @@ final class NodeLogging {
                 Object @Nullable [] arguments,
                 @Nullable Throwable failure) {
             print(level.name(), name, MessageFormatter.basicArrayFormat(pattern, arguments), failure);
-            if (!lockStep) {
-                trackShutdown(level, name, pattern, failure);
-            }
+            trackShutdown(level, name, pattern, arguments, failure);
         }
     }
 }

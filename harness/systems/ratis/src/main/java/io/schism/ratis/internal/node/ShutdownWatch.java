@@ -13,7 +13,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Ends a real-time node whose server has closed itself after an error. Ratis leaves the process running, so the failure
+ * Ends a node whose server has closed itself after an error. Ratis leaves the process running, so the failure
  * would look like any other stall, and the next restart would hide it. As for every exit, the harness decides whether
  * an injected fault excuses it.
  */
@@ -35,21 +35,34 @@ final class ShutdownWatch {
         if (probe.hasViolation()) {
             return; // the harness must still fetch the violation, which names the cause
         }
-        Optional<Throwable> cause = NodeLogging.shutdownCause();
-        if (cause.isPresent()) {
-            exit(describe(cause.get()));
-        } else if (server.getLifeCycleState() == LifeCycle.State.RUNNING && !mayBeRemoved(division)) {
-            exit("a member that closed itself as "
-                    + division.getInfo().getCurrentRole().name().toLowerCase(Locale.ROOT));
+        if (causeOf(division).isPresent()
+                || (server.getLifeCycleState() == LifeCycle.State.RUNNING && !mayBeRemoved(division))) {
+            crash(division);
         }
+    }
+
+    /**
+     * Halts the node, and names the error after which its member closed itself. This uses the JVM's wording for a fatal
+     * error, which the harness prefers to the errors of rejected requests.
+     */
+    static void crash(RaftServer.Division division) {
+        String reason = causeOf(division)
+                .map(ShutdownWatch::describe)
+                .orElseGet(() -> "a member that closed itself as "
+                        + division.getInfo().getCurrentRole().name().toLowerCase(Locale.ROOT));
+        NodeLogging.printLast("Terminating due to " + reason);
+        Runtime.getRuntime().halt(1);
+    }
+
+    private static Optional<Throwable> causeOf(RaftServer.Division division) {
+        return NodeLogging.shutdownCause(division.getMemberId());
     }
 
     /** After an error, the shutdown itself may never complete. */
     private static boolean hasStopped(RaftServer.Division division) {
         LifeCycle.State state = division.getInfo().getLifeCycleState();
         return state == LifeCycle.State.CLOSED
-                || (state == LifeCycle.State.CLOSING
-                        && NodeLogging.shutdownCause().isPresent());
+                || (state == LifeCycle.State.CLOSING && causeOf(division).isPresent());
     }
 
     /** A candidate can learn of its removal from a vote response, while its own configuration still lists it. */
@@ -68,11 +81,5 @@ final class ShutdownWatch {
                 + Arrays.stream(root.getStackTrace())
                         .map(frame -> "\n\tat " + frame)
                         .collect(Collectors.joining());
-    }
-
-    /** Uses the JVM's wording for a fatal error, which the harness prefers to the errors of rejected requests. */
-    private static void exit(String reason) {
-        NodeLogging.printLast("Terminating due to " + reason);
-        Runtime.getRuntime().halt(1);
     }
 }
