@@ -9,3 +9,9 @@
   match:
     - anomaly: [G-single-item-realtime, internal-error*]
   reproducer: toy-amnesia.schedule
+
+- id: toy-unreadable-log
+  reason: A node cannot read the header of its log
+  match:
+    - anomaly: failed-restart (*unreadable_header*)
+      settings: {build: release}

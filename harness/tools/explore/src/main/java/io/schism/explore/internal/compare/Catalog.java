@@ -3,6 +3,9 @@ package io.schism.explore.internal.compare;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.SystemFailure;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftMessage;
 import io.schism.core.spi.verdict.BugLookup;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.Occurrence;
@@ -12,10 +15,12 @@ import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Failure;
+import io.schism.results.NodeEvent;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.spec.KnownBug;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,6 +37,7 @@ import java.util.stream.Stream;
  */
 public final class Catalog {
     private static final String VERSION = "version";
+    private static final Set<SystemFailure> EXITS = Set.of(SystemFailure.CRASH, SystemFailure.FAILED_RESTART);
 
     private final DatabaseProvider system;
     private final EpisodePool tested;
@@ -77,7 +83,11 @@ public final class Catalog {
 
     private Symptom symptomOf(Episode episode, Evidence evidence) {
         Map<String, String> settings = episode.shape().settings();
-        Map<String, String> description = reference.describe(settings);
+        Map<String, String> description = new HashMap<>(reference.describe(settings));
+        if (evidence.anomaly().systemFailure().filter(EXITS::contains).isPresent()) {
+            // An exit names its error, which identifies a bug in a merge base as well as in a release.
+            description.put(KnownBugs.BUILD, KnownBugs.RELEASE);
+        }
         String bug = Stream.of(description, tested.servers(settings).description())
                 .map(build -> build.getOrDefault(VERSION, ""))
                 .distinct()
@@ -115,7 +125,22 @@ public final class Catalog {
                 Map.of(),
                 versions);
         return new RunRecord(
-                info, episode.history(), episode.powerFailures(), episode.result(), List.of(), episode.roles());
+                        info, episode.history(), episode.powerFailures(), episode.result(), List.of(), episode.roles())
+                .withEvents(snapshotsIn(episode));
+    }
+
+    /** Takes the installed snapshots from the trace, because the logs of an episode have no usable times. */
+    private static List<NodeEvent> snapshotsIn(Episode episode) {
+        List<NodeEvent> installed = new ArrayList<>();
+        for (RaftEvent event : episode.trace()) {
+            if (event instanceof RaftEvent.Sent sent
+                    && sent.message().type() == RaftMessage.MessageType.SNAPSHOT_RESPONSE
+                    && !sent.message().rejected()) {
+                installed.add(new NodeEvent(
+                        sent.message().from(), NodeEvent.Kind.SNAPSHOT_INSTALLED, sent.time(), 1, "the Raft trace"));
+            }
+        }
+        return installed;
     }
 
     /** Returns the ids of the bugs that are listed for the version of the reference. */

@@ -283,6 +283,25 @@ class BuildComparisonTest {
     }
 
     @Test
+    void aKnownCrashIsOldOnACustomReferenceUnlessThatPassesTheSameSteps() throws IOException {
+        system = "listed-store";
+
+        assertThat(classify("unreadable_header", "none", "write crash")).isPresent();
+        transientFlaw = Optional.of("unreadable_header");
+        assertThat(classify("none", "none", "write crash")).isEmpty();
+        assertThat(summaries.get(1).old()).extracting(FailureGroup::bug).containsExactly("toy-unreadable-log");
+    }
+
+    @Test
+    void aKnownCrashDoesNotExplainOneWithAnotherError() throws IOException {
+        system = "listed-store";
+        transientFlaw = Optional.of("unreadable_checksum");
+
+        assertThat(classify("none", "none", "write crash")).isEmpty();
+        assertThat(summaries).extracting(Summary::undecidedEpisodes).containsExactly(1L);
+    }
+
+    @Test
     void listsTheAnomaliesOfAKnownBugOnceAndAfterUnexplainedOnes() throws IOException {
         system = "listed-store";
         classify("assert_amnesia", "assert_amnesia", LOST_WRITE, "write check-logs", "write read crash write read");
