@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters of a run, as stored in {@code run.json}. Immutable.
+ * The parameters of a run, which its directory stores in {@code test.yaml} and {@code run.json}. Immutable.
  *
  * @param workload the workload name, such as {@code register}
  * @param system the system under test, such as {@code ratis} or {@code etcd}

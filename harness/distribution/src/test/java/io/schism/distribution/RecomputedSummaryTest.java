@@ -51,7 +51,8 @@ class RecomputedSummaryTest {
     @BeforeEach
     void unpack() throws IOException {
         Path path = Files.createDirectories(runs.resolve("store/20261226T043608Z-619624"));
-        for (String file : List.of("history.jsonl", "faults.jsonl", "roles.jsonl", "run.json", "verdict.json")) {
+        for (String file :
+                List.of("history.jsonl", "faults.jsonl", "roles.jsonl", "test.yaml", "run.json", "verdict.json")) {
             try (InputStream in =
                     new GZIPInputStream(getClass().getResourceAsStream("etcd-store-run/" + file + ".gz"))) {
                 Files.copy(in, path.resolve(file));

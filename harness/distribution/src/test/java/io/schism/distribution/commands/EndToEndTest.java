@@ -9,6 +9,7 @@ import io.schism.cli.PublishedSchemas;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
+import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -38,9 +39,8 @@ class EndToEndTest {
         assertThat(directory.resolve("faults.jsonl"))
                 .content(StandardCharsets.UTF_8)
                 .contains("\"partition\"", "\"verified\"");
-        assertThat(directory.resolve("run.json"))
-                .content(StandardCharsets.UTF_8)
-                .contains("\"--seed\", \"7\"");
+        assertThat(RunStore.open(directory).readInfo().orElseThrow().commandLine())
+                .containsSequence("--seed", "7");
         assertThat(TestFile.read(directory.resolve(TestFile.NAME)).get(TestKey.SEED))
                 .isEqualTo(7);
     }

@@ -85,6 +85,11 @@ public final class Json {
         return object == null ? Map.of() : object;
     }
 
+    /** Returns an object as it would be read back, so that equal numbers have the same type. */
+    static Map<String, @Nullable Object> members(Map<String, ? extends @Nullable Object> object) {
+        return MAPPER.convertValue(object, OBJECT);
+    }
+
     /** Parses a record; empty if the text is malformed, for example a line truncated by a crash. */
     public static <T> Optional<T> read(String text, Class<T> type) {
         try {

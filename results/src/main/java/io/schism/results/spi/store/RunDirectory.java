@@ -1,6 +1,5 @@
 package io.schism.results.spi.store;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
@@ -189,14 +188,43 @@ public final class RunDirectory {
                 null);
     }
 
-    /** Writes or replaces {@code test.yaml}. */
+    /** Writes or replaces {@code test.yaml}, and updates {@code run.json} so that the configuration stays the same. */
     public void writeTest(TestSpec test) {
-        AtomicFile.write(path.resolve(TestFile.NAME), TestFile.format(test));
+        TestSpec previous = intactTest();
+        // In this order, a run that is killed in between loses no option.
+        AtomicFile.write(testFile(), TestFile.format(test));
+        Json.readFile(infoFile(), InfoFile.class).ifPresent(stored -> write(stored.rebased(previous, intactTest())));
     }
 
-    /** Writes or replaces {@code run.json}. */
+    /** Writes or replaces {@code run.json}, without what {@code test.yaml} already says. */
     public void writeInfo(RunInfo info) {
-        AtomicFile.write(infoFile(), Json.indented(new InfoFile(FORMAT_VERSION, info)) + "\n");
+        write(InfoFile.of(info, intactTest()));
+    }
+
+    private void write(InfoFile content) {
+        AtomicFile.write(infoFile(), Json.indented(content) + "\n");
+    }
+
+    private Path testFile() {
+        return path.resolve(TestFile.NAME);
+    }
+
+    /** Returns the stored test, or the empty one if there is none. */
+    private TestSpec readTest() {
+        try {
+            return Json.isMissing(testFile()) ? TestSpec.EMPTY : TestFile.read(testFile());
+        } catch (UsageException e) {
+            throw new RunStoreException(testFile() + " is damaged; restore it (" + e.getMessage() + ")");
+        }
+    }
+
+    /** Ignores a test that was damaged during the run, which must not cost the run its verdict. */
+    private TestSpec intactTest() {
+        try {
+            return readTest();
+        } catch (RunStoreException e) {
+            return TestSpec.EMPTY;
+        }
     }
 
     /**
@@ -283,9 +311,12 @@ public final class RunDirectory {
         AtomicFile.write(path.resolve("picture.svg"), svg);
     }
 
-    /** Returns the run's parameters; empty if {@code run.json} is missing. Missing properties are empty or zero. */
+    /**
+     * Returns the run's parameters; empty if {@code run.json} is missing. Missing properties are empty or zero. The
+     * command line is derived from {@code test.yaml}, so it may differ from the one that was typed.
+     */
     public Optional<RunInfo> readInfo() {
-        return Json.readFile(infoFile(), RunInfo.class);
+        return Json.readFile(infoFile(), InfoFile.class).map(stored -> stored.toInfo(readTest(), testFile()));
     }
 
     /** Returns the checkers' result; empty if {@code verdict.json} is missing, as in a crashed or unfinished run. */
@@ -329,9 +360,6 @@ public final class RunDirectory {
         }
         return safe.isEmpty() ? "unnamed" : safe.toString();
     }
-
-    private record InfoFile(
-            int formatVersion, @JsonUnwrapped RunInfo run) {}
 
     private record CardsFile(List<Failure.Card> cards) {}
 

@@ -39,7 +39,8 @@ public record RunSummary(
         try {
             info = run.readInfo();
         } catch (RunStoreException e) {
-            return new RunSummary(id, run, null, Verdict.UNKNOWN, "run.json is damaged", lastModified(run.path()));
+            return new RunSummary(
+                    id, run, null, Verdict.UNKNOWN, "test.yaml or run.json is damaged", lastModified(run.path()));
         }
         Verdict verdict = null;
         String reason = "";

@@ -21,6 +21,7 @@ import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.RunVerdict;
 import io.schism.results.SampleRuns;
+import io.schism.results.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ class RunStoreTest {
         RunStore store = RunStore.at(directory.resolve("runs"));
 
         RunDirectory run = store.create(SampleRuns.info());
+        run.writeTest(TestSpec.parse("--system ratis --seed 42 --set read=default"));
 
         assertThat(run.path()).isEqualTo(directory.resolve("runs/register/20261120T153012Z-42"));
         assertThat(run.readInfo()).contains(SampleRuns.info());

@@ -21,6 +21,7 @@ import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
 import io.schism.results.RunVerdict;
+import io.schism.results.spec.TestFile;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -65,10 +66,10 @@ class StoredRunTest {
                 .startsWith("./schism", "test", "--system", "etcd")
                 .endsWith("--seed", "1");
         assertThat(info.configuration())
-                .hasSize(24)
+                .hasSize(21)
                 .containsEntry("nodes", 3L)
-                .containsEntry("rate", 150.0)
-                .containsEntry("plan", null)
+                .containsEntry("rate", 150L)
+                .doesNotContainKey("plan")
                 .containsEntry("targets", List.of("follower", "leader"))
                 .containsEntry("set", Map.of("read", "serializable"));
         assertThat(info.versions())
@@ -194,6 +195,7 @@ class StoredRunTest {
     void writesTheSameContentInTheCurrentFormat() throws IOException {
         RunDirectory copy = new RunDirectory(directory);
 
+        copy.writeTest(TestFile.read(recorded().resolve(TestFile.NAME)));
         copy.writeInfo(run.readInfo().orElseThrow());
         copy.writeVerdict(RunVerdict.of(run.readVerdict().orElseThrow()), run.readNotes());
 

@@ -373,7 +373,7 @@ class CheckCommandTest {
         Path run = Files.createDirectory(directory.resolve("run"));
         Files.writeString(
                 run.resolve("run.json"),
-                "{\"configuration\":{\"workload\":\"x\"},\"workload\":\"" + workload
+                "{\"resolved\":{\"workload\":\"x\"},\"workload\":\"" + workload
                         + "\",\"nodes\":[\"n1\",\"n2\",\"n3\"],\"concurrency\":6}");
         Files.writeString(run.resolve("history.jsonl"), history);
         return run;
@@ -408,6 +408,7 @@ class CheckCommandTest {
                 run.resolve("history.jsonl"),
                 Files.readAllLines(recorded.resolve("history.jsonl")).subList(0, 2));
         Files.copy(recorded.resolve("run.json"), run.resolve("run.json"));
+        Files.copy(recorded.resolve("test.yaml"), run.resolve("test.yaml"));
         assertThat(CommandRun.of("check", run.toString()).exit()).isEqualTo(2);
 
         JsonLines.add(
@@ -431,6 +432,7 @@ class CheckCommandTest {
         Path recorded = Path.of("src/test/resources/recorded-run");
         Files.copy(recorded.resolve("history.jsonl"), run.resolve("history.jsonl"));
         Files.copy(recorded.resolve("run.json"), run.resolve("run.json"));
+        Files.copy(recorded.resolve("test.yaml"), run.resolve("test.yaml"));
         Files.writeString(
                 Files.createDirectories(run.resolve("nodes/n1")).resolve("output.log"), "panic: index 17 is missing\n");
         String note = "uncaught exception or panic on n1: panic: index 17 is missing (nodes/n1/output.log:1)";

@@ -159,7 +159,7 @@ public final class RunFacts {
         return info.withVersions(versions);
     }
 
-    /** Returns the initial content of {@code run.json}. */
+    /** Returns the parameters of a run that is about to start. */
     public static RunInfo of(RunConfiguration configuration, Database system, int concurrency) {
         Map<String, String> versions = new LinkedHashMap<>(system.description());
         Optional.ofNullable(versions.get("binary"))

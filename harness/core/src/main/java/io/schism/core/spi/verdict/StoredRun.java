@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * A run that is checked from its directory, whether it finished or its harness was killed. What was recorded is checked
  * again: the history, the replicas and the Raft trace. Any other result, such as an unverified fault, stands as stored.
  *
- * @param info the content of {@code run.json}
+ * @param info the parameters of the run
  * @param system the system under test; empty if it is not installed
  */
 public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseProvider> system) {

@@ -172,8 +172,9 @@ class StoreRunIT {
     @Test
     void replaysWithTheTimeoutsOfTheRecordedRun() throws IOException {
         Path plan = Files.writeString(runs.resolve("faults.jsonl"), "");
+        Files.writeString(runs.resolve("test.yaml"), "{system: etcd, set: {read: serializable}}");
         Files.writeString(runs.resolve("run.json"), """
-                {"configuration": {"system": "etcd", "set": {"heartbeat": "15ms", "election-timeout": "150ms", "auth": "on", "read": "serializable"}}}
+                {"resolved": {"set": {"heartbeat": "15ms", "election-timeout": "150ms", "auth": "on"}}}
                 """);
 
         assertThat(store("etcd").plan(plan).build().settings())

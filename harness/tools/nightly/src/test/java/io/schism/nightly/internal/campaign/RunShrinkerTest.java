@@ -84,7 +84,7 @@ class RunShrinkerTest {
 
     @Test
     void givesALighterLoadALongerFaultAndAShorterCallTimeout() throws IOException {
-        edit("run.json", "\"seed\": 7,", "\"seed\": 7, \"call-timeout\": \"4s\",");
+        edit("test.yaml", "\"seed\": 7,", "\"seed\": 7, \"call-timeout\": \"4s\",");
         edit("faults.jsonl", "\"time\":19000000000", "\"time\":15500000000");
         edit("faults.jsonl", "\"seed\":1,", "\"seed\":1,\"until\":{\"event\":\"role\",\"role\":\"leader\"},");
 

@@ -46,8 +46,11 @@ final class ScriptedRuns {
         this.run = Files.createDirectories(directory.resolve("invalid-run"));
         Files.writeString(run.resolve("run.json"), """
                 {"workload": "store", "system": "etcd", "environment": "local", "nodes": ["n1", "n2", "n3"], "concurrency": 96,
-                 "configuration": {"system": "etcd", "env": "local", "nodes": 3, "workload": "store", "time-limit": "30s",
-                                   "seed": 7, "concurrency": 96, "binary": "/builds/1/etcd", "set": {"read": "serializable"}}}
+                 "resolved": {"env": "local", "concurrency": 96}}
+                """);
+        Files.writeString(run.resolve("test.yaml"), """
+                {"system": "etcd", "nodes": 3, "workload": "store", "time-limit": "30s",
+                 "seed": 7, "binary": "/builds/1/etcd", "set": {"read": "serializable"}}
                 """);
         Files.writeString(run.resolve("verdict.json"), """
                 {"verdict": "invalid", "checkers": [{"checker": "replay", "verdict": "invalid", "evidence": [

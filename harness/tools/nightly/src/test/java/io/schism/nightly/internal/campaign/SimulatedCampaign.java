@@ -227,15 +227,7 @@ final class SimulatedCampaign {
                 Files.writeString(run.resolve(TestFile.NAME), TestFile.format(test));
                 Files.writeString(
                         run.resolve("run.json"),
-                        Json.line(Map.of(
-                                "system",
-                                system,
-                                "workload",
-                                "register",
-                                "origin",
-                                Instant.EPOCH,
-                                "configuration",
-                                test.toMap())));
+                        Json.line(Map.of("system", system, "workload", "register", "origin", Instant.EPOCH)));
                 if (nodeLog.isPresent()) {
                     Files.writeString(
                             Files.createDirectories(run.resolve("nodes/n1")).resolve("output.log"), nodeLog.get());

@@ -1,0 +1,10 @@
+system: etcd
+workload: register
+binary: etcd
+nodes: 3
+time-limit: 8s
+rate: 5
+concurrency: '3'
+intensity: high
+faults: pause@random,partition:leader-in-minority,cpu-throttle@one,partition:leader-drop-inbound
+seed: 1

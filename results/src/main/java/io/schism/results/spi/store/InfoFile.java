@@ -1,0 +1,82 @@
+package io.schism.results.spi.store;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.schism.results.RunInfo;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of {@code run.json}: what a {@link RunInfo} has beyond the test in {@code test.yaml}.
+ *
+ * @param launcher the name under which Schism was called; empty if the user's code started the run
+ * @param resolved the {@link MergePatch} that turns the options of the test into the configuration of the run
+ */
+record InfoFile(
+        int formatVersion,
+
+        @JsonUnwrapped
+        @JsonIgnoreProperties(
+                value = {"commandLine", "configuration"},
+                allowSetters = true)
+        RunInfo run,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String launcher,
+        Map<String, @Nullable Object> resolved) {
+
+    static InfoFile of(RunInfo info, TestSpec test) {
+        return of(info, info.commandLine().stream().findFirst().orElse(""), info.configuration(), test);
+    }
+
+    private static InfoFile of(
+            RunInfo info, String launcher, Map<String, @Nullable Object> configuration, TestSpec test) {
+        return new InfoFile(
+                RunDirectory.FORMAT_VERSION,
+                info,
+                launcher,
+                MergePatch.between(options(test), Json.members(configuration)));
+    }
+
+    /** Returns the file that describes the same run once its test has been replaced. */
+    InfoFile rebased(TestSpec previous, TestSpec next) {
+        return of(run, launcher, configuration(previous), next);
+    }
+
+    /** Returns the parameters of the run, given its test and the file that holds it. */
+    RunInfo toInfo(TestSpec test, Path testFile) {
+        RunInfo configured = run.repeatedBy(List.of(), configuration(test));
+        return launcher.isEmpty() || test.equals(TestSpec.EMPTY)
+                ? configured
+                : configured.repeatedBy(command(configured, test, testFile), configured.configuration());
+    }
+
+    private Map<String, @Nullable Object> configuration(TestSpec test) {
+        return MergePatch.apply(options(test), resolved);
+    }
+
+    private static Map<String, @Nullable Object> options(TestSpec test) {
+        return Json.members(test.only(TestKey::isOption).toMap());
+    }
+
+    /** Spells out the test if options can express it, and otherwise names its file. */
+    private List<String> command(RunInfo info, TestSpec test, Path testFile) {
+        List<String> command = new ArrayList<>(List.of(launcher));
+        info.plugin().ifPresent(path -> command.addAll(List.of("--plugin", path)));
+        if (test.isScripted()) {
+            command.addAll(List.of("replay", testFile.toString()));
+            command.addAll(test.programsAndHosts().arguments());
+        } else if (info.inLockStep()) {
+            command.addAll(List.of("explore", testFile.toString()));
+        } else {
+            command.add("test");
+            command.addAll(test.inlinePlan().isPresent() ? List.of(testFile.toString()) : test.arguments());
+        }
+        return command;
+    }
+}
