@@ -11,8 +11,10 @@ import io.schism.checkers.history.OperationKind;
 import io.schism.checkers.spi.availability.AvailabilityMetrics.Downtime;
 import io.schism.checkers.spi.availability.AvailabilityMetrics.Family;
 import io.schism.checkers.spi.availability.AvailabilityMetrics.Gaps;
+import io.schism.checkers.spi.availability.AvailabilityMetrics.Injection;
 import io.schism.checkers.spi.availability.AvailabilityMetrics.Part;
 import io.schism.checkers.spi.availability.AvailabilityMetrics.Window;
+import io.schism.checkers.spi.availability.AvailabilityMetrics.Windows;
 import io.schism.checkers.spi.availability.CompletionTimes.Interval;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -190,20 +192,22 @@ public final class Availability implements IncrementalChecker {
             }
         }
         return new Downtime(
-                fault.id(),
-                fault.family(),
-                fault.name(),
-                fault.targets(),
-                millis(time.from()),
-                millis(time.to()),
-                fault.healed() != null,
+                new Injection(
+                        fault.id(),
+                        fault.family(),
+                        fault.name(),
+                        fault.targets(),
+                        millis(time.from()),
+                        millis(time.to()),
+                        fault.healed() != null),
                 millis(outage.downtime()),
                 millis(outage.recovery()),
                 only(OperationKind.READ, kinds).map(reads -> millis(reads.around(fault))),
                 only(OperationKind.WRITE, kinds).map(writes -> millis(writes.around(fault))),
-                window(before, kinds, completionTimes),
-                window(time, kinds, completionTimes),
-                window(after, kinds, completionTimes),
+                new Windows(
+                        window(before, kinds, completionTimes),
+                        window(time, kinds, completionTimes),
+                        window(after, kinds, completionTimes)),
                 parts(completionTimes.byF(), fault, completionTimes),
                 nodes.isEmpty()
                         ? Optional.empty()

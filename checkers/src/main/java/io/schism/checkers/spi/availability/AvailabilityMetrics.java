@@ -46,26 +46,37 @@ public record AvailabilityMetrics(
      *
      * @param downtimeMs the longest unavailability that overlaps the fault, including any part after healing
      * @param recoveryMs the time from healing to the next response
-     * @param before the nearest earlier interval without faults
-     * @param after the nearest later interval without faults
      */
     public record Downtime(
+            Injection fault,
+            @Nullable Double downtimeMs,
+            @Nullable Double recoveryMs,
+            Optional<Double> readDowntimeMs,
+            Optional<Double> writeDowntimeMs,
+            Windows windows,
+            Map<String, Part> byF,
+            Optional<Map<String, Part>> byNode) {}
+
+    /** A fault, and the time in which it was active. */
+    public record Injection(
             long id,
             String family,
             String name,
             List<String> targets,
             @Nullable Double beginMs,
             @Nullable Double endMs,
-            boolean healed,
-            @Nullable Double downtimeMs,
-            @Nullable Double recoveryMs,
-            Optional<Double> readDowntimeMs,
-            Optional<Double> writeDowntimeMs,
+            boolean healed) {}
+
+    /**
+     * The operations during a fault, and around it for comparison.
+     *
+     * @param before the nearest earlier interval without faults
+     * @param after the nearest later interval without faults
+     */
+    public record Windows(
             @Nullable Window before,
             @Nullable Window during,
-            @Nullable Window after,
-            Map<String, Part> byF,
-            Optional<Map<String, Part>> byNode) {}
+            @Nullable Window after) {}
 
     /** The operations that completed in an interval. */
     public record Window(

@@ -35,9 +35,9 @@ class AvailabilityTest {
         assertThat(result.verdict()).isEqualTo(Verdict.VALID);
         assertThat(fault.get("downtimeMs")).isEqualTo(710.0);
         assertThat(fault.get("recoveryMs")).isEqualTo(1.0);
-        assertThat(part(fault, "before").get("longestGapMs")).isEqualTo(10.0);
-        assertThat(part(fault, "during").get("longestGapMs")).isEqualTo(701.0);
-        assertThat(part(fault, "after").get("longestGapMs")).isEqualTo(10.0);
+        assertThat(part(part(fault, "windows"), "before").get("longestGapMs")).isEqualTo(10.0);
+        assertThat(part(part(fault, "windows"), "during").get("longestGapMs")).isEqualTo(701.0);
+        assertThat(part(part(fault, "windows"), "after").get("longestGapMs")).isEqualTo(10.0);
         assertThat(result.details().get("longestGapWithoutFaultMs")).isEqualTo(10.0);
         assertThat(result.reason())
                 .isEqualTo("longest read unavailability: 710 ms around kill n1, 10 ms without any fault");
@@ -265,8 +265,8 @@ class AvailabilityTest {
         // When
         List<Map<?, ?>> faults = faults(check(TWO_NODES));
         // Then
-        assertThat(part(faults.get(0), "after").get("lengthMs")).isEqualTo(2_000.0 + 1);
-        assertThat(part(faults.get(1), "before").get("lengthMs")).isEqualTo(1_000.0);
+        assertThat(part(part(faults.get(0), "windows"), "after").get("lengthMs")).isEqualTo(2_000.0 + 1);
+        assertThat(part(part(faults.get(1), "windows"), "before").get("lengthMs")).isEqualTo(1_000.0);
     }
 
     @Test
@@ -277,9 +277,9 @@ class AvailabilityTest {
         // When
         Map<?, ?> fault = faults(check(TWO_NODES)).get(0);
         // Then
-        assertThat(fault.get("healed")).isEqualTo(false);
+        assertThat(part(fault, "fault").get("healed")).isEqualTo(false);
         assertThat(fault.get("recoveryMs")).isNull();
-        assertThat(fault.get("endMs")).isEqualTo(1_001.0);
+        assertThat(part(fault, "fault").get("endMs")).isEqualTo(1_001.0);
     }
 
     @Test

@@ -159,7 +159,7 @@ final class Tables {
             String problem) {
         static Fault of(FaultPeriod fault, AvailabilityMetrics availability, NodeRecovery serving) {
             Optional<AvailabilityMetrics.Downtime> downtime = availability.faults().stream()
-                    .filter(outage -> outage.id() == fault.id())
+                    .filter(outage -> outage.fault().id() == fault.id())
                     .findFirst();
             Long begun = fault.begun();
             Long healed = fault.healed();
