@@ -227,7 +227,9 @@ public final class SteppedEtcdStore implements SteppedStore {
                 cancel(id);
             } else if (watch != null
                     && (!message.getCreated() || watch.request().from() == 0)) {
-                watch.hash().add(message.getEventsList());
+                if (watch.request().watched() == null) {
+                    watch.hash().add(message.getEventsList());
+                }
                 watch.listener().received(StoreRpcs.toWatchResponse(message, true));
             }
         }
