@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -155,6 +156,9 @@ final class Lattice {
             .collect(Collectors.toUnmodifiableMap(
                     model -> model, model -> Set.copyOf(reachable(INCLUDES, Set.of(model)))));
 
+    /** Caches the anomalies that a model forbids, directly or by implication. Every check asks several times. */
+    private static final Map<String, Set<String>> ALL_FORBIDDEN = new ConcurrentHashMap<>();
+
     private Lattice() {}
 
     /** Returns all model names, both the common ones and Adya's. */
@@ -185,8 +189,16 @@ final class Lattice {
     /** Returns the anomalies that at least one of these models forbids. */
     static Set<String> forbiddenBy(Collection<String> models) {
         Set<String> forbidden = new TreeSet<>();
-        for (String model : reachable(INCLUDES, canonical(models))) {
-            forbidden.addAll(FORBIDS.getOrDefault(model, List.of()));
+        for (String model : models) {
+            forbidden.addAll(ALL_FORBIDDEN.computeIfAbsent(canonical(model), Lattice::allForbidden));
+        }
+        return forbidden;
+    }
+
+    private static Set<String> allForbidden(String model) {
+        Set<String> forbidden = new TreeSet<>();
+        for (String included : sameOrWeaker(model)) {
+            forbidden.addAll(FORBIDS.getOrDefault(included, List.of()));
         }
         return implying(forbidden);
     }
