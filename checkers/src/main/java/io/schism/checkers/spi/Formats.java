@@ -67,7 +67,8 @@ public final class Formats {
 
     /** Formats a time since the start of the run: {@code 12.345 s}. */
     public static String timestamp(long nanos) {
-        return String.format(Locale.ROOT, "%.3f s", nanos / SECOND);
+        // Every operation in a message has a timestamp, and String.format is slow.
+        return BigDecimal.valueOf(nanos, 9).setScale(3, RoundingMode.HALF_UP).toPlainString() + " s";
     }
 
     /** Formats a rate: {@code 205/s}, {@code 4.3/s}. */
