@@ -17,5 +17,10 @@ public interface Store {
     /** Signals a definite failure. */
     final class RefusedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
+
+        /** Omits the stack trace, which costs more than the simulated request. */
+        RefusedException() {
+            super(null, null, false, false);
+        }
     }
 }

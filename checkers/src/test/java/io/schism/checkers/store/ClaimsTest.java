@@ -452,12 +452,14 @@ class ClaimsTest {
 
     /** Returns whether the request is a delete that makes exactly the changes of this revision. */
     private static boolean deletes(CallHistory history, StoreRequest request, long revision) {
-        Map<String, Entry> before = state(history, revision - 1);
-        List<String> gone = log(history).get(revision).stream().map(Entry::key).toList();
+        if (!(request instanceof Delete delete)) {
+            return false;
+        }
+        List<Entry> changes = log(history).get(revision);
+        List<String> gone = changes.stream().map(Entry::key).toList();
         return !gone.isEmpty()
-                && request instanceof Delete delete
-                && log(history).get(revision).stream().allMatch(Entry::deleted)
-                && before.keySet().stream()
+                && changes.stream().allMatch(Entry::deleted)
+                && state(history, revision - 1).keySet().stream()
                         .filter(delete.keys()::contains)
                         .toList()
                         .equals(gone);

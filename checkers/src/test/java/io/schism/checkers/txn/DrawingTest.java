@@ -20,7 +20,7 @@ import org.w3c.dom.Document;
  */
 class DrawingTest {
     private static Document parse(String svg) throws Exception {
-        return DocumentBuilderFactory.newInstance()
+        return DocumentBuilderFactory.newDefaultInstance()
                 .newDocumentBuilder()
                 .parse(new ByteArrayInputStream(svg.getBytes(StandardCharsets.UTF_8)));
     }
