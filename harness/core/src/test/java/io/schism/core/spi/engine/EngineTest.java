@@ -290,7 +290,9 @@ class EngineTest {
             assertThat(operation.index()).isEqualTo(at);
             assertThat(operation.time()).isGreaterThanOrEqualTo(time);
             time = operation.time();
-            assertThat(ended).as("seed %d, operation %d", seed, at).doesNotContain(operation.process());
+            assertThat(ended.contains(operation.process()))
+                    .as("seed %d, operation %d: the process has ended", seed, at)
+                    .isFalse();
             if (operation.type() == Operation.Type.INFO) {
                 ended.add(operation.process());
             }
