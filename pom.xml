@@ -33,6 +33,8 @@
     <schism.excluded.slow>slow</schism.excluded.slow>
     <schism.excluded.soak>soak</schism.excluded.soak>
     <schism.excluded.corpus>corpus</schism.excluded.corpus>
+    <!-- Whether randomized and simulated tests use their smallest size. The profile "slow" turns this off. -->
+    <schism.quick>true</schism.quick>
     <schism.test.access>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</schism.test.access>
     <!-- Most test JVMs compute too little for the optimizing compiler to pay off. -->
     <schism.test.jit>-XX:TieredStopAtLevel=1</schism.test.jit>
@@ -496,6 +498,9 @@
               </configurationParameters>
             </properties>
             <excludedGroups>${schism.excluded.slow},${schism.excluded.soak},${schism.excluded.corpus}</excludedGroups>
+            <systemPropertyVariables>
+              <schism.quick>${schism.quick}</schism.quick>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -664,6 +669,7 @@
       </activation>
       <properties>
         <schism.excluded.slow>nothing</schism.excluded.slow>
+        <schism.quick>false</schism.quick>
       </properties>
     </profile>
     <!-- Bug searches and soak tests, run manually. -->
