@@ -41,7 +41,7 @@
     <!-- Selects the serial collector. Unlike UseSerialGC, it does not conflict with one in JAVA_TOOL_OPTIONS. -->
     <schism.test.gc>-XX:+IgnoreUnrecognizedVMOptions -XX:+NeverActAsServerClassMachine</schism.test.gc>
     <!-- Avoids full collections while the JVM grows and, on Linux, most page faults. -->
-    <schism.test.memory>-Xms768m -XX:MetaspaceSize=128m -XX:+UseTransparentHugePages -Xlog:pagesize=off</schism.test.memory>
+    <schism.test.memory>-Xms1g -Xmn680m -XX:MetaspaceSize=128m -XX:+UseTransparentHugePages -Xlog:pagesize=off</schism.test.memory>
     <schism.test.jvm>-Xmx2g</schism.test.jvm>
     <!-- How many unit tests of a module run at a time. Threads share loaded and compiled code, unlike forks. -->
     <schism.test.threads>1</schism.test.threads>
