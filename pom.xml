@@ -42,6 +42,8 @@
     <schism.test.gc>-XX:+IgnoreUnrecognizedVMOptions -XX:+NeverActAsServerClassMachine</schism.test.gc>
     <!-- Avoids full collections while the JVM grows and, on Linux, most page faults. -->
     <schism.test.memory>-Xms1g -Xmn680m -XX:MetaspaceSize=128m -XX:+UseTransparentHugePages -Xlog:pagesize=off</schism.test.memory>
+    <!-- Skips bytecode verification, except with the slow tests and in modules whose tests rewrite classes. -->
+    <schism.test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</schism.test.verifier>
     <schism.test.jvm>-Xmx2g</schism.test.jvm>
     <!-- How many unit tests of a module run at a time. Threads share loaded and compiled code, unlike forks. -->
     <schism.test.threads>1</schism.test.threads>
@@ -487,7 +489,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>@{schism.test.agent} ${schism.test.access} ${schism.test.jit} ${schism.test.gc} ${schism.test.memory} ${schism.test.jvm}</argLine>
+            <argLine>@{schism.test.agent} ${schism.test.access} ${schism.test.jit} ${schism.test.gc} ${schism.test.memory} ${schism.test.verifier} ${schism.test.jvm}</argLine>
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.parallel.enabled=true
@@ -670,6 +672,7 @@
       <properties>
         <schism.excluded.slow>nothing</schism.excluded.slow>
         <schism.quick>false</schism.quick>
+        <schism.test.verifier/>
       </properties>
     </profile>
     <!-- Bug searches and soak tests, run manually. -->

@@ -11,6 +11,11 @@
   <artifactId>schism-ratis</artifactId>
   <description>Apache Ratis as a system under test.</description>
 
+  <properties>
+    <!-- The tests rewrite classes, so the JVM must verify them. -->
+    <schism.test.verifier/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>

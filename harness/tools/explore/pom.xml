@@ -11,6 +11,11 @@
   <artifactId>schism-explore</artifactId>
   <description>Runs clusters in lock-step: the commands explore and replay.</description>
 
+  <properties>
+    <!-- The tests rewrite classes, so the JVM must verify them. -->
+    <schism.test.verifier/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
