@@ -500,6 +500,8 @@
               </configurationParameters>
             </properties>
             <excludedGroups>${schism.excluded.slow},${schism.excluded.soak},${schism.excluded.corpus}</excludedGroups>
+            <!-- Each report would repeat all system properties, including the class path. -->
+            <enablePropertiesElement>false</enablePropertiesElement>
             <systemPropertyVariables>
               <schism.quick>${schism.quick}</schism.quick>
             </systemPropertyVariables>
