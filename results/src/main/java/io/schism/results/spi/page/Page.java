@@ -1,6 +1,7 @@
 package io.schism.results.spi.page;
 
 import com.samskivert.mustache.Mustache;
+import com.samskivert.mustache.Template;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.file.ResourceText;
@@ -12,7 +13,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Builds a self-contained HTML page from a template, styles, scripts and data. Its content security policy allows only
@@ -20,6 +23,12 @@ import java.util.Optional;
  */
 public final class Page {
     private static final String D3 = "/META-INF/resources/webjars/d3/7.9.0/dist/d3.min.js";
+
+    // A campaign renders many pages from the same resources. A template also remembers how to read its models.
+    private static final Map<String, String> RESOURCES = new ConcurrentHashMap<>();
+    private static final Map<String, String> HASHES = new ConcurrentHashMap<>();
+    private static final Map<String, Template> COMPILED = new ConcurrentHashMap<>();
+
     private static final String STYLE = readResource("page.css");
     private static final List<String> CHARTS =
             List.of("cluster.js", "timeline.js", "charts.js", "resources.js", "logs.js", "issue.js");
@@ -100,7 +109,8 @@ public final class Page {
 
     /** Renders only the template, without the surrounding page, for example for a standalone SVG. */
     public static String fill(String template, Object model) {
-        return TEMPLATES.compile(readResource(template + ".mustache")).execute(model);
+        return COMPILED.computeIfAbsent(template, name -> TEMPLATES.compile(readResource(name + ".mustache")))
+                .execute(model);
     }
 
     private static String withData(
@@ -135,7 +145,7 @@ public final class Page {
         List<String> hashes = new ArrayList<>();
         StringBuilder elements = new StringBuilder();
         for (String script : scripts) {
-            hashes.add(hash(script));
+            hashes.add(HASHES.computeIfAbsent(script, Page::hash));
             elements.append("<script>").append(script).append("</script>\n");
         }
         String allowed = scripts.isEmpty() ? "'none'" : String.join(" ", hashes);
@@ -164,6 +174,6 @@ public final class Page {
     }
 
     private static String read(String path) {
-        return ResourceText.read(Page.class, path);
+        return RESOURCES.computeIfAbsent(path, name -> ResourceText.read(Page.class, name));
     }
 }
