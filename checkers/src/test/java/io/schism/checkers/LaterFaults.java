@@ -10,6 +10,7 @@ import io.schism.checkers.spi.check.CombinedChecker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Asserts that a fault that begins after a violation never removes it. */
@@ -32,7 +33,7 @@ public final class LaterFaults {
     public static void assertKeepViolations(Checker checker, History history) {
         CheckResult original = checker.check(history, Budget.ofDefaults());
         assertThat(original.verdict()).as(original.reason()).isEqualTo(Verdict.INVALID);
-        for (String family : FAMILIES) {
+        for (String family : families(history)) {
             History active = append(history, family, Phase.BEGUN);
             assertKept(original, checker.check(active, Budget.ofDefaults()), "an active " + family);
             assertKept(original, incrementally(checker, append(active, family, Phase.HEALED)), "a healed " + family);
@@ -50,6 +51,14 @@ public final class LaterFaults {
             assertKeepViolations(checker, history);
         }
         return result;
+    }
+
+    /** Returns all families or, in a plain {@code mvn verify}, a sixth of them, which varies with the history. */
+    private static List<String> families(History history) {
+        int stride = Boolean.getBoolean("schism.quick") ? 6 : 1;
+        return IntStream.iterate(history.size() % stride, at -> at < FAMILIES.size(), at -> at + stride)
+                .mapToObj(FAMILIES::get)
+                .toList();
     }
 
     private static CheckResult incrementally(Checker checker, History history) {

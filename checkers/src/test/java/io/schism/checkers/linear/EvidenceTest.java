@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 10, unit = java.util.concurrent.TimeUnit.MINUTES)
 @Tag(Trials.TAG)
 class EvidenceTest {
-    private static final int HISTORIES = Trials.of(200);
+    private static final int HISTORIES = Math.max(20, Trials.of(200));
     private static final String CALL = "(\\S+(?: [^;:]*?)? by process \\d+ \\(operation \\d+\\))";
     private static final String OUTCOME = "((?:succeeded|returned .+?) at \\S+ s)";
     private static final Set<String> QUERIES = Set.of("read", "get", "dequeue");

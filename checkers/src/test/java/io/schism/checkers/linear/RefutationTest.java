@@ -81,6 +81,7 @@ class RefutationTest {
     }
 
     @Test
+    @Tag("slow")
     void failsFastAfterManyTimeoutsButAllowsOneLateWrite() {
         Script history = manyTimeouts()
                 .call("write", 7, Type.INFO)

@@ -8,6 +8,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.MessageVerifier;
 import io.schism.checkers.MessageVerifier.Call;
 import io.schism.checkers.MessageVerifier.CallHistory;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the checkers on stores with seeded bugs, and verifies that each violation message is true of the history. */
 class ClaimsTest {
-    private static final int SEEDS = 100;
+    private static final int SEEDS = Trials.ofSlow(100);
     private static final int OPERATIONS = 60;
 
     private static final MessageVerifier CLAIMS = new MessageVerifier()

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests that each checker detects its seeded bug and never reports the correct store as invalid. */
 @Tag(Trials.TAG)
 class SeededBugTest {
-    private static final int SEEDS = Trials.of(200);
+    private static final int SEEDS = Math.max(20, Trials.of(200));
     private static final int OPERATIONS = 200;
 
     static List<Scenario> scenarios() {
@@ -71,7 +71,7 @@ class SeededBugTest {
                 detections++;
                 assertThat(result.evidence()).as("%s, seed %d", scenario, seed).isNotEmpty();
                 assertThat(result.reason()).isNotBlank();
-                if (detections <= 2) {
+                if (detections <= Trials.ofSlow(2)) {
                     LaterFaults.assertKeepViolations(scenario.checker(), history(scenario, seed, 0.2));
                 }
             }

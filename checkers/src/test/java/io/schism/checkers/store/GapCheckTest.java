@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Lines;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -100,7 +101,7 @@ class GapCheckTest {
 
     @Test
     void reportsUnknownForCorrectStoreWhenWatchesMissedRevisions() {
-        for (long seed = 0; seed < 40; seed++) {
+        for (long seed = 0; seed < Trials.ofSlow(40); seed++) {
             History history = withoutEarlyWatches(Simulation.run(Bug.NONE, seed, 2_000), 2 + seed);
             CheckResult result = new StoreChecker().check(history, Budget.ofDefaults());
 

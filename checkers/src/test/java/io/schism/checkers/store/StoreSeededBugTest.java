@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.LaterFaults;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.store.SimulatedStore.Bug;
@@ -25,7 +26,7 @@ class StoreSeededBugTest {
 
     @Test
     void reportsValidForCorrectStore() {
-        for (long seed = 0; seed < 100; seed++) {
+        for (long seed = 0; seed < Trials.ofSlow(100); seed++) {
             CheckResult result = check(Bug.NONE, seed);
             assertThat(result.verdict())
                     .as("seed %d: %s %s", seed, result.reason(), result.evidence())

@@ -7,6 +7,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.Lines;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Unchecked;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
@@ -60,7 +61,7 @@ class StoreWindowTest {
     @ParameterizedTest
     @EnumSource
     void verdictOfSimulatedStoreDoesNotDependOnWindow(Bug bug) {
-        for (long seed = 0; seed < 2L * SCALE; seed++) {
+        for (long seed = 0; seed < Trials.ofSlow(2 * SCALE); seed++) {
             assertSameVerdict(Simulation.run(bug, seed, 500), bug + ", seed " + seed);
         }
     }
@@ -69,7 +70,7 @@ class StoreWindowTest {
     @Tag("slow")
     void verdictOfMutatedHistoryDoesNotDependOnWindow() {
         Set<Verdict> seen = EnumSet.noneOf(Verdict.class);
-        for (long seed = 0; seed < 100L * SCALE; seed++) {
+        for (long seed = 0; seed < Trials.ofSlow(100 * SCALE); seed++) {
             History correct = seed % 2 == 0 ? Simulation.run(Bug.NONE, seed, 500) : EndlessStore.history(seed, 400);
             seen.add(assertSameVerdict(Mutations.mutate(correct, new Random(seed)), "seed " + seed));
         }

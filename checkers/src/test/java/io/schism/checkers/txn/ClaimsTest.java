@@ -9,6 +9,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.MessageVerifier;
 import io.schism.checkers.MessageVerifier.Call;
 import io.schism.checkers.MessageVerifier.CallHistory;
+import io.schism.checkers.Trials;
 import io.schism.checkers.history.History;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +34,7 @@ class ClaimsTest {
                 .build();
         Checker checker = lists ? new ListAppend(options) : new RwRegister(options);
         int match = 0;
-        for (long seed = 0; seed < 600; seed++) {
+        for (long seed = 0; seed < Trials.ofSlow(600) || (match <= 1_000 && seed < 600); seed++) {
             History history = lists ? RandomHistory.lists(seed, 8, true, true) : RandomHistory.registers(seed, 8, true);
             CheckResult result = checker.check(history, Budget.ofDefaults());
             for (Evidence evidence : result.evidence()) {

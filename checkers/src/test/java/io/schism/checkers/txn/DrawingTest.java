@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.Trials;
 import io.schism.checkers.history.History;
 import io.schism.checkers.txn.DependencyCycle.Edge;
 import java.io.ByteArrayInputStream;
@@ -54,7 +55,7 @@ class DrawingTest {
 
     @Test
     void drawsEveryAnomaly() throws Exception {
-        for (long seed = 0; seed < 300; seed++) {
+        for (long seed = 0; seed < Trials.ofSlow(300); seed++) {
             History history = RandomHistory.lists(seed, 8, true, true);
             for (Evidence evidence :
                     ListAppend.ofDefaults().check(history, Budget.ofDefaults()).evidence()) {

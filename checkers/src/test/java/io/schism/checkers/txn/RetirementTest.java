@@ -135,6 +135,7 @@ class RetirementTest {
     }
 
     @Test
+    @Tag("slow")
     void reportsFirstViolationWhenWholeGraphExceedsMemory() {
         History history = separated("ax1 ; rx[1]", "append-60k-info1-fail5", "rx");
 

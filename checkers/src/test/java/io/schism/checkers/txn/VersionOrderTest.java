@@ -202,6 +202,7 @@ class VersionOrderTest {
         "causal-cerone, 5000, 10, 10",
         "read-atomic, 5000, 10, 10"
     })
+    @Tag("slow")
     void findsTheOrderOfALargeHistoryThatCommitsOutOfCompletionOrder(
             String model, int transactions, int processes, int keys) {
         CheckResult result = check(model, serialStore(new Random(1), transactions, processes, keys), false);

@@ -7,6 +7,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.LaterFaults;
 import io.schism.checkers.Lines;
+import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
@@ -94,7 +95,7 @@ class SequentialConsistencyTest {
         List<Map<Object, Object>> states = new ArrayList<>(List.of(Map.of()));
         int[] applied = new int[5];
         List<Operation> operations = new ArrayList<>();
-        for (int i = 0; i < 2_000; i++) {
+        for (int i = 0; i < Trials.ofSlow(2_000); i++) {
             int process = random.nextInt(applied.length);
             long key = random.nextInt(keys);
             if (random.nextBoolean()) {

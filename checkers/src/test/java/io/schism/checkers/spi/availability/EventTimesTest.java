@@ -2,6 +2,7 @@ package io.schism.checkers.spi.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Trials;
 import io.schism.checkers.spi.availability.CompletionTimes.Interval;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ class EventTimesTest {
 
     @Test
     void thinningOutKeepsTheAnswersBetweenBoundaries() {
-        for (int seed = 0; seed < 50; seed++) {
+        for (int seed = 0; seed < Trials.ofSlow(50); seed++) {
             Random random = new Random(seed);
             EventTimes all = new EventTimes();
             EventTimes thin = new EventTimes();

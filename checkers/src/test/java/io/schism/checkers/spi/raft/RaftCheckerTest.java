@@ -24,6 +24,7 @@ import io.schism.checkers.raft.RaftMessage.MessageType;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -293,6 +294,7 @@ final class RaftCheckerTest {
     }
 
     @Test
+    @Tag("slow")
     void remembersTheMembershipOfForgottenTerms() {
         script.replicate("a", "b", 1, configuration(1, 2, List.of("a", "d", "e"), List.of("a", "b", "c")))
                 .replicate("a", "d", 1, entry(1, 2))
