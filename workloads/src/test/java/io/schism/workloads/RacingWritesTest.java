@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,10 +33,18 @@ class RacingWritesTest {
     private static final int THREADS = 4 * NODES;
 
     @ParameterizedTest
-    @CsvSource({"20, 120", "400, 8", "0, 8"})
-    void detectsNonAtomicCompareAndSetWhenFollowersRefuse(int rate, int seconds) {
-        WorkloadOptions options = options(rate, seconds);
+    @CsvSource({"20, 120", "0, 8"})
+    @Tag("slow")
+    void detectsNonAtomicCompareAndSetAtLowAndUnlimitedRates(int rate, int seconds) {
+        assertDetectsNonAtomicCompareAndSet(options(rate, seconds));
+    }
 
+    @Test
+    void detectsNonAtomicCompareAndSetWhenFollowersRefuse() {
+        assertDetectsNonAtomicCompareAndSet(options(400, 8));
+    }
+
+    private static void assertDetectsNonAtomicCompareAndSet(WorkloadOptions options) {
         assertThat(verdict(new LeaderOnlyRegister(false), options)).isEqualTo(Verdict.INVALID);
         assertThat(verdict(new LeaderOnlyRegister(true), options)).isEqualTo(Verdict.VALID);
     }

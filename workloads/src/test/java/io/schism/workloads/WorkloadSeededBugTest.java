@@ -43,6 +43,11 @@ class WorkloadSeededBugTest {
     /** The simulated time in which a workload must detect a bug, unless it waits for leases to expire. */
     private static final Duration DETECTION_TIME = Duration.ofSeconds(8);
 
+    /** Whether this is a plain {@code mvn verify}, in which runs are as short as their assertions allow. */
+    private static final boolean QUICK = Boolean.getBoolean("schism.quick");
+
+    private static final Duration RUN_TIME = Duration.ofSeconds(QUICK ? 6 : 20);
+
     static Stream<String> workloads() {
         return SeededBugs.workloads();
     }
@@ -54,22 +59,30 @@ class WorkloadSeededBugTest {
     @ParameterizedTest
     @MethodSource("workloads")
     void isValidWhenStoreIsCorrect(String workload) {
-        CheckResult result = SimulatedRun.verdict(Workloads.named(workload), MemoryCluster.with(Bug.NONE));
+        CheckResult result = SimulatedRun.verdict(Workloads.named(workload), MemoryCluster.with(Bug.NONE), RUN_TIME);
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
         assertThat(result.allGuarantees()).anyMatch(Guarantee::tested);
     }
 
     @ParameterizedTest
     @MethodSource("bugs")
-    void isInvalidWhenTheStoreHasTheBug(String workload, Bug bug) {
+    void isInvalidWhenTheStoreHasTheBug(String name, Bug bug) {
         Duration timeLimit = bug == Bug.LEASES_NEVER_END ? DETECTION_TIME.multipliedBy(2) : DETECTION_TIME;
-        History history = SimulatedRun.run(
-                Workloads.named(workload), SimulatedRun.options(11, timeLimit), MemoryCluster.with(bug));
-
-        for (History checked : List.of(history, withLaterFaults(history))) {
-            CheckResult result = SimulatedRun.check(Workloads.named(workload), checked);
-            assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
+        Workload workload = Workloads.named(name);
+        History history = run(workload, bug, QUICK ? Duration.ofSeconds(2) : timeLimit);
+        CheckResult result = SimulatedRun.check(workload, history);
+        if (QUICK && result.verdict() != Verdict.INVALID) {
+            history = run(workload, bug, timeLimit);
+            result = SimulatedRun.check(workload, history);
         }
+
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
+        CheckResult later = SimulatedRun.check(workload, withLaterFaults(history));
+        assertThat(later.verdict()).as(later.reason()).isEqualTo(Verdict.INVALID);
+    }
+
+    private static History run(Workload workload, Bug bug, Duration timeLimit) {
+        return SimulatedRun.run(workload, SimulatedRun.options(11, timeLimit), MemoryCluster.with(bug));
     }
 
     @ParameterizedTest
@@ -120,7 +133,7 @@ class WorkloadSeededBugTest {
     void onlyFinalReadsDetectDataLostAfterMainPhase(String name, Bug bug) {
         // Given
         Workload workload = Workloads.named(name);
-        WorkloadOptions options = SimulatedRun.options(11);
+        WorkloadOptions options = SimulatedRun.options(11, RUN_TIME);
         // When
         History history = SimulatedRun.run(workload, options, MemoryCluster.with(bug));
         // Then
@@ -137,7 +150,7 @@ class WorkloadSeededBugTest {
     @ValueSource(strings = {"register", "versioned-register", "append", "wr"})
     void everyKeyIsReadFromEveryNodeAtTheEnd(String name) {
         Workload workload = Workloads.named(name);
-        WorkloadOptions options = SimulatedRun.options(11);
+        WorkloadOptions options = SimulatedRun.options(11, RUN_TIME);
         History history = SimulatedRun.run(workload, options, MemoryCluster.with(Bug.NONE));
         CheckResult reads =
                 workload.checkers(CheckerOptions.ofDefaults()).get(1).check(history, Budget.ofDefaults());
@@ -156,10 +169,10 @@ class WorkloadSeededBugTest {
     @Test
     void nativeAppendsAreValidUnlessWritesAreAppliedTwice() {
         Workload append = Workloads.named("append");
-        assertThat(SimulatedRun.verdict(append, MemoryCluster.withAppends(Bug.NONE))
+        assertThat(SimulatedRun.verdict(append, MemoryCluster.withAppends(Bug.NONE), RUN_TIME)
                         .verdict())
                 .isEqualTo(Verdict.VALID);
-        assertThat(SimulatedRun.verdict(append, MemoryCluster.withAppends(Bug.WRITES_DOUBLED))
+        assertThat(SimulatedRun.verdict(append, MemoryCluster.withAppends(Bug.WRITES_DOUBLED), RUN_TIME)
                         .verdict())
                 .isEqualTo(Verdict.INVALID);
     }
@@ -174,16 +187,16 @@ class WorkloadSeededBugTest {
     @ParameterizedTest
     @ValueSource(strings = {"bank-naive", "lock", "lock-checked", "lock-timed"})
     void lessonIsInvalidOnCorrectStore(String workload) {
-        CheckResult result = SimulatedRun.verdict(Workloads.named(workload), MemoryCluster.with(Bug.NONE));
+        CheckResult result = SimulatedRun.verdict(Workloads.named(workload), MemoryCluster.with(Bug.NONE), RUN_TIME);
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
     }
 
     @Test
     void lockIsTakenOverFromIdleHolderWhenStoreHasNoLeases() {
-        assertThat(SimulatedRun.verdict(Workloads.named("lock"), MemoryCluster.withAppends(Bug.NONE))
+        assertThat(SimulatedRun.verdict(Workloads.named("lock"), MemoryCluster.withAppends(Bug.NONE), RUN_TIME)
                         .verdict())
                 .isEqualTo(Verdict.INVALID);
-        assertThat(SimulatedRun.verdict(Workloads.named("lock-fenced"), MemoryCluster.withAppends(Bug.NONE))
+        assertThat(SimulatedRun.verdict(Workloads.named("lock-fenced"), MemoryCluster.withAppends(Bug.NONE), RUN_TIME)
                         .verdict())
                 .isEqualTo(Verdict.VALID);
     }
@@ -199,9 +212,9 @@ class WorkloadSeededBugTest {
     @Test
     void sameSeedProducesSameHistory() {
         Workload workload = Workloads.named("set");
-        assertThat(SimulatedRun.run(workload, SimulatedRun.options(3), MemoryCluster.with(Bug.NONE))
+        assertThat(SimulatedRun.run(workload, SimulatedRun.options(3, RUN_TIME), MemoryCluster.with(Bug.NONE))
                         .operations())
-                .isEqualTo(SimulatedRun.run(workload, SimulatedRun.options(3), MemoryCluster.with(Bug.NONE))
+                .isEqualTo(SimulatedRun.run(workload, SimulatedRun.options(3, RUN_TIME), MemoryCluster.with(Bug.NONE))
                         .operations());
     }
 

@@ -46,7 +46,7 @@ class StoreWorkloadTest {
                 .rate(1_000)
                 .capabilities(EVERYTHING)
                 .extras(extras)
-                .timeLimit(Duration.ofSeconds(20))
+                .timeLimit(Duration.ofSeconds(Boolean.getBoolean("schism.quick") ? 8 : 20))
                 .build();
         return SimulatedRun.run(new StoreWorkload(), options, MemoryCluster.with(bug));
     }
