@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,7 +37,11 @@ class StandaloneCheckTest {
 
     /** Runs without the twin's class loader, which takes most of the time. */
     static StandaloneReport run(Application<?> application) {
-        return check(application).clockOffset(Duration.ZERO).run();
+        return run(application, Boolean.getBoolean("schism.quick") ? 8 : 25);
+    }
+
+    private static StandaloneReport run(Application<?> application, int cases) {
+        return check(application).cases(cases).clockOffset(Duration.ZERO).run();
     }
 
     @Test
@@ -71,7 +76,9 @@ class StandaloneCheckTest {
         "SELF_TRANSFER, INVARIANT, the balances add up to zero"
     })
     void findsAndShrinksSeededBug(Bug bug, Category category, String message) {
-        StandaloneReport report = run(Bank.application(bug));
+        // In the first cases, only an installed snapshot exposes the missing field.
+        StandaloneReport report =
+                bug == Bug.FIELD_NOT_IN_SNAPSHOT ? run(Bank.application(bug), 25) : run(Bank.application(bug));
 
         assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(report.failures()).anySatisfy(failure -> {
@@ -189,6 +196,7 @@ class StandaloneCheckTest {
     }
 
     @Test
+    @Tag("slow")
     void isolatesInstancesThatShareOnlyIdCounter() {
         Application<StaticCounter> counter = Ratis.application(directory -> new StaticCounter())
                 .command("increment", (any, state) -> "increment")

@@ -3,6 +3,7 @@ package io.schism.ratis.internal.node;
 import static io.schism.ratis.internal.node.HashingStore.encode;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.application.Application;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
@@ -34,20 +35,30 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.SizeInBytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReplicatedStoreTest {
     @Test
     void isACorrectApplication() {
-        Ratis.application(directory -> new ReplicatedStore(directory, SnapshotFiles.SEVERAL, true))
+        application().check().seed(1).cases(10).timeLimit(Duration.ofHours(1)).verify();
+    }
+
+    @Test
+    @Tag("slow")
+    void isACorrectApplicationInManyRandomCases() {
+        application().verify();
+    }
+
+    private static Application<ReplicatedStore> application() {
+        return Ratis.application(directory -> new ReplicatedStore(directory, SnapshotFiles.SEVERAL, true))
                 .state(ReplicatedStore::store)
                 .ignore("digests", "changes", "historyChars", "compactedIndex")
                 .command("put", (any, state) -> encode(new StoreRequest.Put(any.name(), any.name())))
                 .command("append", (any, state) -> encode(new StoreRequest.Append(any.name(), any.name())))
                 .command("delete", (any, state) -> encode(new StoreRequest.Delete(any.name())))
-                .query("get", (any, state) -> encode(new StoreRequest.Get(any.name())))
-                .verify();
+                .query("get", (any, state) -> encode(new StoreRequest.Get(any.name())));
     }
 
     @Test
