@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,8 +61,18 @@ class StatusRuleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(doubles = {0.02, 0.05, 0.13, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.9})
-    void equalBuildsAreRarelyNewInAnyOfTwentyComparisons(double rate) {
+    @ValueSource(doubles = {0.02, 0.05, 0.13, 0.2, 0.4, 0.5, 0.6, 0.7, 0.9})
+    @Tag("slow")
+    void equalBuildsAreRarelyNewWhateverTheirFailureRate(double rate) {
+        assertRarelyNewInTwentyComparisons(rate);
+    }
+
+    @Test
+    void equalBuildsAreRarelyNewInAnyOfTwentyComparisons() {
+        assertRarelyNewInTwentyComparisons(0.3);
+    }
+
+    private static void assertRarelyNewInTwentyComparisons(double rate) {
         double falseAlarms = IntStream.rangeClosed(1, 20)
                 .mapToDouble(ordinal -> probability(Status.NEW, rate, rate, false, ordinal))
                 .sum();
