@@ -84,7 +84,7 @@ class SimulationTest {
 
     private static List<String> violations(Simulation.NodeFactory type) {
         List<String> violations = new ArrayList<>();
-        for (int seed = 0; seed < RUNS; seed++) {
+        for (int seed = 0; seed < (Boolean.getBoolean("schism.quick") ? RUNS / 4 : RUNS); seed++) {
             ClusterModel model = model(Protocol.RAFT, 5).withClients(true);
             violations.addAll(runWithRandomFaults(model, seed, type).violations());
         }

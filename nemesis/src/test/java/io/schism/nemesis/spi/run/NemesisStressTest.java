@@ -14,10 +14,12 @@ import io.schism.nemesis.spi.plan.PlanGenerator;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Injects all faults at 100 times the usual rate, and checks that every overlapping fault is verified and healed. */
@@ -27,8 +29,12 @@ class NemesisStressTest {
     private final SimulatedCluster cluster = new SimulatedCluster(5);
     private final List<FaultEvent> events = new CopyOnWriteArrayList<>();
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("schism.quick") ? 2 : 6);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @MethodSource("seeds")
     void endsHealthyWithEveryFaultVerified(long seed) {
         Nemesis nemesis = startStressRun(seed, false);
 
