@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests properties of the advice on generated deployments. The name of each test is its seed. */
 class DeploymentPropertiesTest {
-    private static final int FEW = 36;
+    private static final int FEW = Boolean.getBoolean("schism.quick") ? 4 : 36;
 
     /** Deployments share their networks, and with them the cached simulations. */
     private static final List<Conditions> NETWORKS = Stream.of(

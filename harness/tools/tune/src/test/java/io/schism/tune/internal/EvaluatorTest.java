@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.commons.statistics.distribution.BinomialDistribution;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -121,6 +122,7 @@ class EvaluatorTest {
 
     /** Sums the exact probabilities over all sample sizes, which bounds the rate for any rule of stopping. */
     @Test
+    @Tag("slow")
     void aSettingThatExceedsItsLimitInAFifthOfFailoversPassesAtMostOneCheckInAHundred() {
         Evaluator evaluator = evaluator(ETCD, 0, 2000);
         double passRate = 0;

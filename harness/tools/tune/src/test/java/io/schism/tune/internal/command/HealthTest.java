@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,19 +35,16 @@ class HealthTest {
             logs | one-stall-in-a-month | 0 | HEALTHY & (Tolerable) Slow disk, with fsyncs above 1 s: cp1. & KEEP | FIX
             logs | long-timeout-hides-a-slow-disk | 0 | UNHEALTHY & fsyncs above 1 s: cp1 (10 times). & KEEP & nonetheless. Slow disk | Tolerable
             logs | leader-was-removed | 0 | HEALTHY & removed from the cluster: cp1. & followed the removal of the leader & KEEP | unexplained
-            logs | wrong-member-is-blamed | 1 | UNHEALTHY & above 1 s: cp2 (8 times). & briefly isolated: cp1. | pauses of cp2
             logs | every-write-is-refused | 0 | UNHEALTHY & exceeds its quota, so every write fails & nonetheless | No problem
             logs | nightly-maintenance | 0 | UNHEALTHY & Defragmentation & for up to 41 s | Tolerable & Slow requests
             logs | peer-is-rejected | 2 | UNHEALTHY & certificates are rejected: cp3 ( & certificate has expired | packet loss
             logs | four-pasted-lines.log | 2 | UNHEALTHY & b2b2b2b2b2b2b2b2, c3c3c3c3c3c3c3c3, d4d4d4d4d4d4d4d4 & TLS handshake timeout | No cause
             logs | journal-without-a-start | 0 | UNHEALTHY & KEEP & 500 ms/5 s (the default of k3s | CHANGE
-            logs | rotated-ratis-logs | 2 | UNHEALTHY & --current | FIX
             logs | setting-of-ozone | 0 | UNHEALTHY & KEEP & min 5 s/max 5.2 s (from src | assumed
             logs | ratis-hour-of-campaigns | 2 | UNHEALTHY & om1 lost its majority & om2 campaigned in vain for 60 min | No cause
             logs | ratis-follower-times-out | 0 | UNHEALTHY & heard nothing from its leader: om2 (5 times; for up to 7 s) | in vain
             logs | managers-and-datanodes | 2 | group-0A0B0C0D0E0F of om1, om2, om3 & group-1A1B1C1D1E1F of dn1, dn2, dn3 & --group | same setting & UNHEALTHY
             logs | support-bundle | 0 | HEALTHY & KEEP & Skipped & cp3-previous.log | Not understood
-            logs | journal-of-an-earlier-year.log | 2 | UNHEALTHY & in 50 min & Slow disk | Tolerable
             logs | crash-loop.log | 0 | UNHEALTHY & no logged shutdown: cp1 (6 times) | Tolerable
             metrics | wal-fsync-p99-of-227ms | 0 | UNHEALTHY & 10 ms of etcd & cp1 (above 128 ms, about 227 ms) & KEEP & nonetheless. Slow disk | 25 ms of etcd
             metrics | one-member-counts-the-changes | 2 | UNHEALTHY & cp3 (280 leader changes, against 0 on the others) | Slow disk
@@ -62,6 +60,17 @@ class HealthTest {
                 .doesNotContain(absent.split(" & "));
         assertThat(run.exit()).isEqualTo(exit);
         assertThat(run.out().lines()).hasSizeLessThanOrEqualTo(40);
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            logs | wrong-member-is-blamed | 1 | UNHEALTHY & above 1 s: cp2 (8 times). & briefly isolated: cp1. | pauses of cp2
+            logs | rotated-ratis-logs | 2 | UNHEALTHY & --current | FIX
+            logs | journal-of-an-earlier-year.log | 2 | UNHEALTHY & in 50 min & Slow disk | Tolerable
+            """)
+    @Tag("slow")
+    void answersAfterLongSimulations(String source, String input, int exit, String phrases, String absent) {
+        answers(source, input, exit, phrases, absent);
     }
 
     @ParameterizedTest

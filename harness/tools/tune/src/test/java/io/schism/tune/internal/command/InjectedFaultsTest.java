@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -46,6 +47,7 @@ class InjectedFaultsTest {
     private static final Pattern CLOCK_TRACE = Pattern.compile("clock drift");
 
     @Test
+    @Tag("slow")
     void namesMemberAndCauseOfNineInTenFaultsThatLeftATrace() throws IOException {
         Map<String, TimeoutModel> systems = Conditions.tunableSystems(Plugins.installed());
         List<String> wrong = new ArrayList<>();

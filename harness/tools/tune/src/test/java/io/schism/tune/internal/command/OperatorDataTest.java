@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,38 +31,24 @@ class OperatorDataTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             --from-logs @journal-starts-with-systemd.log --current 100ms/1s | 1 | FIX & in 60 min & changes to 300 ms/6 s
-            --from-logs @journal-starts-with-systemd.log --current 100ms/1s --minimize elections | 0 | CHANGE  Change to 300 ms/6 s
-            --from-logs @loki-response.json --current 100ms/1s | 1 | 4 stalls logged & 1 election in 60 min & changes to 400 ms/8 s
-            --from-logs @grafana-csv-export.csv --current 100ms/1s | 1 | 3 stalls logged, the longest first: 3.3 s
             --from-logs @crash-loop.log | 0 | KEEP & no logged shutdown: cp1 (6 times)
             --from-logs @logged-heartbeat-is-500ms.log | 0 | KEEP  Keep the current setting, 500 ms/5 s
             --from-logs @logged-heartbeat-is-500ms.log --current election-timeout=9000 | 2 | a member last logged
             --from-logs @single-member-log.log | 1 | FIX  A single member & fix the disk
             --from-logs @grafana-csv-export.csv --nodes 1 | 1 | FIX  A single member
             --from-logs @eight-seconds-of-log.log | 2 | covers only 8 s & journalctl -u etcd
-            --from-logs @members-merged-by-kubectl.log --current 100ms/1s | 1 | 3 on etcd-cp1, 3 on etcd-cp2, 3 on etcd-cp3 & simulation: 9 in 60 min
             --from-logs @same-leader-same-term.log | 0 | 0 elections in 60 min
             --from-logs @follower-stall-is-no-election.log | 0 | KEEP & 0 elections in 30 days
-            --from-logs @newest-line-first.log --current 100ms/1s | 1 | 1 election in 60 min & 4 stalls logged & simulation: 2.
             --from-metrics @one-member-restarted | 2 | 214 leader changes and 0 WAL fsyncs above 1 s in 30 days
-            --from-metrics @one-range-query-per-day --current 100ms/1s | 1 | 19 leader changes and 60 WAL fsyncs above 1 s in 48 h
             --from-logs @quiet.log --from-metrics @churn.prom | 2 | 214 leader changes on churn, but
             --from-metrics @metrics-refute-the-default | 2 | refutes the assumed setting & --current
             --from-metrics @metrics-refute-the-default SLOW | 0 | KEEP
             --from-metrics @late-heartbeats-in-metrics.prom SLOW | 0 | KEEP & heartbeat_send_failures & --from-logs
-            --from-metrics @federated-metrics.prom --current 100ms/1s | 1 | fix the disk of cp3:2381 & Cluster: 3 members,
             --from-metrics @peer-rtt-in-one-datacenter.prom | 0 | round trip 566
-            --from-metrics @fsyncs-beyond-the-last-bucket.prom | 1 | FIX & the longest is above 8.19 s
-            --from-logs @setting-of-ozone/logs --current @setting-of-ozone/ozone-site.xml | 0 | KEEP & min 5 s/max 5.2 s
             --from-logs @six-leader-pauses --minimize elections | 0 | CHANGE & 1 election that no logged pause explains & 0 (0 to 4)
-            --from-logs @six-leader-pauses --minimize elections --try 200ms/2s,300ms/3s | 0 | Change to 300 ms/3 s & 200 ms/2 s
-            --from-logs @six-leader-pauses --minimize elections --pause 2300ms | 0 | CHANGE & the longest is 2.3 s
-            --from-logs @managers-and-datanodes --group 1E1F | 0 | KEEP & min 5 s/max 5.2 s (as logged)
             --from-logs @managers-and-datanodes --group 77 | 64 | is not in the logs
-            --from-logs @loki-response.json --current @manifest-with-defaults.yaml | 1 | FIX & (the default of etcd)
             --pause 1500ms --no-confirm --deployment openshift | 0 | Use 500 ms/2.5 s & "Slower"
             --pause 1s --no-confirm --deployment openshift --try 200ms/2s | 64 | cannot be configured in openshift
-            --pause 1s --no-confirm --system ratis --deployment ozone-om --current 500ms/700ms | 0 | CHANGE & <name>ozone.om.ratis.minimum.timeout
             --pause 2s --no-confirm --current @manifest-with-defaults.yaml | 0 | sets no timeout & 100 ms/1 s tolerates
             """)
     void advises(String arguments, int exit, String phrases) {
@@ -70,6 +57,28 @@ class OperatorDataTest {
 
         assertThat(run.out() + run.err()).contains(phrases.split(" & "));
         assertThat(run.exit()).isEqualTo(exit);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            --from-logs @journal-starts-with-systemd.log --current 100ms/1s --minimize elections | 0 | CHANGE  Change to 300 ms/6 s
+            --from-logs @loki-response.json --current 100ms/1s | 1 | 4 stalls logged & 1 election in 60 min & changes to 400 ms/8 s
+            --from-logs @grafana-csv-export.csv --current 100ms/1s | 1 | 3 stalls logged, the longest first: 3.3 s
+            --from-logs @members-merged-by-kubectl.log --current 100ms/1s | 1 | 3 on etcd-cp1, 3 on etcd-cp2, 3 on etcd-cp3 & simulation: 9 in 60 min
+            --from-logs @newest-line-first.log --current 100ms/1s | 1 | 1 election in 60 min & 4 stalls logged & simulation: 2.
+            --from-metrics @one-range-query-per-day --current 100ms/1s | 1 | 19 leader changes and 60 WAL fsyncs above 1 s in 48 h
+            --from-metrics @federated-metrics.prom --current 100ms/1s | 1 | fix the disk of cp3:2381 & Cluster: 3 members,
+            --from-metrics @fsyncs-beyond-the-last-bucket.prom | 1 | FIX & the longest is above 8.19 s
+            --from-logs @setting-of-ozone/logs --current @setting-of-ozone/ozone-site.xml | 0 | KEEP & min 5 s/max 5.2 s
+            --from-logs @six-leader-pauses --minimize elections --try 200ms/2s,300ms/3s | 0 | Change to 300 ms/3 s & 200 ms/2 s
+            --from-logs @six-leader-pauses --minimize elections --pause 2300ms | 0 | CHANGE & the longest is 2.3 s
+            --from-logs @managers-and-datanodes --group 1E1F | 0 | KEEP & min 5 s/max 5.2 s (as logged)
+            --from-logs @loki-response.json --current @manifest-with-defaults.yaml | 1 | FIX & (the default of etcd)
+            --pause 1s --no-confirm --system ratis --deployment ozone-om --current 500ms/700ms | 0 | CHANGE & <name>ozone.om.ratis.minimum.timeout
+            """)
+    @Tag("slow")
+    void advisesAfterLongSimulations(String arguments, int exit, String phrases) {
+        advises(arguments, exit, phrases);
     }
 
     @ParameterizedTest

@@ -35,15 +35,9 @@ class PlannedDeploymentTest {
             --rtt 70ms --current 500ms/5s --max-outage 3s | 1 | FIX & State it with --pause
             --rtt 70ms --current 100ms/1s --pause 500ms --max-outage 2s | 2 | UNKNOWN & may exceed the limit & --confirm
             --rtt 70ms --pause 500ms --max-write-latency 20ms | 1 | fails on write latency p99
-            --system ratis --rtt 70ms --fsync-spikes 20s/1m --current 1s/2s | 0 | KEEP & Slow fsyncs block writes
-            --system ratis --rtt 70ms --fsync-spikes 20s/1m --current 1s/2s --max-write-latency 1s | 1 | write latency
             --rtt 70ms --deployment k3s --current 500ms/5s | 0 | KEEP & State it with --pause
             --rtt 70ms --deployment k3s --pause 300ms | 0 | USE & for a new cluster & state its setting with --current
             --current 100ms/1s --pause 500ms --max-write-latency 20ms | 2 | depends on the round trip
-            --current 100ms/1s --pause 100ms | 0 | KEEP & State it with --rtt
-            --zones a,a,a,b,b --rtt 1ms,20ms --pause 500ms | 0 | zone a leaves no quorum & slower under a leader in zone b
-            --zones a,a,a,b,b --rtt 1ms,20ms --pause 500ms --survive-zone-loss | 1 | fails on loss of zone a.
-            --from-logs @entrypoint-banner --rtt 70ms --current 100ms/1s --fsync-spikes 1s-3s/1h | 1 | FIX
             --from-logs @eight-seconds-of-log.log --check 500ms/5s --margin 3x | 2 | covers only 8 s & by --check: --margin
             --from-logs @managers-and-datanodes --check 5s/6s | 64 | needs one Raft group
             --from-metrics @wal-fsync-p99-of-227ms --max-outage 3s | 2 | does not state your setting
@@ -57,7 +51,6 @@ class PlannedDeploymentTest {
             --from-logs @../recorded/harmless/logs --max-elections 1 | 2 | too short to show
             --from-logs @follower-stall-is-no-election.log --current 100ms/1s --max-elections 2 | 0 | KEEP & 2 per week
             --from-logs @single-member-log.log --max-outage 1s | 64 | at least three members
-            ../../../examples/three-regions.yaml | 0 | KEEP & loss of zone west
             ../../../examples/three-regions.yaml --max-outage 500ms | 1 | the limit is 500 ms
             """)
     void decides(String arguments, int exit, String phrases) {
@@ -67,6 +60,21 @@ class PlannedDeploymentTest {
 
         assertThat(run.out() + run.err()).contains(phrases.split(" & "));
         assertThat(run.exit()).isEqualTo(exit);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            --system ratis --rtt 70ms --fsync-spikes 20s/1m --current 1s/2s | 0 | KEEP & Slow fsyncs block writes
+            --system ratis --rtt 70ms --fsync-spikes 20s/1m --current 1s/2s --max-write-latency 1s | 1 | write latency
+            --current 100ms/1s --pause 100ms | 0 | KEEP & State it with --rtt
+            --zones a,a,a,b,b --rtt 1ms,20ms --pause 500ms | 0 | zone a leaves no quorum & slower under a leader in zone b
+            --zones a,a,a,b,b --rtt 1ms,20ms --pause 500ms --survive-zone-loss | 1 | fails on loss of zone a.
+            --from-logs @entrypoint-banner --rtt 70ms --current 100ms/1s --fsync-spikes 1s-3s/1h | 1 | FIX
+            ../../../examples/three-regions.yaml | 0 | KEEP & loss of zone west
+            """)
+    @Tag("slow")
+    void decidesAfterLongSimulations(String arguments, int exit, String phrases) {
+        decides(arguments, exit, phrases);
     }
 
     @ParameterizedTest
