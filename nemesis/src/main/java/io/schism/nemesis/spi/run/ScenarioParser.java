@@ -92,7 +92,15 @@ final class ScenarioParser {
         step.find("on").filter(on -> on.find(Trigger.WITHIN.name()).isEmpty()).ifPresent(on -> {
             throw on.invalid("could hold up all later scenarios; add within");
         });
-        return template;
+        return new Sampled(template, template.sample());
+    }
+
+    /** Keeps the sample of a template, which a campaign asks for whenever it chooses a run or writes its report. */
+    private record Sampled(Template template, Step sample) implements Template {
+        @Override
+        public Step resolve(Duration electionTimeout, IntUnaryOperator choice) {
+            return template.resolve(electionTimeout, choice);
+        }
     }
 
     private static int mostAlternatives(InputValue value) {
