@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,8 +45,14 @@ class ChangeAnalysisTest {
                 List.of());
     }
 
+    @Test
+    void equalBuildsPassIfEqualBehaviorIsExpected() throws IOException {
+        aDifferenceFailsTheRunOnlyIfEqualBehaviorIsExpected(true, true, 0, Verdict.VALID);
+    }
+
     @ParameterizedTest
-    @CsvSource({"false, false, 1, VALID", "false, true, 1, INVALID", "true, true, 0, VALID"})
+    @CsvSource({"false, false, 1, VALID", "false, true, 1, INVALID"})
+    @Tag("slow")
     void aDifferenceFailsTheRunOnlyIfEqualBehaviorIsExpected(
             boolean onBoth, boolean expectsSame, int differences, Verdict verdict) throws IOException {
         LockStepTarget target = target("miscount");
@@ -103,6 +110,7 @@ class ChangeAnalysisTest {
     }
 
     @Test
+    @Tag("slow")
     void aSeedGivesTheSameGuidedEpisodesAndDifferencesForAnyNumberOfJobs() throws IOException {
         Exploration.Result alone = compareWithJobs(1);
         Exploration.Result together = compareWithJobs(3);
