@@ -28,18 +28,21 @@ class SeededRatisIT {
 
     @Test
     void aServerThatClosesItselfIsACrashNamedAfterItsRootCause() throws IOException {
-        Path build =
-                buildThatThrowsIn("raftlog/segmented/SegmentedRaftLogWorker$FinalizeLogSegment.class", "execute");
+        Path build = buildThatThrowsIn("raftlog/segmented/SegmentedRaftLogWorker$FinalizeLogSegment.class", "execute");
         // A new term starts a new log segment.
         Path schedule = Files.writeString(
-                directory.resolve("new-term.schedule"), "system ratis\ncluster voters=3\ntransfer n1 n2\ncrash n1\nheal");
+                directory.resolve("new-term.schedule"),
+                "system ratis\ncluster voters=3\ntransfer n1 n2\ncrash n1\nheal");
         String replay = "replay " + schedule + " --json --runs " + directory.resolve("runs");
 
         CommandRun seeded = CommandRun.of((replay + " --binary " + build).split(" "));
         CommandRun control = CommandRun.of(replay.split(" "));
 
         assertThat(seeded.exit()).as(seeded.out() + seeded.err()).isEqualTo(1);
-        assertThat(new ObjectMapper().readTree(seeded.out()).at("/rejected/0/failure/anomaly").asText())
+        assertThat(new ObjectMapper()
+                        .readTree(seeded.out())
+                        .at("/rejected/0/failure/anomaly")
+                        .asText())
                 .startsWith("crash (Terminating due to java.lang.NullPointerException")
                 .endsWith("SegmentedRaftLogWorker$FinalizeLogSegment.execute)");
         assertThat(control.exit()).as(control.out() + control.err()).isZero();
