@@ -39,10 +39,9 @@ class SeededRatisIT {
         CommandRun control = CommandRun.of(replay.split(" "));
 
         assertThat(seeded.exit()).as(seeded.out() + seeded.err()).isEqualTo(1);
-        assertThat(new ObjectMapper()
-                        .readTree(seeded.out())
-                        .at("/rejected/0/failure/anomaly")
-                        .asText())
+        ObjectMapper json = new ObjectMapper();
+        File verdict = new File(json.readTree(seeded.out()).get("directory").asText(), "verdict.json");
+        assertThat(json.readTree(verdict).at("/failures/0/anomaly").asText())
                 .startsWith("crash (Terminating due to java.lang.NullPointerException")
                 .endsWith("SegmentedRaftLogWorker$FinalizeLogSegment.execute)");
         assertThat(control.exit()).as(control.out() + control.err()).isZero();
