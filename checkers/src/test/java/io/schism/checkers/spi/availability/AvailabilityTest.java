@@ -265,8 +265,10 @@ class AvailabilityTest {
         // When
         List<Map<?, ?>> faults = faults(check(TWO_NODES));
         // Then
-        assertThat(part(part(faults.get(0), "windows"), "after").get("lengthMs")).isEqualTo(2_000.0 + 1);
-        assertThat(part(part(faults.get(1), "windows"), "before").get("lengthMs")).isEqualTo(1_000.0);
+        assertThat(part(part(faults.get(0), "windows"), "after").get("lengthMs"))
+                .isEqualTo(2_000.0 + 1);
+        assertThat(part(part(faults.get(1), "windows"), "before").get("lengthMs"))
+                .isEqualTo(1_000.0);
     }
 
     @Test
