@@ -165,6 +165,21 @@ public final class Programs {
         }
     }
 
+    /** Prints how often a busy wait iterated before another thread could run. */
+    public static void pollsThroughCalls(Path data) {
+        AtomicBoolean ready = new AtomicBoolean();
+        new Thread(() -> ready.set(true)).start();
+        int iterations = 0;
+        while (!readAtDepth(ready, 4)) {
+            iterations++;
+        }
+        say(Integer.toString(iterations));
+    }
+
+    private static boolean readAtDepth(AtomicBoolean flag, int depth) {
+        return depth == 0 ? flag.get() : readAtDepth(flag, depth - 1);
+    }
+
     public static void polls(Path data) {
         AtomicBoolean ready = new AtomicBoolean();
         new Thread(() -> ready.set(true)).start();

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.engine;
 
+import io.schism.explore.internal.process.InstrumentedClasses;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.explore.internal.process.RewritingLoader;
 import java.util.ArrayList;
@@ -35,10 +36,11 @@ final class NodeLoaders implements AutoCloseable {
     }
 
     static RewritingLoader create(EmbeddedServers servers) {
-        ClassLoader classes = servers instanceof ApplicationServers application
-                ? application.classes()
-                : servers.nodeClass().getClassLoader();
-        return new RewritingLoader(servers.nodeClass(), classes, servers.classPath(), servers.preemptedClasses());
+        if (servers instanceof ApplicationServers application) {
+            InstrumentedClasses instrumented = new InstrumentedClasses(application.preemptedClasses(), application.library().preemptedClasses());
+            return new RewritingLoader(servers.nodeClass(), application.classes(), servers.classPath(), instrumented);
+        }
+        return new RewritingLoader(servers.nodeClass(), servers.classPath(), servers.preemptedClasses());
     }
 
     /** Discards the warm loaders at the end of the current episode. */

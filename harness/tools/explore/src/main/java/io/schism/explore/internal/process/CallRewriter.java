@@ -56,7 +56,7 @@ final class CallRewriter {
     private static final Set<String> RESOURCES = Set.of("java/util/Timer", "java/lang/ThreadGroup");
 
     private final String nodeClass;
-    private final List<String> preempted;
+    private final InstrumentedClasses instrumented;
     private final Function<String, Optional<byte[]>> classFiles;
 
     /** The replacements, by the name and the parameters of the method that they replace. */
@@ -69,9 +69,8 @@ final class CallRewriter {
     private record Replacement(String owner, boolean isStatic, boolean takesNode, Handle method) {}
 
     /** Creates a rewriter. {@code classFiles} finds a class by its internal name. */
-    CallRewriter(Class<?> node, List<String> preempted, Function<String, Optional<byte[]>> classFiles) {
-        this.preempted =
-                preempted.stream().map(prefix -> prefix.replace('.', '/')).toList();
+    CallRewriter(Class<?> node, InstrumentedClasses instrumented, Function<String, Optional<byte[]>> classFiles) {
+        this.instrumented = instrumented;
         nodeClass = Type.getInternalName(node);
         this.classFiles = classFiles;
         for (Class<?> type : List.of(
@@ -152,7 +151,7 @@ final class CallRewriter {
 
     /** Returns a new marker for the class with an internal name, or null if its threads are never parked. */
     @Nullable SiteMarker siteMarker(String type) {
-        return isPreempted(type) ? new SiteMarker(type, this::isPreempted, this::isVolatile) : null;
+        return instrumented.isPreempted(type) ? new SiteMarker(type, instrumented::isPreempted, this::isVolatile) : null;
     }
 
     /** Returns whether a method with these flags is rewritten to enter its monitor itself. */
@@ -160,13 +159,9 @@ final class CallRewriter {
         return (access & Opcodes.ACC_SYNCHRONIZED) != 0 && (access & Opcodes.ACC_NATIVE) == 0;
     }
 
-    private boolean isPreempted(String type) {
-        return preempted.stream().anyMatch(type::startsWith);
-    }
-
     private boolean isVolatile(String owner, String field) {
         return supertypes(owner).stream()
-                .filter(this::isPreempted)
+                .filter(instrumented::isPreempted)
                 .anyMatch(type -> volatileFields
                         .computeIfAbsent(type, this::readVolatileFields)
                         .contains(field));
@@ -202,6 +197,7 @@ final class CallRewriter {
     private final class ClassRewrite extends ClassVisitor {
         private String className = "";
         private @Nullable SiteMarker sites;
+        private boolean counted;
         private int version;
 
         ClassRewrite(ClassVisitor next) {
@@ -213,6 +209,7 @@ final class CallRewriter {
                 int version, int access, String name, String signature, @Nullable String parent, String[] interfaces) {
             className = name;
             sites = siteMarker(name);
+            counted = instrumented.isCounted(name);
             this.version = version & 0xFFFF;
             super.visit(version, access, name, signature, parent == null ? null : substitute(parent), interfaces);
         }
@@ -231,7 +228,11 @@ final class CallRewriter {
                     className);
             next = name.equals("<clinit>") ? new ProbeRuntime.InitializerBounds(next) : next;
             next = new CatchBlocks(next, version);
-            next = sites == null ? next : sites.mark(name, next);
+            if (sites != null) {
+                next = sites.mark(name, next);
+            } else if (counted) {
+                next = new CallCounter(next);
+            }
             return locks ? new SynchronizedBody(next, className, (access & Opcodes.ACC_STATIC) != 0, version) : next;
         }
     }

@@ -41,7 +41,7 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
     private final Library library;
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
 
-    private record Source(Class<?> nodeClass, ClassLoader fallback, List<Path> classPath, List<String> preempted) {}
+    private record Source(Class<?> nodeClass, ClassLoader fallback, List<Path> classPath, InstrumentedClasses instrumented) {}
 
     /** The class files of a source, each of which is rewritten once for all threads. Thread-safe. */
     private static final class Library {
@@ -61,7 +61,7 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
                 }
             }
             preferred = new URLClassLoader(urls.toArray(URL[]::new), null);
-            rewriter = new CallRewriter(source.nodeClass(), source.preempted(), this::classFile);
+            rewriter = new CallRewriter(source.nodeClass(), source.instrumented(), this::classFile);
         }
 
         @Nullable URL resource(String name) {
@@ -89,13 +89,13 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
      * @param preempted see {@link io.schism.api.system.EmbeddedServers#preemptedClasses}
      */
     public RewritingLoader(Class<?> nodeClass, List<Path> classPath, List<String> preempted) {
-        this(nodeClass, nodeClass.getClassLoader(), classPath, preempted);
+        this(nodeClass, nodeClass.getClassLoader(), classPath, new InstrumentedClasses(preempted));
     }
 
     /** Creates a loader that reads class files from another loader than that of the node's class. */
-    public RewritingLoader(Class<?> nodeClass, ClassLoader fallback, List<Path> classPath, List<String> preempted) {
+    public RewritingLoader(Class<?> nodeClass, ClassLoader fallback, List<Path> classPath, InstrumentedClasses instrumented) {
         super("lock-step", getPlatformClassLoader());
-        library = LIBRARIES.computeIfAbsent(new Source(nodeClass, fallback, classPath, preempted), Library::new);
+        library = LIBRARIES.computeIfAbsent(new Source(nodeClass, fallback, classPath, instrumented), Library::new);
     }
 
     /** Returns the record of the lines that its classes execute. */

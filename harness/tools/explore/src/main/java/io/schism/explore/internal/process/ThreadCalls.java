@@ -136,6 +136,14 @@ public final class ThreadCalls {
         }
     }
 
+    /** Begins the methods that have a {@link CallCounter}. */
+    public static void countCall() {
+        Strand strand = Strand.current();
+        if (strand != null) {
+            strand.passedSite();
+        }
+    }
+
     /** Begins every catch block. */
     public static void caught(Throwable thrown) {
         Strand strand = Strand.current();

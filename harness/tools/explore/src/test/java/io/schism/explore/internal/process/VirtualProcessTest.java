@@ -33,7 +33,11 @@ class VirtualProcessTest {
     }
 
     private VirtualProcess start(String program) throws IOException {
-        RewritingLoader loader = new RewritingLoader(Programs.class, List.of(), List.of(Programs.class.getName()));
+        return start(program, new InstrumentedClasses(List.of(Programs.class.getName())));
+    }
+
+    private VirtualProcess start(String program, InstrumentedClasses instrumented) throws IOException {
+        RewritingLoader loader = new RewritingLoader(Programs.class, Programs.class.getClassLoader(), List.of(), instrumented);
         VirtualProcess process =
                 new VirtualProcess(loader, data.resolve("log"), clock, Duration.ZERO, () -> () -> syncsProceed);
         processes.add(process);
@@ -121,6 +125,16 @@ class VirtualProcessTest {
         VirtualProcess process = start("polls");
 
         assertThat(afterOneSecond(process)).isEqualTo("done");
+    }
+
+    @Test
+    void aBusyWaitEndsAboutAsSoonInCountedClassesAsInPreemptedOnes() throws IOException {
+        InstrumentedClasses counted = new InstrumentedClasses(List.of(), List.of(Programs.class.getName()));
+
+        int ifPreempted = Integer.parseInt(afterOneSecond(start("pollsThroughCalls")));
+        int ifCounted = Integer.parseInt(afterOneSecond(start("pollsThroughCalls", counted)));
+
+        assertThat(ifCounted).isBetween(ifPreempted, 2 * ifPreempted);
     }
 
     @Test
