@@ -82,7 +82,7 @@ final class ExploreBenchmark {
                     schedule.lines().stream().map(ScheduleFile.Line::step).toList());
             Object result = call(pool, "run", schedule.shape(), script, (BooleanSupplier) () -> true);
             Episode episode = (Episode) (result instanceof Optional<?> optional ? optional.orElseThrow() : result);
-            steps += episode.counts().values().stream().mapToLong(Long::longValue).sum();
+            steps += episode.counts().steps().values().stream().mapToLong(Long::longValue).sum();
             sameOutcome += text.startsWith("# " + outcome(episode)) ? 1 : 0;
             sameLines += episode.lines().equals(schedule.lines()) ? 1 : 0;
         }

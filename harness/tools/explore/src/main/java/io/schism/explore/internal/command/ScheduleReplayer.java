@@ -196,7 +196,7 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
             details.put(
                     "steps",
                     result.episode().map(episode -> episode.lines().size()).orElse(0));
-            details.put("elections", result.episode().map(Episode::elections).orElse(0));
+            details.put("elections", result.episode().map(episode -> episode.counts().elections()).orElse(0));
             result.divergence().ifPresent(divergence -> details.put("divergedAt", divergence.step()));
             return new Trial(
                     finding(result),

@@ -197,8 +197,8 @@ final class ScheduleTrials {
                 && !reference
                         .replay(hit.episode())
                         .episode()
-                        .counts()
-                        .equals(hit.episode().counts());
+                        .counts().steps()
+                        .equals(hit.episode().counts().steps());
     }
 
     /** Compares again, with {@code settle} and {@code heal} replaced by the steps that the tested build took in them. */

@@ -42,15 +42,6 @@ import java.util.stream.LongStream;
  * @param lines the steps that applied, with their recordings
  * @param causes for the number of each delivery, the number of the step that sent its message
  * @param parks where threads have parked; under a {@link ParkTranslation}, the original stops that were repeated
- * @param counts the number of steps of each kind, including those within {@code heal}
- * @param elections the number of elections that produced a leader, after the first
- * @param shutdowns how often an added node shut itself down although its removal was not requested, which is no crash
- * @param unsettled how many checks of progress or lease expiry reached no verdict, for lack of a stable leader
- * @param waived how many {@link StepKind#ADMINISTER} steps settled but reached no verdict, because a correct leader
- *     could have rejected their requests, or the leader changed
- * @param firstRequests how often a kind of request reached a member between a {@linkplain MemberTransitions transition}
- *     and its next message, by IDs such as {@code read-after-restart}
- * @param served how many requests succeeded that a {@link StepKind#SERVE} or {@link StepKind#ADMINISTER} step required
  * @param milestones the events that tell its story
  * @param observations what is compared with another build
  * @param powerFailures what each power failure discarded, in the form that known bugs are matched against
@@ -66,13 +57,7 @@ public record Episode(
         List<Line> lines,
         Map<Integer, Integer> causes,
         List<Park> parks,
-        Map<StepKind, Long> counts,
-        int elections,
-        int shutdowns,
-        int unsettled,
-        int waived,
-        Map<String, Long> firstRequests,
-        int served,
+        EpisodeCounts counts,
         List<Milestone> milestones,
         List<NodeActivity> observations,
         List<FaultPeriod> powerFailures,
@@ -171,7 +156,7 @@ public record Episode(
 
     /** Returns whether it has skipped no kind of progress check more often than another episode. */
     public boolean checkedProgressLike(Episode original) {
-        return unsettled <= original.unsettled && waived <= original.waived;
+        return counts.unsettled() <= original.counts.unsettled() && counts.waived() <= original.counts.waived();
     }
 
     /** Returns why the episode proves nothing beyond its violations: it got stuck, or a checker reached no verdict. */

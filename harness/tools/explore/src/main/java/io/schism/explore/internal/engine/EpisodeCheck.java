@@ -25,7 +25,7 @@ import java.util.Optional;
 final class EpisodeCheck {
     private EpisodeCheck() {}
 
-    static Episode of(SteppedCluster cluster, ClusterShape shape, Map<StepKind, Long> counts) throws IOException {
+    static Episode of(SteppedCluster cluster, ClusterShape shape, Map<StepKind, Long> steps) throws IOException {
         EpisodeLog log = cluster.log;
         RaftChecker rules = new RaftChecker();
         log.trace.forEach(rules);
@@ -61,13 +61,13 @@ final class EpisodeCheck {
                 log.lines,
                 log.causes,
                 log.parks,
-                counts,
+new EpisodeCounts(steps,
                 log.elections(),
                 log.shutdowns,
                 log.unsettled,
                 log.waived,
                 cluster.transitions.firstRequests(),
-                log.served,
+                log.served),
                 log.milestones,
                 log.observations,
                 log.powerFailures,

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.explore.internal.engine.EpisodeCounts;
 import io.schism.api.spi.application.ReplicaEvent;
 import io.schism.api.spi.request.RequestOutcomes;
 import io.schism.checkers.Guarantee;
@@ -49,20 +50,21 @@ public final class SearchTotals {
                     .filter(Guarantee::tested)
                     .forEach(guarantee -> workloadCases.merge(guarantee.id(), guarantee.checked(), Long::sum));
         }
-        elections += episode.elections();
-        shutdowns += episode.shutdowns();
+        EpisodeCounts counts = episode.counts();
+        elections += counts.elections();
+        shutdowns += counts.shutdowns();
         ioErrors += episode.steps().stream()
                 .filter(step -> step.kind() == StepKind.FAIL_AT)
                 .count();
-        unsettled += episode.unsettled();
-        waived += episode.waived();
-        served += episode.served();
-        episode.firstRequests().forEach((id, count) -> firstRequests.merge(id, count, Long::sum));
+        unsettled += counts.unsettled();
+        waived += counts.waived();
+        served += counts.served();
+        counts.firstRequests().forEach((id, count) -> firstRequests.merge(id, count, Long::sum));
         operations += episode.history().invocations();
         if (episode.shape().kind().application()) {
             addApplication(episode);
         }
-        episode.counts().forEach((kind, count) -> steps.merge(kind, count, Long::sum));
+        counts.steps().forEach((kind, count) -> steps.merge(kind, count, Long::sum));
         ProtocolReport protocol = episode.protocol();
         protocol.cases().forEach((rule, count) -> cases.merge(rule, count, Long::sum));
 

@@ -109,7 +109,7 @@ class SettlingTest {
         assertThat(failures("none", "prefer n1 n3; administer transfer")).isEmpty();
         assertThat(failures("failing-admin", "add-learner n1 n4; administer add-learner"))
                 .isEmpty();
-        assertThat(run(new PrimaryBackup(), 3, "none", "administer add-learner").served())
+        assertThat(run(new PrimaryBackup(), 3, "none", "administer add-learner").counts().served())
                 .isEqualTo(3);
     }
 
@@ -156,14 +156,14 @@ class SettlingTest {
     void startsNoElectionAgainstALeaderWhoseHeartbeatsAreLate() throws IOException {
         Episode stalled = run(new PrimaryBackup(), 3, "ignoring-and-late", "write n1; settle");
 
-        assertThat(stalled.counts()).containsKey(StepKind.SETTLE).doesNotContainKey(StepKind.TIMEOUT);
+        assertThat(stalled.counts().steps()).containsKey(StepKind.SETTLE).doesNotContainKey(StepKind.TIMEOUT);
         assertThat(failures("ignoring-and-late", "write n1; settle")).containsOnly("no-progress (ignored member)");
         assertThat(failures("late", "write n1; settle")).isEmpty();
     }
 
     @Test
     void startsAnElectionIfTheLeaderStaysSilent() throws IOException {
-        assertThat(run(new PrimaryBackup(), 3, "abdicating", "crash n1; settle").counts())
+        assertThat(run(new PrimaryBackup(), 3, "abdicating", "crash n1; settle").counts().steps())
                 .containsKey(StepKind.TIMEOUT);
     }
 

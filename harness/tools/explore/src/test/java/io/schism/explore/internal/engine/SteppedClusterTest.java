@@ -41,7 +41,7 @@ class SteppedClusterTest {
         Episode episode = run(ScheduleStep.of(StepKind.REMOVE, N1, N1), ScheduleStep.of(StepKind.READ, N1));
 
         assertThat(episode.failures()).isEmpty();
-        assertThat(episode.shutdowns()).isZero();
+        assertThat(episode.counts().shutdowns()).isZero();
     }
 
     @Test
@@ -49,7 +49,7 @@ class SteppedClusterTest {
         Episode episode = run(ScheduleStep.of(StepKind.ADD_VOTER, N1, N2), ScheduleStep.of(StepKind.READ, N2));
 
         assertThat(episode.failures()).isEmpty();
-        assertThat(episode.shutdowns()).isOne();
+        assertThat(episode.counts().shutdowns()).isOne();
     }
 
     private static Episode run(ScheduleStep... steps) throws IOException {

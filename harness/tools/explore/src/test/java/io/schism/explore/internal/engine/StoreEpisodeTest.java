@@ -87,8 +87,8 @@ class StoreEpisodeTest {
 
     @Test
     void countsAnAuditOfLeasesWhoseReadGetsNoResponse() throws IOException {
-        assertThat(play("unreadable", STEPS).unsettled()).isOne();
-        assertThat(play("none", STEPS).unsettled()).isZero();
+        assertThat(play("unreadable", STEPS).counts().unsettled()).isOne();
+        assertThat(play("none", STEPS).counts().unsettled()).isZero();
     }
 
     @Test
