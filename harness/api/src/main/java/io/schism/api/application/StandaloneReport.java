@@ -19,7 +19,8 @@ public final class StandaloneReport {
     StandaloneReport(Instances instances, long seed, StandaloneSearch search, Optional<Instance.Unsupported> stopped) {
         Application<?> application = instances.application();
         CheckCounts counts = search.counts();
-        failures = search.failures();
+        List<List<ReplicaFailure>> groups = search.failureGroups();
+        failures = groups.stream().flatMap(List::stream).toList();
         unknownReasons = stopped.map(reason -> List.of(String.valueOf(reason.getMessage())))
                 .orElseGet(() -> failures.isEmpty() ? gaps(application, counts) : List.of());
         cause = failures.stream()
@@ -29,7 +30,7 @@ public final class StandaloneReport {
 
         lines.add(verdict().name() + "  " + application.name() + " on "
                 + application.library().name() + " without a cluster, seed " + seed);
-        describeFailures();
+        describeFailures(groups);
         lines.addAll(unknownReasons);
         if (counts.cases.get() > 0) {
             describeCounts(application, counts);
@@ -55,7 +56,10 @@ public final class StandaloneReport {
         return unknownReasons.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
     }
 
-    /** Returns the distinct failures, by category. The first three are shrunk. One bug can cause several. */
+    /**
+     * Returns the distinct failures, by category. One bug can cause several. Up to three are shrunk, including the
+     * first.
+     */
     public List<ReplicaFailure> failures() {
         return failures;
     }
@@ -73,16 +77,21 @@ public final class StandaloneReport {
         return gaps;
     }
 
-    private void describeFailures() {
+    private void describeFailures(List<List<ReplicaFailure>> groups) {
         // Beside a wrong response, a differing field is more likely its cause than harmless.
         boolean mayBeHarmless =
                 failures.stream().noneMatch(failure -> failure.category() == ReplicaFailure.Category.RESPONSE);
-        for (int rank = 0; rank < failures.size(); rank++) {
-            ReplicaFailure failure = failures.get(rank);
+        for (int rank = 0; rank < groups.size(); rank++) {
+            List<ReplicaFailure> group = groups.get(rank);
+            ReplicaFailure failure = group.get(0);
             lines.add("");
             lines.add(failure.message());
             if (rank < StandaloneSearch.SHRUNK_FAILURES) {
                 failure.steps().forEach(step -> lines.add("    " + step));
+            }
+            if (group.size() > 1) {
+                lines.add(group.stream().skip(1).map(ReplicaFailure::subject)
+                        .collect(Collectors.joining(", ", "  Other requests with wrong responses on this replica: ", ".")));
             }
             failure.ignoreLine()
                     .filter(line -> mayBeHarmless || failure.category() != ReplicaFailure.Category.STATE)

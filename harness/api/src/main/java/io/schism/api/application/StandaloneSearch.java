@@ -1,5 +1,8 @@
 package io.schism.api.application;
 
+import java.util.stream.Collectors;
+import java.util.LinkedHashMap;
+import java.util.Collection;
 import io.schism.api.spi.shrink.DeltaDebugging;
 import io.schism.checkers.UsageException;
 import io.schism.results.spi.file.DirectoryTree;
@@ -28,7 +31,7 @@ import java.util.stream.IntStream;
 
 /** Runs random cases on every {@link ReplicaPath}, and shrinks those that fail. Only its results are thread-safe. */
 final class StandaloneSearch {
-    /** The number of failures that are shrunk, and reported with their steps. */
+    /** The number of groups whose first failure is shrunk, and reported with its steps. */
     static final int SHRUNK_FAILURES = 3;
 
     /** The search goes on after a failure, so that one run lists all the fields to fix or ignore. */
@@ -45,7 +48,12 @@ final class StandaloneSearch {
     private boolean triedIsolation;
     private volatile boolean outOfTime;
 
-    private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<CaseStep> steps) {}
+    private record Counterexample(ReplicaFailure failure, ReplicaPath path, List<CaseStep> steps) {
+        /** Once a replica has diverged, most of its requests can return a wrong response. */
+        String groupId() {
+            return failure.category() == ReplicaFailure.Category.RESPONSE ? path.name() : failure.id();
+        }
+    }
 
     StandaloneSearch(Instances instances, Path scratch) {
         this.instances = instances;
@@ -62,8 +70,17 @@ final class StandaloneSearch {
         return outOfTime;
     }
 
-    List<ReplicaFailure> failures() {
-        return ranked().stream().map(Counterexample::failure).toList();
+    /** Returns the failures in the order of a report. Each group is a failure, followed by its likely duplicates. */
+    List<List<ReplicaFailure>> failureGroups() {
+        return groups().stream()
+                .map(group -> group.stream().map(Counterexample::failure).toList())
+                .toList();
+    }
+
+    private Collection<List<Counterexample>> groups() {
+        return ranked().stream()
+                .collect(Collectors.groupingBy(Counterexample::groupId, LinkedHashMap::new, Collectors.toList()))
+                .values();
     }
 
     private List<Counterexample> ranked() {
@@ -146,7 +163,8 @@ final class StandaloneSearch {
 
     void shrink(Duration timeLimit) {
         long deadline = System.nanoTime() + timeLimit.toNanos();
-        for (Counterexample original : ranked().stream().limit(SHRUNK_FAILURES).toList()) {
+        for (List<Counterexample> group : groups().stream().limit(SHRUNK_FAILURES).toList()) {
+            Counterexample original = group.get(0);
             Predicate<List<CaseStep>> fails = fewer -> System.nanoTime() - deadline < 0 && reproduces(original, fewer);
             List<CaseStep> steps =
                     original.steps().stream().filter(original.path()::takes).toList();

@@ -66,6 +66,21 @@ class StandaloneCheckTest {
                 .doesNotContain(".ignore(");
     }
 
+    @Test
+    void reportsTheWrongResponsesOfAReplicaOnceAndThenTheDivergedField() {
+        StandaloneReport report = run(Bank.application(Bug.INSTALL_MERGES));
+        List<String> requests = report.failures().stream()
+                .filter(failure -> failure.category() == Category.RESPONSE)
+                .map(ReplicaFailure::subject)
+                .toList();
+
+        assertThat(requests).hasSizeGreaterThan(1);
+        assertThat(report.toString())
+                .containsOnlyOnce("Wrong response")
+                .contains("on this replica: " + String.join(", ", requests.subList(1, requests.size())) + ".")
+                .containsPattern("State diverged.*\\R    \\w");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "FIELD_NOT_IN_SNAPSHOT, RESPONSE, after a restart",
