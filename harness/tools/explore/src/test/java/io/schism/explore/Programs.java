@@ -165,6 +165,25 @@ public final class Programs {
         }
     }
 
+    public static void initializesSlowly(Path data) {
+        new Thread(() -> say("second " + LargeTable.size())).start();
+        say("first " + LargeTable.size());
+    }
+
+    private static final class LargeTable {
+        private static final byte[] VALUES = new byte[12_000_000];
+
+        static {
+            for (int i = 0; i < VALUES.length; i++) {
+                VALUES[i] = (byte) i;
+            }
+        }
+
+        static int size() {
+            return VALUES.length;
+        }
+    }
+
     /** Prints how often a busy wait iterated before another thread could run. */
     public static void pollsThroughCalls(Path data) {
         AtomicBoolean ready = new AtomicBoolean();

@@ -77,6 +77,7 @@ public final class ProbeRuntime {
         Strand strand = Strand.current();
         if (strand != null) {
             strand.process.loader.coverage().nest(change);
+            strand.madeProgress();
         }
     }
 

@@ -162,10 +162,26 @@ final class Strand {
 
     /** Counts an iteration of a loop, and ends the turn of a strand that seems to be in a busy wait. */
     void iterate() {
-        if (++iterations > MAX_ITERATIONS || process.overdue) {
+        if (++iterations <= MAX_ITERATIONS && !process.overdue) {
+            return;
+        }
+        if (!process.overdue && inStaticInitializer()) {
+            // Any other strand that used the class would block on the JVM's initialization lock, and keep the turn.
+            madeProgress();
+        } else {
             awaitInput();
             iterations = MAX_ITERATIONS - ITERATIONS_PER_STEP;
         }
+    }
+
+    private static boolean inStaticInitializer() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("<clinit>")));
+    }
+
+    /** Notes that the iterations so far were not a busy wait. */
+    void madeProgress() {
+        iterations = 0;
     }
 
     /** Ends a busy wait sooner if each of its iterations does much work. */

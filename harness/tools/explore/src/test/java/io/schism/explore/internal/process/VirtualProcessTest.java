@@ -138,6 +138,13 @@ class VirtualProcessTest {
     }
 
     @Test
+    void aLongStaticInitializerIsNoBusyWait() throws IOException {
+        start("initializesSlowly");
+
+        assertThat(output()).isEqualTo("first 12000000 second 12000000");
+    }
+
+    @Test
     void randomNumbersDependOnlyOnTheClock() throws IOException {
         start("random");
         String first = output();
