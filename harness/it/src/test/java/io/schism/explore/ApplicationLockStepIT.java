@@ -1,5 +1,12 @@
 package io.schism.explore;
 
+import io.schism.api.system.LockStep;
+import java.util.Optional;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.compare.Reference;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.schedule.ScheduleFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -85,6 +92,48 @@ class ApplicationLockStepIT {
                         .set("read", "stale")
                         .replay(schedule))
                 .hasMessageContainingAll("INVALID", "Invariant broken");
+    }
+
+    @Test
+    void theControlRepeatsARaceOfTheLibraryWithASlowCallback() throws IOException {
+        ScheduleFile slowReload = ScheduleFile.parse(Files.readString(slowReload()));
+        try (EpisodePool pool = new EpisodePool((LockStep) CORRECT.system(), Optional.empty(), 1);
+                Reference control = Reference.controlOf(pool)) {
+            pool.open(Optional.empty());
+            control.open(3);
+            control.compareWith(pool);
+            Episode episode = pool.run(slowReload.shape(), Stepper.Script.of(slowReload.steps()), () -> true).orElseThrow();
+
+            assertThat(episode.violations()).extracting(violation -> violation.anomaly().id()).containsExactly("ack-survives-restart");
+            assertThat(control.violationsIn(episode)).isEqualTo(episode.violations());
+        }
+    }
+
+    @Test
+    void aRaceOfTheLibraryHidesNoBugInTheSameCallback() throws IOException {
+        Path schedule = slowReload();
+
+        assertThat(outputOf(() -> explorer(CORRECT).replay(schedule))).containsPattern("failure .*ack-survives-restart");
+        assertThatThrownBy(() -> explorer(Bank.application(Bug.INSTALL_MERGES)).replay(schedule))
+                .hasMessageContainingAll("INVALID", "balances[bob]");
+    }
+
+    /** Returns a schedule in which n2 asks for pre-votes while it loads a snapshot that lacks one of its accounts. */
+    private Path slowReload() throws IOException {
+        String withoutN2 = """
+                write n1 close(bob) "close bob"
+                deliver append n1>n3
+                deliver append-response n3>n1
+                deliver append n1>n3
+                deliver append-response n3>n1
+                """;
+        return schedule(3, OPEN + "settle\n" + withoutN2.repeat(10) + """
+                restart n2
+                park n2 Bank.reinitialize:getLifeCycle
+                deliver snapshot n1>n2
+                timeout n2
+                unpark n2
+                """);
     }
 
     @Test

@@ -25,7 +25,7 @@ public record Attribution(List<Occurrence> ofApplication, Map<Occurrence, Refere
     /** Attributes the violations of an episode, using an open control. */
     public static Attribution of(Episode episode, Reference control, Catalog catalog) throws IOException {
         Reference.ReferenceReplay replay = control.replay(episode);
-        boolean sameReactions = replay.episode().lines().equals(episode.lines());
+        boolean sameReactions = replay.episode().lines().equals(episode.lines()) && episode.parks().isEmpty();
         List<Occurrence> ofApplication = new ArrayList<>();
         Map<Occurrence, ReferenceEvidence> ofLibrary = new LinkedHashMap<>();
         for (Occurrence violation : episode.violations()) {
@@ -43,7 +43,7 @@ public record Attribution(List<Occurrence> ofApplication, Map<Occurrence, Refere
         return new Attribution(ofApplication, ofLibrary);
     }
 
-    /** Threads are parked only in the application's code, so the control cannot repeat the steps to a deadlock. */
+    /** The control lacks the application's locks, so it cannot repeat the steps to a deadlock. */
     private static boolean blamesApplication(Anomaly anomaly) {
         return ApplicationChecker.blamesApplication(anomaly)
                 || anomaly.systemFailure().equals(Optional.of(SystemFailure.DEADLOCK));

@@ -13,7 +13,7 @@ import io.schism.explore.internal.engine.ParkTranslation;
 import io.schism.explore.internal.engine.SetupOptions;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.StoreLimits;
-import io.schism.explore.internal.process.SiteAlignment;
+import io.schism.explore.internal.process.SiteMapping;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -48,7 +48,7 @@ public final class Reference implements AutoCloseable {
     private final ReferenceComparison.Build build;
     private Consumer<Episode> observer = episode -> {};
     private Optional<EpisodePool> tested = Optional.empty();
-    private Optional<SiteAlignment> alignment = Optional.empty();
+    private Optional<SiteMapping> alignment = Optional.empty();
     private final NavigableMap<Long, Future<Optional<Episode>>> playedAhead = new TreeMap<>();
     private final Map<Episode, Future<Optional<Replay>>> prefetched =
             Collections.synchronizedMap(new IdentityHashMap<>());
@@ -214,9 +214,7 @@ public final class Reference implements AutoCloseable {
     /** Names the build whose episodes this one replays, so that their {@code park} steps can be translated. */
     public void compareWith(EpisodePool testedBuild) {
         tested = Optional.of(testedBuild);
-        alignment = isControl()
-                ? Optional.empty()
-                : ParkTranslation.align(testedBuild.servers(defaults), pool.servers(defaults));
+        alignment = ParkTranslation.align(testedBuild.servers(defaults), pool.servers(defaults));
     }
 
     /** See {@link EpisodePool#onStuck}. */
@@ -305,6 +303,7 @@ public final class Reference implements AutoCloseable {
         boolean skipsUnseen = episode.parks().stream()
                 .anyMatch(park -> park.stop().skipped().size() < park.stop().skip());
         if (tested.isEmpty()
+ || isControl()
                 || !skipsUnseen
                 || outcome.episode().parkedLike(episode, episode.lines().size())
                 || agrees) {
@@ -336,10 +335,8 @@ public final class Reference implements AutoCloseable {
     }
 
     private Stepper.Script translate(Episode original, Stepper.Script script) {
-        if (isControl()) {
-            return new WithRejections(original, script);
-        }
-        return alignment.isPresent() ? new ParkTranslation(alignment.get(), original, script) : script;
+        Stepper.Script steps = isControl() ? new WithRejections(original, script) : script;
+        return alignment.isPresent() ? new ParkTranslation(alignment.get(), original, steps) : steps;
     }
 
     /** Keeps the commands out of the control's log that the application kept out of its own. */

@@ -18,7 +18,7 @@ import java.util.Set;
  * The servers of a library, with the application that they run. Thread-safe.
  *
  * @param classes finds the class files of both
- * @param preemptedClasses those of the application, since the library's races are not under test
+ * @param preemptedClasses those of the application and its control, since the library's races are not under test
  */
 record ApplicationServers(
         EmbeddedServers library, Application<?> application, ClassLoader classes, List<String> preemptedClasses)

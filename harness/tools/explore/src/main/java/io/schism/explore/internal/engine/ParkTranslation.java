@@ -1,5 +1,7 @@
 package io.schism.explore.internal.engine;
 
+import io.schism.explore.internal.process.CallbackMapping;
+import io.schism.explore.internal.process.SiteMapping;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.explore.internal.process.Preemption.Stop;
@@ -20,7 +22,7 @@ import java.util.stream.Collectors;
  */
 public final class ParkTranslation implements Stepper.Script {
 
-    private final SiteAlignment alignment;
+    private final SiteMapping alignment;
     private final Stepper.Script script;
 
     /** The stops of the original episode that no step has been translated to yet. */
@@ -36,14 +38,17 @@ public final class ParkTranslation implements Stepper.Script {
      *
      * @param original an episode of its source, from whose steps the script derives
      */
-    public ParkTranslation(SiteAlignment alignment, Episode original, Stepper.Script script) {
+    public ParkTranslation(SiteMapping alignment, Episode original, Stepper.Script script) {
         this.alignment = alignment;
         this.script = script;
         remaining = original.parks().stream().map(Episode.Park::stop).collect(Collectors.toCollection(ArrayList::new));
     }
 
-    /** Returns the alignment of two builds; empty if their threads cannot be parked. */
-    public static Optional<SiteAlignment> align(LockStep.Servers source, LockStep.Servers target) {
+    /** Returns the alignment of two builds, or of an application and its control; empty if threads cannot be parked. */
+    public static Optional<SiteMapping> align(LockStep.Servers source, LockStep.Servers target) {
+        if (source instanceof ApplicationServers application) {
+            return Optional.of(new CallbackMapping(application.preemptedClasses()));
+        }
         return source instanceof EmbeddedServers from && target instanceof EmbeddedServers to
                 ? Optional.of(new SiteAlignment(NodeLoaders.create(from), NodeLoaders.create(to)))
                 : Optional.empty();

@@ -33,21 +33,26 @@ public final class SteppedApplication implements LockStep {
         }
         Application<?> application = provider.application();
         var unused = ApplicationCodec.encode(application);
-        return new SteppedApplication(provider, application.classLoader(), packagesOf(application));
+        return new SteppedApplication(provider, application.classLoader(), preemptedClasses(application));
     }
 
-    /** Returns the packages of the state machine and of its superclasses outside the library. */
-    private static List<String> packagesOf(Application<?> application) {
+    /** Returns the packages of the application's state machine, and the classes of its control. */
+    private static List<String> preemptedClasses(Application<?> application) {
+        Stream<String> packages = classesOf(application).stream()
+                .map(type -> type.getPackageName().isEmpty() ? type.getNestHost().getName() : type.getPackageName() + ".");
+        return Stream.concat(packages, classesOf(application.control()).stream().map(Class::getName))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the class of the state machine, and its superclasses outside the library. */
+    private static List<Class<?>> classesOf(Application<?> application) {
         try (TrailingReplica follower = new TrailingReplica(application)) {
             return Stream.<Class<?>>iterate(
                             follower.stateMachineClass().orElse(Object.class),
                             type -> type != Object.class,
                             Class::getSuperclass)
                     .filter(type -> !application.library().owns(type))
-                    .map(type -> type.getPackageName().isEmpty()
-                            ? type.getNestHost().getName()
-                            : type.getPackageName() + ".")
-                    .distinct()
                     .toList();
         }
     }

@@ -74,15 +74,15 @@ public final class Preemption {
     /**
      * Where to park a strand.
      *
-     * @param sites the names of one place, which can have none or several in another build
+     * @param sites accepts the names of one place, which can have none or several in another build
      * @param skip how many arrivals to pass over
      * @param counts rejects the arrivals that are neither parked nor counted
      */
-    public record Trap(List<String> sites, int skip, Predicate<Arrival> counts) {
+    public record Trap(Predicate<String> sites, int skip, Predicate<Arrival> counts) {
 
         /** Creates a trap that counts every arrival. */
         public Trap(String site, int skip) {
-            this(List.of(site), skip, arrival -> true);
+            this(site::equals, skip, arrival -> true);
         }
     }
 
@@ -201,7 +201,7 @@ public final class Preemption {
     /** Counts or parks a strand that has arrived at a site, and returns whether the site has a trap. */
     private boolean checkTraps(Strand strand, String site) {
         for (Armed candidate : armed.values()) {
-            if (candidate.trap().sites().contains(site)) {
+            if (candidate.trap().sites().test(site)) {
                 arriveAtTrap(strand, candidate, arrivalAt(site));
                 return true;
             }

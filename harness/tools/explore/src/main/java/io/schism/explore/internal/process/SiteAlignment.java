@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * {@link ClassAlignment} undoes. And an added call, such as a getter in a log statement, adds arrivals at sites of
  * unchanged classes. Arrivals within calls that only one build makes are therefore not counted.
  */
-public final class SiteAlignment {
+public final class SiteAlignment implements SiteMapping {
 
     /** How many callers must agree for two threads to be at the same place. More distant edits are tolerated. */
     private static final int COMPARED_CALLERS = 3;
@@ -52,7 +52,7 @@ public final class SiteAlignment {
         this.target = new BuildCode(target);
     }
 
-    /** Translates a site at which no thread of the source is known to have parked. */
+    @Override
     public synchronized Trap translate(String site, int skip) {
         return trap(
                 source.instructionAt(site)
@@ -61,7 +61,7 @@ public final class SiteAlignment {
                 skip);
     }
 
-    /** Translates a stop of the source. If the target lacks that place, returns the nearest one that it has. */
+    @Override
     public synchronized Trap translate(Stop stop) {
         Arrival arrival = stop.arrival();
         Optional<Caller> outermostAdded =
@@ -81,7 +81,7 @@ public final class SiteAlignment {
                 stop.skip() - (int) added);
     }
 
-    /** Returns whether two threads are at the same instruction, and got there through the same calls. */
+    @Override
     public synchronized boolean isSamePlace(Arrival inSource, Arrival inTarget) {
 
         List<Caller> expected = innermost(callersInSource(inSource));
@@ -94,7 +94,7 @@ public final class SiteAlignment {
     }
 
     private Trap trap(List<String> sites, int skip) {
-        return new Trap(sites, skip, this::isCommon);
+        return new Trap(sites::contains, skip, this::isCommon);
     }
 
     private synchronized boolean isCommon(Arrival inTarget) {

@@ -42,6 +42,11 @@ final class SiteMarker {
         return method.replaceFirst("^(lambda\\$.*)\\$\\d+$", "$1");
     }
 
+    /** Returns whether a site is in a method of this name. */
+    static boolean isIn(String site, String method) {
+        return site.contains("." + method + ":");
+    }
+
     /** Leaves out the methods whose execution depends on earlier episodes, or on the log level. */
     MethodVisitor mark(String method, MethodVisitor next) {
         return method.equals("<clinit>") || method.equals("toString") ? next : new Sites(stableName(method), next);

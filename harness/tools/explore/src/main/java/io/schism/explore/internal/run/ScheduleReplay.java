@@ -130,6 +130,7 @@ public final class ScheduleReplay {
         }
         try (Reference control = Reference.controlOf(pool)) {
             control.open(episode.shape().voters());
+            control.compareWith(pool);
             return Attribution.of(episode, control, new Catalog(target.system(), pool, control))
                     .ofLibrary()
                     .keySet();

@@ -165,7 +165,7 @@ class SiteAlignmentTest {
                             .run());
             process.awaitIdle();
             List<Stop> stops = process.preemption().takeStops();
-            assertThat(stops).as("stops at %s", trap.sites()).hasSize(1);
+            assertThat(stops).hasSize(1);
             return new Parked(stops.get(0), Files.readString(log));
         } finally {
             process.dispose();
