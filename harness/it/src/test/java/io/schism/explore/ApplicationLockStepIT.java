@@ -1,17 +1,16 @@
 package io.schism.explore;
 
-import io.schism.api.system.LockStep;
-import java.util.Optional;
-import io.schism.explore.internal.engine.Stepper;
-import io.schism.explore.internal.engine.Episode;
-import io.schism.explore.internal.compare.Reference;
-import io.schism.explore.internal.search.EpisodePool;
-import io.schism.explore.internal.schedule.ScheduleFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.application.Application;
+import io.schism.api.system.LockStep;
 import io.schism.checkers.UsageException;
+import io.schism.explore.internal.compare.Reference;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ScheduleFile;
+import io.schism.explore.internal.search.EpisodePool;
 import io.schism.ratis.Ratis;
 import io.schism.ratis.bank.AsyncBank;
 import io.schism.ratis.bank.Bank;
@@ -23,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.Message;
@@ -102,9 +102,12 @@ class ApplicationLockStepIT {
             pool.open(Optional.empty());
             control.open(3);
             control.compareWith(pool);
-            Episode episode = pool.run(slowReload.shape(), Stepper.Script.of(slowReload.steps()), () -> true).orElseThrow();
+            Episode episode = pool.run(slowReload.shape(), Stepper.Script.of(slowReload.steps()), () -> true)
+                    .orElseThrow();
 
-            assertThat(episode.violations()).extracting(violation -> violation.anomaly().id()).containsExactly("ack-survives-restart");
+            assertThat(episode.violations())
+                    .extracting(violation -> violation.anomaly().id())
+                    .containsExactly("ack-survives-restart");
             assertThat(control.violationsIn(episode)).isEqualTo(episode.violations());
         }
     }
@@ -113,7 +116,8 @@ class ApplicationLockStepIT {
     void aRaceOfTheLibraryHidesNoBugInTheSameCallback() throws IOException {
         Path schedule = slowReload();
 
-        assertThat(outputOf(() -> explorer(CORRECT).replay(schedule))).containsPattern("failure .*ack-survives-restart");
+        assertThat(outputOf(() -> explorer(CORRECT).replay(schedule)))
+                .containsPattern("failure .*ack-survives-restart");
         assertThatThrownBy(() -> explorer(Bank.application(Bug.INSTALL_MERGES)).replay(schedule))
                 .hasMessageContainingAll("INVALID", "balances[bob]");
     }

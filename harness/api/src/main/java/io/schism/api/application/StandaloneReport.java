@@ -90,8 +90,11 @@ public final class StandaloneReport {
                 failure.steps().forEach(step -> lines.add("    " + step));
             }
             if (group.size() > 1) {
-                lines.add(group.stream().skip(1).map(ReplicaFailure::subject)
-                        .collect(Collectors.joining(", ", "  Other requests with wrong responses on this replica: ", ".")));
+                lines.add(group.stream()
+                        .skip(1)
+                        .map(ReplicaFailure::subject)
+                        .collect(Collectors.joining(
+                                ", ", "  Other requests with wrong responses on this replica: ", ".")));
             }
             failure.ignoreLine()
                     .filter(line -> mayBeHarmless || failure.category() != ReplicaFailure.Category.STATE)

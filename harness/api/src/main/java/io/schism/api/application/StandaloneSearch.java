@@ -1,8 +1,5 @@
 package io.schism.api.application;
 
-import java.util.stream.Collectors;
-import java.util.LinkedHashMap;
-import java.util.Collection;
 import io.schism.api.spi.shrink.DeltaDebugging;
 import io.schism.checkers.UsageException;
 import io.schism.results.spi.file.DirectoryTree;
@@ -13,9 +10,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Runs random cases on every {@link ReplicaPath}, and shrinks those that fail. Only its results are thread-safe. */
@@ -163,7 +163,8 @@ final class StandaloneSearch {
 
     void shrink(Duration timeLimit) {
         long deadline = System.nanoTime() + timeLimit.toNanos();
-        for (List<Counterexample> group : groups().stream().limit(SHRUNK_FAILURES).toList()) {
+        for (List<Counterexample> group :
+                groups().stream().limit(SHRUNK_FAILURES).toList()) {
             Counterexample original = group.get(0);
             Predicate<List<CaseStep>> fails = fewer -> System.nanoTime() - deadline < 0 && reproduces(original, fewer);
             List<CaseStep> steps =

@@ -13,7 +13,6 @@ import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.ScheduleSearch;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.TimedFailovers;
 import io.schism.explore.internal.run.FailureStory;
 import io.schism.explore.internal.run.GuidedSearch;
@@ -196,7 +195,11 @@ public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, Sche
             details.put(
                     "steps",
                     result.episode().map(episode -> episode.lines().size()).orElse(0));
-            details.put("elections", result.episode().map(episode -> episode.counts().elections()).orElse(0));
+            details.put(
+                    "elections",
+                    result.episode()
+                            .map(episode -> episode.counts().elections())
+                            .orElse(0));
             result.divergence().ifPresent(divergence -> details.put("divergedAt", divergence.step()));
             return new Trial(
                     finding(result),

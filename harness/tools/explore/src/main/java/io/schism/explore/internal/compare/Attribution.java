@@ -25,7 +25,8 @@ public record Attribution(List<Occurrence> ofApplication, Map<Occurrence, Refere
     /** Attributes the violations of an episode, using an open control. */
     public static Attribution of(Episode episode, Reference control, Catalog catalog) throws IOException {
         Reference.ReferenceReplay replay = control.replay(episode);
-        boolean sameReactions = replay.episode().lines().equals(episode.lines()) && episode.parks().isEmpty();
+        boolean sameReactions = replay.episode().lines().equals(episode.lines())
+                && episode.parks().isEmpty();
         List<Occurrence> ofApplication = new ArrayList<>();
         Map<Occurrence, ReferenceEvidence> ofLibrary = new LinkedHashMap<>();
         for (Occurrence violation : episode.violations()) {

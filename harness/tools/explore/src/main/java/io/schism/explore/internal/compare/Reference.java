@@ -303,7 +303,7 @@ public final class Reference implements AutoCloseable {
         boolean skipsUnseen = episode.parks().stream()
                 .anyMatch(park -> park.stop().skipped().size() < park.stop().skip());
         if (tested.isEmpty()
- || isControl()
+                || isControl()
                 || !skipsUnseen
                 || outcome.episode().parkedLike(episode, episode.lines().size())
                 || agrees) {

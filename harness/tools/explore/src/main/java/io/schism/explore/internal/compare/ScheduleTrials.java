@@ -197,7 +197,8 @@ final class ScheduleTrials {
                 && !reference
                         .replay(hit.episode())
                         .episode()
-                        .counts().steps()
+                        .counts()
+                        .steps()
                         .equals(hit.episode().counts().steps());
     }
 

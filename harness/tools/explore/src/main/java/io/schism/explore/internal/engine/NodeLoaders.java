@@ -1,7 +1,7 @@
 package io.schism.explore.internal.engine;
 
-import io.schism.explore.internal.process.InstrumentedClasses;
 import io.schism.api.system.EmbeddedServers;
+import io.schism.explore.internal.process.InstrumentedClasses;
 import io.schism.explore.internal.process.RewritingLoader;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,7 +37,8 @@ final class NodeLoaders implements AutoCloseable {
 
     static RewritingLoader create(EmbeddedServers servers) {
         if (servers instanceof ApplicationServers application) {
-            InstrumentedClasses instrumented = new InstrumentedClasses(application.preemptedClasses(), application.library().preemptedClasses());
+            InstrumentedClasses instrumented = new InstrumentedClasses(
+                    application.preemptedClasses(), application.library().preemptedClasses());
             return new RewritingLoader(servers.nodeClass(), application.classes(), servers.classPath(), instrumented);
         }
         return new RewritingLoader(servers.nodeClass(), servers.classPath(), servers.preemptedClasses());

@@ -1,12 +1,12 @@
 package io.schism.explore.internal.engine;
 
-import io.schism.explore.internal.process.CallbackMapping;
-import io.schism.explore.internal.process.SiteMapping;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
+import io.schism.explore.internal.process.CallbackMapping;
 import io.schism.explore.internal.process.Preemption.Stop;
 import io.schism.explore.internal.process.Preemption.Trap;
 import io.schism.explore.internal.process.SiteAlignment;
+import io.schism.explore.internal.process.SiteMapping;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.ArrayList;

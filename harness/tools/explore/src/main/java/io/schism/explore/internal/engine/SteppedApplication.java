@@ -39,7 +39,8 @@ public final class SteppedApplication implements LockStep {
     /** Returns the packages of the application's state machine, and the classes of its control. */
     private static List<String> preemptedClasses(Application<?> application) {
         Stream<String> packages = classesOf(application).stream()
-                .map(type -> type.getPackageName().isEmpty() ? type.getNestHost().getName() : type.getPackageName() + ".");
+                .map(type ->
+                        type.getPackageName().isEmpty() ? type.getNestHost().getName() : type.getPackageName() + ".");
         return Stream.concat(packages, classesOf(application.control()).stream().map(Class::getName))
                 .distinct()
                 .toList();

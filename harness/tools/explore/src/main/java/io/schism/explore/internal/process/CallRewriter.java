@@ -151,7 +151,9 @@ final class CallRewriter {
 
     /** Returns a new marker for the class with an internal name, or null if its threads are never parked. */
     @Nullable SiteMarker siteMarker(String type) {
-        return instrumented.isPreempted(type) ? new SiteMarker(type, instrumented::isPreempted, this::isVolatile) : null;
+        return instrumented.isPreempted(type)
+                ? new SiteMarker(type, instrumented::isPreempted, this::isVolatile)
+                : null;
     }
 
     /** Returns whether a method with these flags is rewritten to enter its monitor itself. */

@@ -41,7 +41,8 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
     private final Library library;
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
 
-    private record Source(Class<?> nodeClass, ClassLoader fallback, List<Path> classPath, InstrumentedClasses instrumented) {}
+    private record Source(
+            Class<?> nodeClass, ClassLoader fallback, List<Path> classPath, InstrumentedClasses instrumented) {}
 
     /** The class files of a source, each of which is rewritten once for all threads. Thread-safe. */
     private static final class Library {
@@ -93,7 +94,8 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
     }
 
     /** Creates a loader that reads class files from another loader than that of the node's class. */
-    public RewritingLoader(Class<?> nodeClass, ClassLoader fallback, List<Path> classPath, InstrumentedClasses instrumented) {
+    public RewritingLoader(
+            Class<?> nodeClass, ClassLoader fallback, List<Path> classPath, InstrumentedClasses instrumented) {
         super("lock-step", getPlatformClassLoader());
         library = LIBRARIES.computeIfAbsent(new Source(nodeClass, fallback, classPath, instrumented), Library::new);
     }

@@ -1,12 +1,12 @@
 package io.schism.explore.internal.search;
 
-import io.schism.explore.internal.engine.EpisodeCounts;
 import io.schism.api.spi.application.ReplicaEvent;
 import io.schism.api.spi.request.RequestOutcomes;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.EpisodeCounts;
 import io.schism.explore.internal.schedule.EpisodeWorkload;
 import io.schism.explore.internal.schedule.StepKind;
 import java.util.EnumMap;

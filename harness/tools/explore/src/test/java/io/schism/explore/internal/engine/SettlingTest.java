@@ -109,7 +109,9 @@ class SettlingTest {
         assertThat(failures("none", "prefer n1 n3; administer transfer")).isEmpty();
         assertThat(failures("failing-admin", "add-learner n1 n4; administer add-learner"))
                 .isEmpty();
-        assertThat(run(new PrimaryBackup(), 3, "none", "administer add-learner").counts().served())
+        assertThat(run(new PrimaryBackup(), 3, "none", "administer add-learner")
+                        .counts()
+                        .served())
                 .isEqualTo(3);
     }
 
@@ -163,7 +165,9 @@ class SettlingTest {
 
     @Test
     void startsAnElectionIfTheLeaderStaysSilent() throws IOException {
-        assertThat(run(new PrimaryBackup(), 3, "abdicating", "crash n1; settle").counts().steps())
+        assertThat(run(new PrimaryBackup(), 3, "abdicating", "crash n1; settle")
+                        .counts()
+                        .steps())
                 .containsKey(StepKind.TIMEOUT);
     }
 

@@ -37,7 +37,8 @@ class VirtualProcessTest {
     }
 
     private VirtualProcess start(String program, InstrumentedClasses instrumented) throws IOException {
-        RewritingLoader loader = new RewritingLoader(Programs.class, Programs.class.getClassLoader(), List.of(), instrumented);
+        RewritingLoader loader =
+                new RewritingLoader(Programs.class, Programs.class.getClassLoader(), List.of(), instrumented);
         VirtualProcess process =
                 new VirtualProcess(loader, data.resolve("log"), clock, Duration.ZERO, () -> () -> syncsProceed);
         processes.add(process);
