@@ -179,7 +179,8 @@ final class DurabilityRules {
                             .cite(member.powerLoss)
                             .cite(member.start)
                             .cite(sent)
-                            .between(member, ack, sent));
+                            .between(member, ack, sent)
+                            .fact("onlySnapshot", member.logEndsAtSnapshot(sent)));
         }
     }
 

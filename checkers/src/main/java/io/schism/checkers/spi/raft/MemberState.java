@@ -59,6 +59,18 @@ final class MemberState {
         return powerLoss != null && powerLoss.position() > event.position();
     }
 
+    /**
+     * Returns whether the process that sent a message had received a snapshot by then, and had acknowledged no entry
+     * beyond it.
+     */
+    boolean logEndsAtSnapshot(Traced sent) {
+        return snapshot != null
+                && snapshot.position() < sent.position()
+                && (start == null || start.position() < snapshot.position())
+                && (lastAck == null
+                        || lastAck.message().index() <= snapshot.message().index());
+    }
+
     /** Notes the delivery of an append. */
     void received(RaftMessage append) {
         if (append.entries().isEmpty()) {

@@ -172,6 +172,26 @@ final class FactsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "nothing, election-restriction onlySnapshot",
+        "entry,   election-restriction",
+        "restart, election-restriction restarted"
+    })
+    void aSnapshotExplainsAVoteOnlyUntilTheNextEntryOrRestart(String afterSnapshot, String expected) {
+        RaftScript script = new RaftScript()
+                .firstTerm()
+                .pass(RaftMessage.of(MessageType.SNAPSHOT, "a", "b", 1).at(1, 1));
+        if (afterSnapshot.equals("entry")) {
+            script.replicate("a", "b", 1, entry(1, 2));
+        } else if (afterSnapshot.equals("restart")) {
+            script.start("b");
+        }
+        script.pass(campaign("c", "b", 2, 0, 0)).send(vote("b", "c", 2));
+
+        assertThat(script.facts()).containsExactly(expected);
+    }
+
+    @ParameterizedTest
     @CsvSource({"true, term-synced rejection", "false, term-synced"})
     void unsyncedTermWithoutAVoteNeedsARejection(boolean rejected, String expected) {
         RaftScript script = new RaftScript()

@@ -38,6 +38,9 @@ final class RuleRecognitionTest extends RecognitionFixture {
         "release, 3.3.0, linearizable, commit-by-quorum,     firstEntry,        ''",
         "release, 3.3.0, linearizable, ack-synced,           firstIndex,        ''",
         "release, 3.3.0, linearizable, term-survives-restart, powerLost rejection, ratis-forgotten-vote",
+        "release, 3.3.0, linearizable, election-restriction, onlySnapshot,      ratis-votes-during-snapshot-reload",
+        "custom,  3.3.0, linearizable, election-restriction, onlySnapshot,      ''",
+        "release, 3.3.0, linearizable, ack-survives-restart, restarted,         ''",
         "custom,  3.3.0, lease,        read-index-confirmed, retried,           ratis-leader-lease"
     })
     void excusesTheBugsOfAReleaseAndTheReplacedRulesOfAnyBuild(

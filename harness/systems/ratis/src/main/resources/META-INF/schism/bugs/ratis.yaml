@@ -205,6 +205,15 @@
       evidence: {ownVote: true, restarted: absent}
   reproducer: ratis-append-after-vote.schedule
 
+- id: ratis-votes-during-snapshot-reload
+  reason: While it loads an installed snapshot, a server votes as if its log ended at the previous one
+  versions: [3.2.2, 3.3.0]
+  match:
+    - anomaly: [election-restriction, ack-survives-restart]
+      settings: {build: release}
+      evidence: {onlySnapshot: true, votedFirst: absent, neverSynced: absent}
+  standalone: findings/ratis-votes-during-snapshot-reload.sh
+
 - id: ratis-stale-entries-after-snapshot
   reason: A server keeps conflicting entries when it installs a snapshot
   versions: [3.3.0]
