@@ -68,17 +68,22 @@ class StandaloneCheckTest {
 
     @Test
     void reportsTheWrongResponsesOfAReplicaOnceAndThenTheDivergedField() {
-        StandaloneReport report = run(Bank.application(Bug.INSTALL_MERGES));
-        List<String> requests = report.failures().stream()
-                .filter(failure -> failure.category() == Category.RESPONSE)
-                .map(ReplicaFailure::subject)
-                .toList();
+        StandaloneReport report = run(
+                Bank.application(Bug.FIELD_NOT_IN_SNAPSHOT)
+                        .command(
+                                "pay",
+                                (any, bank) ->
+                                        "move " + any.of(bank.accounts()) + " " + any.of(bank.accounts()) + " 1"),
+                25);
 
-        assertThat(requests).hasSizeGreaterThan(1);
+        assertThat(report.failures())
+                .extracting(ReplicaFailure::subject)
+                .startsWith("move", "pay")
+                .hasSize(3);
         assertThat(report.toString())
                 .containsOnlyOnce("Wrong response")
-                .contains("on this replica: " + String.join(", ", requests.subList(1, requests.size())) + ".")
-                .containsPattern("State diverged.*\\R    \\w");
+                .contains("wrong responses on this replica: pay.")
+                .containsPattern("State diverged.*\\R    index 2: open");
     }
 
     @ParameterizedTest
