@@ -43,6 +43,7 @@ public final class ViewerRecorder implements Consumer<RaftEvent> {
     private final Deque<Step> steps = new ArrayDeque<>();
     private final Deque<Step> heartbeats = new ArrayDeque<>();
     private final Map<Flight, Long> inFlight = new LinkedHashMap<>();
+    private final Deque<ValueReading> aheadOfTrace = new ArrayDeque<>();
     private List<Member> backup = List.of();
     private long count;
     private long lastTime;
@@ -51,6 +52,8 @@ public final class ViewerRecorder implements Consumer<RaftEvent> {
 
     /** A message of the last moments. */
     public record Recent(Message message, boolean delivered) {}
+
+    private record ValueReading(long time, String member, String value) {}
 
     /** Identifies a message without retaining its entries. */
     private record Flight(long sentTime, Message message) {
@@ -66,6 +69,9 @@ public final class ViewerRecorder implements Consumer<RaftEvent> {
 
     @Override
     public synchronized void accept(RaftEvent event) {
+        while (!aheadOfTrace.isEmpty() && aheadOfTrace.element().time() <= event.time()) {
+            add(aheadOfTrace.remove());
+        }
         if (event instanceof Sent sent) {
             if (sent.message().from().equals(sent.message().to())) {
                 return; // In lock-step, this stands for a client's read. It has no link to be drawn on.
@@ -113,11 +119,16 @@ public final class ViewerRecorder implements Consumer<RaftEvent> {
         backup = members();
     }
 
-    /** Notes the value that a member was seen to have. Does nothing unless it is new. */
+    /**
+     * Records the value that a member was seen to have. {@link #members} shows it at once. A change becomes a step only
+     * when the trace reaches its time, because the messages that replicated it may not have been decoded yet.
+     */
     public synchronized void applied(long time, String member, String value) {
-        if (latest.containsKey(member) && !value.equals(model(member).state().value())) {
-            model(member).applied(value);
-            add(time, "applied", member, null);
+        if (latest.containsKey(member)) {
+            aheadOfTrace.add(new ValueReading(time, member, value));
+        }
+        if (aheadOfTrace.size() > capacity) {
+            add(aheadOfTrace.remove());
         }
     }
 
@@ -126,6 +137,14 @@ public final class ViewerRecorder implements Consumer<RaftEvent> {
         earliest.computeIfAbsent(member, first -> model.state());
         latest.computeIfAbsent(member, first -> model.state());
         return model;
+    }
+
+    private void add(ValueReading reading) {
+        MemberModel model = model(reading.member());
+        if (!reading.value().equals(model.state().value())) {
+            model.applied(reading.value());
+            add(reading.time(), "applied", reading.member(), null);
+        }
     }
 
     private void add(long time, String event, String member, @Nullable Message message) {
@@ -152,7 +171,11 @@ public final class ViewerRecorder implements Consumer<RaftEvent> {
 
     /** Returns the members now, by name; none if no event has arrived. */
     public synchronized List<Member> members() {
-        return List.copyOf(latest.values());
+        Map<String, Member> now = new TreeMap<>(latest);
+        for (ValueReading reading : aheadOfTrace) {
+            now.computeIfPresent(reading.member(), (name, member) -> member.withValue(reading.value()));
+        }
+        return List.copyOf(now.values());
     }
 
     /** Returns why events have stopped arriving, if they have. */

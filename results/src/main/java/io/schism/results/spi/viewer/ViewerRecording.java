@@ -128,6 +128,10 @@ public record ViewerRecording(
         public long termAt(long index) {
             return log.termAt(index);
         }
+
+        Member withValue(String newValue) {
+            return new Member(name, role, term, vote, votes, commit, log, synced, newValue);
+        }
     }
 
     /**

@@ -49,6 +49,21 @@ class ViewerRecorderTest {
     }
 
     @Test
+    void placesValueAfterEarlierMessagesThatAreDecodedLater() {
+        recorder.accept(new Sent(10, append("n1", "n2", 1, 1, 1), 0));
+        recorder.applied(30, "n1", "7");
+        recorder.applied(35, "n1", "7");
+        assertThat(member("n1").value()).isEqualTo("7");
+
+        recorder.accept(new Sent(20, append("n1", "n2", 1, 2, 2), 0));
+        recorder.accept(new Sent(40, append("n1", "n2", 1, 3, 3), 0));
+
+        assertThat(recorder.trace().steps())
+                .extracting(Step::time, Step::event)
+                .containsExactly(tuple(10L, "sent"), tuple(20L, "sent"), tuple(30L, "applied"), tuple(40L, "sent"));
+    }
+
+    @Test
     void preVoteLeavesTermAlone() {
         pass(RaftMessage.of(MessageType.PRE_VOTE, "n1", "n2", 5));
         pass(RaftMessage.of(MessageType.PRE_VOTE_RESPONSE, "n2", "n1", 5));
