@@ -4,6 +4,8 @@
   const STATE_MILLIS = 150,
     TIMELINE_MILLIS = 500,
     RETRY_MILLIS = 2000;
+  /** How long to wait for the trace to reach a write. It never does if the nodes have stopped sending. */
+  const MAX_DECODER_LAG_NANOS = 3e9;
   /** What the server last sent. `violation` is a recording. */
   let state = null,
     timeline = null,
@@ -194,8 +196,12 @@
   async function nameEntries({ load, calls }) {
     const write = calls.findLast(call => call.f === 'write' && call.completed >= 0);
     if (write && write.completed !== namedWrite && !load.rate && state.run.raft) {
-      namedWrite = write.completed;
-      names = { ...names, ...decodeRecording(await get('recording')).names };
+      const overdue = state.run.frame.time > write.completed + MAX_DECODER_LAG_NANOS,
+        recording = await get('recording');
+      names = { ...names, ...decodeRecording(recording).names };
+      if (overdue || recording.trace.steps.at(-1)?.time >= write.completed) {
+        namedWrite = write.completed;
+      }
     }
   }
 
