@@ -29,7 +29,7 @@ public final class CallbackMapping implements SiteMapping {
                 .reduce((inner, outer) -> outer)
                 .orElseThrow()
                 .getMethodName();
-        return new Trap(site -> SiteMarker.isIn(site, callback), 0, arrival -> true);
+        return new Trap(SiteMarker.sitesIn(callback), 0, arrival -> true);
     }
 
     /** Returns false. The source may have done a part of its work, so a target that passes proves nothing. */

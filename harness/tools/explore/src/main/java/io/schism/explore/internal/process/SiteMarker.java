@@ -42,9 +42,10 @@ final class SiteMarker {
         return method.replaceFirst("^(lambda\\$.*)\\$\\d+$", "$1");
     }
 
-    /** Returns whether a site is in a method of this name. */
-    static boolean isIn(String site, String method) {
-        return site.contains("." + method + ":");
+    /** Returns a test for the sites in methods of this name. */
+    static Predicate<String> sitesIn(String method) {
+        String infix = "." + method + ":";
+        return site -> site.contains(infix);
     }
 
     /** Leaves out the methods whose execution depends on earlier episodes, or on the log level. */
