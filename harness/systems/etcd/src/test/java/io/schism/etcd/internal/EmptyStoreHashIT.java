@@ -64,6 +64,11 @@ class EmptyStoreHashIT {
 
             assertThat(hashes).as("etcd's hashes").isGreaterThan(1);
             assertThat(ours).map(digest -> digest.orElseThrow().value()).containsOnly(0L);
+
+            long withKey = store.execute(new StoreRequest.Put("k0", "v")).revision();
+            assertThat(EtcdReplica.digest(channel, withKey).orElseThrow().value())
+                    .as("the hash of a compacted member that has a key")
+                    .isNotZero();
         }
     }
 }
