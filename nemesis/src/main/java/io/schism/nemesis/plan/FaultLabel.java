@@ -1,6 +1,7 @@
 package io.schism.nemesis.plan;
 
 import java.util.Arrays;
+import java.util.regex.Pattern;
 
 /**
  * The name of a fault variant as {@code --faults} accepts it. A variant that is named after a {@link Target} follows an
@@ -10,10 +11,11 @@ import java.util.Arrays;
  * @param variant the variant, or an empty string for the whole family
  */
 public record FaultLabel(String fault, String variant) {
+    private static final Pattern SEPARATOR = Pattern.compile("[:@]");
 
     /** Splits a label at its first colon or {@code @}. Does not check that the fault exists. */
     public static FaultLabel parse(String label) {
-        String[] names = label.split("[:@]", 2);
+        String[] names = SEPARATOR.split(label, 2);
         return new FaultLabel(names[0], names.length > 1 ? names[1] : "");
     }
 

@@ -149,8 +149,9 @@ public final class Page {
             elements.append("<script>").append(script).append("</script>\n");
         }
         String allowed = scripts.isEmpty() ? "'none'" : String.join(" ", hashes);
-        String policy = "default-src 'none'; script-src " + allowed + "; style-src " + hash(style)
-                + "; img-src data:; base-uri 'none'; form-action 'self'" + directives;
+        String policy =
+                "default-src 'none'; script-src " + allowed + "; style-src " + HASHES.computeIfAbsent(style, Page::hash)
+                        + "; img-src data:; base-uri 'none'; form-action 'self'" + directives;
         return "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
                 + "<meta http-equiv=\"Content-Security-Policy\" content=\"" + policy + "\">\n"
                 + "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
