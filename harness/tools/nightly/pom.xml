@@ -90,19 +90,6 @@
     </dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <!-- Later modules wait for these tests, which mostly wait themselves. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <forkCount>2</forkCount>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
-
   <profiles>
     <profile>
       <!-- ./schism builds without tests, in which case the test jars do not exist. -->

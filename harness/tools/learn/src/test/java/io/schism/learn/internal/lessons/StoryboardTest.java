@@ -10,7 +10,9 @@ import io.schism.learn.internal.lessons.Mark.Kind;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.viewer.ViewerRecording.Member;
 import io.schism.results.spi.viewer.ViewerRecording.Trace;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.regex.MatchResult;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that the lessons say and draw what their recordings show. */
 class StoryboardTest {
     private static final LessonCatalog CATALOG = LessonCatalog.builtIn();
+    private static final Map<Stepped, Storyboard> STORIES = new HashMap<>();
     private static final Recordings RECORDINGS = new Recordings(CATALOG, Plugins.installed(), (run, attempt) -> {
         throw new AssertionError("nothing runs");
     });
@@ -174,7 +177,7 @@ class StoryboardTest {
     }
 
     private static Storyboard storyOf(Stepped schedule) {
-        return schedule.storyboard(RECORDINGS.of(schedule), "en");
+        return STORIES.computeIfAbsent(schedule, first -> first.storyboard(RECORDINGS.of(first), "en"));
     }
 
     private static String claims(Commentary commentary, IntPredicate steps) {
