@@ -33,6 +33,8 @@
     <schism.excluded.slow>slow</schism.excluded.slow>
     <schism.excluded.soak>soak</schism.excluded.soak>
     <schism.excluded.corpus>corpus</schism.excluded.corpus>
+    <!-- The tag of the expensive tests that CI runs on every change, and that a plain build skips. -->
+    <schism.excluded.ci>ci</schism.excluded.ci>
     <!-- Whether randomized and simulated tests use their smallest size. The profile "slow" turns this off. -->
     <schism.quick>true</schism.quick>
     <schism.test.access>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</schism.test.access>
@@ -499,7 +501,7 @@
                 junit.jupiter.execution.parallel.config.fixed.parallelism=${schism.test.threads}
               </configurationParameters>
             </properties>
-            <excludedGroups>${schism.excluded.slow},${schism.excluded.soak},${schism.excluded.corpus}</excludedGroups>
+            <excludedGroups>${schism.excluded.ci},${schism.excluded.slow},${schism.excluded.soak},${schism.excluded.corpus}</excludedGroups>
             <!-- Each report would repeat all system properties, including the class path. -->
             <enablePropertiesElement>false</enablePropertiesElement>
             <systemPropertyVariables>
@@ -610,6 +612,7 @@
       <properties>
         <!-- CI overrides this and reads the log instead, so that one build lists the warnings of every module. -->
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+        <schism.excluded.ci>nothing</schism.excluded.ci>
       </properties>
       <build>
         <plugins>
@@ -672,6 +675,7 @@
         </property>
       </activation>
       <properties>
+        <schism.excluded.ci>nothing</schism.excluded.ci>
         <schism.excluded.slow>nothing</schism.excluded.slow>
         <schism.quick>false</schism.quick>
         <schism.test.verifier/>
@@ -738,6 +742,9 @@
     <!-- Records which code the unit tests execute. scripts/coverage writes the report. -->
     <profile>
       <id>coverage</id>
+      <properties>
+        <schism.excluded.ci>nothing</schism.excluded.ci>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -12,9 +12,11 @@ import io.schism.cli.Main;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that {@code internal} packages stay within their module, and that the API exposes only API types. */
+@Tag("ci")
 class EncapsulationTest {
     @Test
     void noClassUsesTheInternalsOfAnotherModule() {

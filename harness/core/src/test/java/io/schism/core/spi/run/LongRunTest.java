@@ -20,12 +20,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Records histories that outgrow {@code history.jsonl}, which a small disk budget makes happen early. */
 @Timeout(120)
+@Tag("ci")
 class LongRunTest {
     private static final List<Checker> CHECKERS = List.of(Linearizable.of(Models.named("register")));
 

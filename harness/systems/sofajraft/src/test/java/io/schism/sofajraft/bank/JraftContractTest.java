@@ -27,9 +27,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Seeds one bug at a time into {@link JraftBank}, which is their control, and checks it without a cluster. */
+@Tag("ci")
 class JraftContractTest {
     @Test
     void acceptsACorrectBank() {

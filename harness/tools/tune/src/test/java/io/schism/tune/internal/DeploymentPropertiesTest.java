@@ -58,6 +58,7 @@ class DeploymentPropertiesTest {
 
     @ParameterizedTest
     @MethodSource("few")
+    @Tag("ci")
     void holdOnAFewDeployments(int seed) {
         assertProperties(generate(seed, NETWORKS.subList(0, 2)));
     }

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("ci")
 class DefaultReferenceTest {
     @ParameterizedTest
     @CsvSource({"target/test-classes, true, VALID", "absent.jar, true, UNKNOWN", "absent.jar, false, VALID"})

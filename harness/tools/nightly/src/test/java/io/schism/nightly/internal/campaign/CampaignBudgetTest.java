@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ class CampaignBudgetTest {
 
     @ParameterizedTest
     @CsvSource({"90, valid", "600, valid", "1199, valid", "1200, unknown", "3000, unknown"})
+    @Tag("ci")
     void usesItsBudgetAndNeedsFullCoverageOnlyIfItIsLong(int seconds, String status) {
         campaign.budget = Duration.ofSeconds(seconds);
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Shrinks the run of {@link ScriptedRuns}. */
 @Timeout(300)
 @DisabledOnOs(OS.WINDOWS)
+@Tag("ci")
 class RunShrinkerTest {
     private static final String FAILS_WITH_PARTITION = "[ $partitions = 0 ] || anomaly=stale-read";
 

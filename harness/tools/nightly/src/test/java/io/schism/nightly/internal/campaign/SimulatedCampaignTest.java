@@ -63,6 +63,7 @@ class SimulatedCampaignTest {
     }
 
     @Test
+    @Tag("ci")
     void tellsEqualRatesFromARiseInAFewCampaigns() throws IOException {
         assertThat(simulate(8, number -> 0.3, number -> 0.3))
                 .containsKey("accepted")

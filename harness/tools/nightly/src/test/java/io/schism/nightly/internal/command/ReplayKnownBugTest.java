@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class ReplayKnownBugTest {
     }
 
     @Test
+    @Tag("ci")
     void passesThePluginToTheRunsOfItsBugs(@TempDir Path directory) throws IOException {
         Path source = Files.writeString(directory.resolve("Mine.java"), """
                 import io.schism.api.cluster.*;

@@ -188,6 +188,7 @@ class OperatorDataTest {
         "rotated-ratis-logs, CHANGE",
         "managers-and-datanodes, KEEP"
     })
+    @Tag("ci")
     void followingTheHintsEndsInADecision(String input, String decision) {
         Pattern hint =
                 Pattern.compile("(--(?:current|pause|group|minimize|margin)) (\\d[\\w./]*[sx]|group-\\w+|elections)");
@@ -255,6 +256,7 @@ class OperatorDataTest {
     }
 
     @Test
+    @Tag("ci")
     void theCommandForTheNextStallKeepsTheOptions() {
         String out = tune("--fsync-spikes=60s/10m,2s/1h", "--rtt=20ms", "--nodes=5", "--deployment=kubeadm")
                 .out();

@@ -53,6 +53,7 @@ class PlannedDeploymentTest {
             --from-logs @single-member-log.log --max-outage 1s | 64 | at least three members
             ../../../examples/three-regions.yaml --max-outage 500ms | 1 | the limit is 500 ms
             """)
+    @Tag("ci")
     void decides(String arguments, int exit, String phrases) {
         CommandRun run = tune(Stream.of(arguments.split(" "))
                 .map(word -> word.replace("@", INPUTS))

@@ -116,6 +116,7 @@ class RecordedClustersTest {
 
     @ParameterizedTest
     @CsvSource({"stalls, FIX", "harmless, UNKNOWN", "crashes, KEEP", "rolling, KEEP", "mix, FIX"})
+    @Tag("ci")
     void attributesEachElectionToTheInjectedFault(String recording, String decision) throws IOException {
         Map<String, Cause> causes = Map.of(
                 "stall", Cause.STALL, "crash", Cause.CRASH, "rolling", Cause.TRANSFER, "partition", Cause.QUORUM_LOST);
