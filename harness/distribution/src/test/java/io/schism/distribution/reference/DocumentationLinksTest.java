@@ -25,6 +25,8 @@ class DocumentationLinksTest {
     private static final Pattern CODE_SPAN = Pattern.compile("`[^`\n]*`");
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.*)$");
+
+    /** The lookbehind follows the literal, so that the matcher can skip ahead to each {@code docs/}. */
     private static final Pattern PAGE_PATH = Pattern.compile("docs/(?<![\\w/]docs/)[\\w/-]+\\.md(#[\\w-]+)?");
 
     @Test

@@ -42,7 +42,7 @@ final class SiteMarker {
         return method.replaceFirst("^(lambda\\$.*)\\$\\d+$", "$1");
     }
 
-    /** Returns a test for the sites in methods of this name. */
+    /** Returns a predicate for the sites in methods of this name. */
     static Predicate<String> sitesIn(String method) {
         String infix = "." + method + ":";
         return site -> site.contains(infix);
