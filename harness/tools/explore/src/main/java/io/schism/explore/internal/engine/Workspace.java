@@ -29,6 +29,7 @@ public final class Workspace implements AutoCloseable {
 
     private final Path root;
     private final boolean embedded;
+    private boolean ownsFiles = true;
     private @Nullable Disks disks;
     private Optional<String> disksUnsupportedReason = Optional.of("no disks were requested");
 
@@ -52,6 +53,22 @@ public final class Workspace implements AutoCloseable {
             disksUnsupportedReason = InProcessDisk.unsupportedReason();
             disks = disksUnsupportedReason.isEmpty() ? new JavaDisks(directory(), logFiles) : null;
         }
+    }
+
+    private Workspace(Workspace owner) {
+        root = owner.root;
+        embedded = owner.embedded;
+        disks = owner.disks;
+        disksUnsupportedReason = owner.disksUnsupportedReason;
+        ownsFiles = false;
+    }
+
+    /**
+     * Returns a workspace for another build of a native server on the same mounted disks, which saves a FUSE server;
+     * empty if there are none. The two must take turns, and the new one must be closed first.
+     */
+    public Optional<Workspace> shareDisks() {
+        return disks instanceof FuseDisks && !embedded ? Optional.of(new Workspace(this)) : Optional.empty();
     }
 
     private void mount(Pattern logFiles) throws IOException {
@@ -141,6 +158,9 @@ public final class Workspace implements AutoCloseable {
     @Override
     public void close() throws IOException {
         loaders.close();
+        if (!ownsFiles) {
+            return;
+        }
         if (disks != null) {
             disks.close();
         }

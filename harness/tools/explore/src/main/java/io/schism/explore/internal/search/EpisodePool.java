@@ -51,7 +51,9 @@ public final class EpisodePool implements AutoCloseable {
     private final Map<Map<String, String>, LockStep.Servers> servers = new ConcurrentHashMap<>();
     private final Map<Thread, Workspace> workspaces = new ConcurrentHashMap<>();
     private final EpisodeThreads threads;
-    private final boolean ownsThreads;
+
+    /** The pool whose threads this one shares, if it is a {@link #sibling}. */
+    private final Optional<EpisodePool> owner;
 
     /** Held for reading while a workspace is in use, so that {@link #close} can wait for that. */
     private final ReadWriteLock inUse = new ReentrantReadWriteLock();
@@ -72,7 +74,7 @@ public final class EpisodePool implements AutoCloseable {
      * @param size how many episodes run at once
      */
     public EpisodePool(LockStep system, Optional<String> program, Map<String, String> overrides, int size) {
-        this(system, program, overrides, new EpisodeThreads(size), true);
+        this(system, program, overrides, new EpisodeThreads(size), Optional.empty());
     }
 
     private EpisodePool(
@@ -80,12 +82,12 @@ public final class EpisodePool implements AutoCloseable {
             Optional<String> program,
             Map<String, String> overrides,
             EpisodeThreads threads,
-            boolean ownsThreads) {
+            Optional<EpisodePool> owner) {
         this.overrides = Map.copyOf(overrides);
         this.system = SteppedApplication.wrap(system);
         this.program = program;
         this.threads = threads;
-        this.ownsThreads = ownsThreads;
+        this.owner = owner;
     }
 
     /** Creates a pool without overrides. */
@@ -101,7 +103,7 @@ public final class EpisodePool implements AutoCloseable {
     /** Returns a new pool for another build, which shares the threads of this one and must be closed first. */
     public EpisodePool sibling(
             LockStep otherSystem, Optional<String> otherProgram, Map<String, String> otherOverrides) {
-        return new EpisodePool(otherSystem, otherProgram, otherOverrides, threads, false);
+        return new EpisodePool(otherSystem, otherProgram, otherOverrides, threads, Optional.of(this));
     }
 
     /** Returns a {@link #sibling} for the control of the {@link #application}, with the same library and settings. */
@@ -162,7 +164,10 @@ public final class EpisodePool implements AutoCloseable {
             if (closed) {
                 throw new IOException("the pool was closed while it was opening");
             }
-            Workspace workspace = new Workspace(onDisks);
+            Optional<Workspace> shared = owner.filter(pool -> pool.system.equals(system))
+                    .map(pool -> pool.workspaces.get(Thread.currentThread()))
+                    .flatMap(Workspace::shareDisks);
+            Workspace workspace = shared.isPresent() ? shared.get() : new Workspace(onDisks);
             workspaces.put(Thread.currentThread(), workspace);
             return workspace;
         } finally {
@@ -359,7 +364,7 @@ public final class EpisodePool implements AutoCloseable {
     @Override
     public void close() throws IOException {
         closed = true;
-        if (ownsThreads) {
+        if (owner.isEmpty()) {
             threads.shutdown();
         }
         try {
