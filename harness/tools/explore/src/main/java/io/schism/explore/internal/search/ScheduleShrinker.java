@@ -71,6 +71,7 @@ public final class ScheduleShrinker {
         if (current.shape().kind().application()) {
             shrinkOutline();
         }
+        var unusedSuffix = indexOfFailing(suffixes());
         for (ShrinkTrial before = null; !current.equals(before) && proceed.getAsBoolean(); ) {
             before = current;
             var unused = indexOfFailing(withoutPrefix());
@@ -110,6 +111,16 @@ public final class ScheduleShrinker {
 
     private static ShrinkTrial trialOf(Hit hit) {
         return ShrinkTrial.of(hit.episode(), hit.step());
+    }
+
+    /** Many failures need only their last steps. Together, these trials have fewer steps than the schedule. */
+    private List<ShrinkTrial> suffixes() {
+        List<ShrinkTrial> trials = new ArrayList<>();
+        for (int kept = 1; 2 * kept <= current.items().size(); kept *= 4) {
+            int dropped = current.items().size() - kept;
+            trials.add(current.without(item -> item.number() <= dropped));
+        }
+        return trials;
     }
 
     /** Starts at one of the last elections, whose winner takes the place of the first leader. */
