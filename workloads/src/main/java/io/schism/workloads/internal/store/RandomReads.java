@@ -115,7 +115,8 @@ record RandomReads(KnownState known, RandomGenerator random, WorkloadOptions opt
                 && (get.at() < 0 || (get.order() != null && !get.order().descending() && get.limit() == 0));
     }
 
-    private StoreRequest combinedGet(int key) {
+    /** Returns a read of a range that includes the key, with any options. */
+    StoreRequest combinedGet(int key) {
         KeyRange keys = has(Feature.OPEN_RANGES) && random.nextInt(4) == 0
                 ? KeyRange.from(KnownState.key(key))
                 : random.nextBoolean() ? ALL : smallRange(key);

@@ -69,12 +69,19 @@ final class SingleRequests implements RequestSource {
     public StoreRequest next(Family family) {
         return switch (family) {
             case WRITE -> random.nextInt(8) == 0 ? requests.multiKeyWrite() : requests.write();
-            case READ ->
-                random.nextInt(4) == 0 ? requests.multiKeyRead() : requests.read(random.nextInt(KnownState.KEYS));
+            case READ -> read();
             case WATCH -> watch();
             case COMPACTION -> compaction();
             case LEASE -> lease();
         };
+    }
+
+    /** A short history has too few reads to leave their options as rare as they are in real time. */
+    private StoreRequest read() {
+        if (has(Feature.COMBINED_OPTIONS) && random.nextInt(3) == 0) {
+            return new RandomReads(known, random, options).combinedGet(random.nextInt(KnownState.KEYS));
+        }
+        return random.nextInt(4) == 0 ? requests.multiKeyRead() : requests.read(random.nextInt(KnownState.KEYS));
     }
 
     private Compact compaction() {
