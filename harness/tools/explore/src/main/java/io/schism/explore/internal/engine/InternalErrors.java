@@ -30,6 +30,7 @@ public final class InternalErrors {
     private static final Pattern PROGRAMMING_ERROR = Pattern.compile(
             "java\\.(lang|util)\\.(AssertionError|(IllegalState|NullPointer|\\w*IndexOutOfBounds|NegativeArraySize"
                     + "|ClassCast|Arithmetic|ConcurrentModification|NoSuchElement)Exception)");
+    private static final Pattern IO_ERROR = Pattern.compile("java\\.(io|nio\\.\\w+)\\.\\w+Exception");
 
     private final SteppedCluster cluster;
 
@@ -51,11 +52,14 @@ public final class InternalErrors {
         }
     }
 
-    /** Returns whether the log of a crash shows a Go panic or a programming error, rather than a rejected setting. */
+    /** Returns whether the log of a crash shows a fatal, programming or I/O error, rather than a rejected setting. */
     static boolean showsBug(List<String> log) {
-        return log.stream()
-                .anyMatch(line ->
-                        line.startsWith("panic: ") || bugsIn(line).findAny().isPresent());
+        return CrashReport.in(log)
+                        .filter(report -> report.severity() == CrashReport.Severity.FATAL)
+                        .isPresent()
+                || log.stream()
+                        .anyMatch(line -> IO_ERROR.matcher(line).find()
+                                || bugsIn(line).findAny().isPresent());
     }
 
     private static Stream<String> bugsIn(String error) {

@@ -35,6 +35,9 @@ class InternalErrorsTest {
     @CsvSource({
         "'panic: runtime error: index out of range', true",
         "'java.lang.NullPointerException: log', true",
+        "'{\"level\":\"fatal\",\"msg\":\"discovery failed\"}', true",
+        "'Caused by: java.nio.file.NoSuchFileException: raft-meta', true",
+        "'{\"level\":\"warn\",\"msg\":\"failed to verify flags\"}', false",
         "'flag provided but not defined: -panic', false",
         "'java.lang.IllegalArgumentException: unknown option', false"
     })
