@@ -48,16 +48,25 @@ final class ProtoFields {
         return ByteBuffer.allocate(0);
     }
 
+    /** Returns all values of a repeated field. */
+    List<ByteBuffer> values(int field) {
+        List<ByteBuffer> values = new ArrayList<>();
+        for (Delimited value : delimited) {
+            if (value.field() == field) {
+                values.add(value.bytes().duplicate());
+            }
+        }
+        return values;
+    }
+
     ProtoFields message(int field) throws IOException {
         return new ProtoFields(bytes(field));
     }
 
     List<ProtoFields> messages(int field) throws IOException {
         List<ProtoFields> messages = new ArrayList<>();
-        for (Delimited value : delimited) {
-            if (value.field() == field) {
-                messages.add(new ProtoFields(value.bytes()));
-            }
+        for (ByteBuffer value : values(field)) {
+            messages.add(new ProtoFields(value));
         }
         return messages;
     }

@@ -16,14 +16,10 @@ import io.netty.util.ReferenceCountUtil;
 import io.schism.api.spi.tap.FrameBuffer;
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.raft.RaftMessage.LogEntry;
-import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
     private static final UnpooledByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
-    private static final int KEEP_ALIVE = 0;
-    private static final int COMPACT_APPEND = 1;
-    private static final int FULL_APPEND = 2;
 
     private final RaftPb raft;
     private final Node client;
@@ -44,13 +37,6 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
     private final Consumer<RaftMessage> messages;
     private final Half request = new Half(new HttpRequestDecoder());
     private Half response = new Half(new HttpResponseDecoder());
-
-    /** The append that implies the term and the previous index of a compact one. */
-    private @Nullable RaftMessage lastAppend;
-
-    private final List<LogEntry> compactEntries = new ArrayList<>();
-    /** The entries that the current compact append still lacks, or -1 between appends. */
-    private long missingEntries = -1;
 
     /** Whether the response is the stream of messages that each stand alone, unlike compact appends. */
     private boolean messageStream;
@@ -157,10 +143,10 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
         } else if (path.equals("/raft/snapshot")) {
             request.body = new FrameBuffer(bytes -> posted(bytes, prefixed(bytes)));
         } else if (path.startsWith("/raft/stream/message/")) {
-            response.body = new FrameBuffer(this::streamed);
+            response.body = messageDecoder(this::streamed);
             messageStream = true;
         } else if (path.startsWith("/raft/stream/msgapp/")) {
-            response.body = new FrameBuffer(bytes -> missingEntries < 0 ? append(bytes) : compactPart(bytes));
+            response.body = new AppendStream().decoder(this::streamed);
         } else if (path.startsWith("/raft/") && !path.startsWith("/raft/probing")) {
             throw new IOException(client + " opened an unknown kind of Raft stream");
         }
@@ -179,56 +165,19 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
         return true;
     }
 
-    private boolean streamed(ByteBuffer bytes) throws IOException {
-        ByteBuffer frame = prefixed(bytes);
-        if (frame != null) {
-            raft.message(frame, client).ifPresent(this::emit);
-        }
-        return frame != null;
+    private void streamed(ByteBuffer message) throws IOException {
+        raft.message(message, client).ifPresent(messages);
     }
 
-    private void emit(RaftMessage message) {
-        if (message.type() == MessageType.APPEND) {
-            lastAppend = message;
-        }
-        messages.accept(message);
-    }
-
-    private boolean append(ByteBuffer bytes) throws IOException {
-        int kind = bytes.get();
-        return switch (kind) {
-            case KEEP_ALIVE -> true;
-            case FULL_APPEND -> streamed(bytes);
-            case COMPACT_APPEND -> {
-                if (bytes.remaining() < Long.BYTES) {
-                    yield false;
-                }
-                missingEntries = bytes.getLong() & Long.MAX_VALUE;
-                yield true;
+    /** Returns a buffer that passes on each serialized {@code Message} of the general stream. */
+    static FrameBuffer messageDecoder(HttpCodecs.Stream messages) {
+        return new FrameBuffer(bytes -> {
+            ByteBuffer frame = prefixed(bytes);
+            if (frame != null) {
+                messages.add(frame);
             }
-            default -> throw new IOException(server + " sent an append of the unknown kind " + kind);
-        };
-    }
-
-    /** Decodes the next entry of a compact append, or the commit index that ends it. */
-    private boolean compactPart(ByteBuffer bytes) throws IOException {
-        RaftMessage last = lastAppend;
-        if (last == null) {
-            throw new IOException(server + " began a stream with a compact append");
-        }
-        ByteBuffer part = missingEntries > 0 ? prefixed(bytes) : FrameBuffer.take(bytes, Long.BYTES);
-        if (part == null) {
-            return false;
-        }
-        if (missingEntries-- > 0) {
-            compactEntries.add(raft.entry(new ProtoFields(part)));
-        } else {
-            emit(last.at(last.term(), last.index() + last.entries().size())
-                    .withEntries(compactEntries)
-                    .withCommit(part.getLong()));
-            compactEntries.clear();
-        }
-        return true;
+            return frame != null;
+        });
     }
 
     /** Consumes a frame with a length prefix, or returns null if it is incomplete. */

@@ -19,8 +19,10 @@ import java.util.zip.CRC32C;
 
 /** Converts the messages of etcd's {@code raft.proto}, and names the members of one cluster. Not thread-safe. */
 final class RaftPb {
+    static final long MSG_APP = 3;
+
     private static final Map<Long, MessageType> TYPES = Map.ofEntries(
-            Map.entry(3L, MessageType.APPEND),
+            Map.entry(MSG_APP, MessageType.APPEND),
             Map.entry(4L, MessageType.APPEND_RESPONSE),
             Map.entry(5L, MessageType.VOTE),
             Map.entry(6L, MessageType.VOTE_RESPONSE),
@@ -36,14 +38,14 @@ final class RaftPb {
     private static final Map<Long, String> OTHER_KINDS = Map.of(2L, "propose", 13L, "transfer", 14L, "timeout-now");
 
     // Fields of Message
-    private static final int TYPE = 1;
-    private static final int TO = 2;
-    private static final int FROM = 3;
-    private static final int TERM = 4;
-    private static final int LOG_TERM = 5;
-    private static final int INDEX = 6;
-    private static final int ENTRIES = 7;
-    private static final int COMMIT = 8;
+    static final int TYPE = 1;
+    static final int TO = 2;
+    static final int FROM = 3;
+    static final int TERM = 4;
+    static final int LOG_TERM = 5;
+    static final int INDEX = 6;
+    static final int ENTRIES = 7;
+    static final int COMMIT = 8;
     private static final int SNAPSHOT = 9;
     private static final int REJECT = 10;
 
