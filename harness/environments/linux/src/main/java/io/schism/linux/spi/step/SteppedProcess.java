@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -53,6 +54,7 @@ public final class SteppedProcess implements AutoCloseable {
     private long nanos;
     private boolean clockMoved;
     private boolean pinDraws = true;
+    private Map<Long, Long> variables = Map.of();
     private OptionalInt exitStatus = OptionalInt.empty();
 
     private SteppedProcess(Tracer tracer, long nanos) {
@@ -197,6 +199,15 @@ public final class SteppedProcess implements AutoCloseable {
         pinDraws = false;
     }
 
+    /**
+     * Gives 64-bit global variables new values before the program starts. Call this before the first {@link #awaitIdle}.
+     *
+     * @param replacements by initial value; one is ignored unless exactly one variable has that value
+     */
+    public void replaceVariables(Map<Long, Long> replacements) {
+        variables = Map.copyOf(replacements);
+    }
+
     /** Returns whether anything happened. */
     private boolean handle(Event event) throws IOException {
         if (event instanceof Event.Exit exit) {
@@ -204,6 +215,9 @@ public final class SteppedProcess implements AutoCloseable {
         } else if (event instanceof Event.Exec) {
             closeFiles();
             clock = new FrozenClock(tracer.pid(), nanos, pinDraws);
+            for (Map.Entry<Long, Long> variable : variables.entrySet()) {
+                GlobalVariables.replace(tracer.pid(), variable.getKey(), variable.getValue());
+            }
             tracer.resume();
         }
         return !(event instanceof Event.None);
@@ -221,6 +235,13 @@ public final class SteppedProcess implements AutoCloseable {
     /** Returns the exit status once {@link #awaitIdle} has seen the process end; 128 plus the number of a signal. */
     public OptionalInt exitStatus() {
         return exitStatus;
+    }
+
+    /** Sends {@code SIGTERM}, unless the process has ended. The next {@link #awaitIdle} waits for its reaction. */
+    public void terminate() {
+        if (exitStatus.isEmpty()) {
+            tracer.terminate();
+        }
     }
 
     /** Kills the process without waiting for its end. Unlike the other methods, any thread may call this one. */

@@ -19,6 +19,7 @@ import jnr.ffi.annotations.Out;
  */
 public final class Tracer {
     private static final int SIGKILL = 9;
+    private static final int SIGTERM = 15;
     private static final int SIGURG = 23;
     private static final int PTRACE_CONT = 7;
     private static final int PTRACE_SEIZE = 0x4206;
@@ -164,6 +165,11 @@ public final class Tracer {
     /** Sends {@code SIGKILL}. */
     public void kill() {
         var unused = LIBC.kill(pid, SIGKILL);
+    }
+
+    /** Sends {@code SIGTERM}. */
+    void terminate() {
+        var unused = LIBC.kill(pid, SIGTERM);
     }
 
     /** Ends a thread's blocking system call with {@code SIGURG}, which programs ignore or use for that purpose. */
