@@ -147,6 +147,14 @@ public sealed interface Incident {
         REFUSED_TRANSFER("refused transfer"),
         /** The leader of a settled cluster does not complete a valid membership change. */
         REFUSED_CHANGE("refused membership change"),
+        /** A healthy cluster does not complete a request of a runbook as expected. */
+        RUNBOOK("runbook"),
+        /** A majority serves no write while its former leader is isolated. */
+        NO_FAILOVER("no failover"),
+        /** An isolated leader does not step down, or leaves a request without a response. */
+        ISOLATED_LEADER("isolated leader"),
+        /** Followers keep starting elections although they can hear their leader, or depose it with a pre-vote. */
+        UNSTABLE_LEADER("unstable leader"),
         /** A read gets no response under a stable leader. */
         UNANSWERED_READ("unanswered read"),
         /** A write gets no response under a stable leader. */

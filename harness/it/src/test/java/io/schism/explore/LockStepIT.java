@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code explore} and {@code replay} on the etcd on the PATH. Its unsafe settings are the seeded bugs. */
@@ -260,6 +261,59 @@ class LockStepIT {
         run(0, "replay " + schedule("voters=1", "write n1\n" + requests + "heal") + " --binary 3.7");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd", "3.7"})
+    void completesItsRunbooksAndFailsOver(String binary) throws IOException {
+        NeedsEtcd.version("3.7");
+        Path schedule = schedule("voters=3", """
+                runbook alarms
+                runbook keys
+                runbook leases
+                runbook maintenance
+                runbook members
+                check-failover
+                check-stability
+                """ + (binary.equals("3.7") ? "runbook downgrade" : ""));
+
+        run(0, "replay " + schedule + " --binary " + binary);
+    }
+
+    @Test
+    void failsARunbookIfAValidRequestIsAlwaysRejected() throws IOException {
+        JsonNode result = run(1, "replay " + schedule("voters=3", "runbook keys") + " --set etcd.max-txn-ops=1");
+
+        assertThat(result.get("reason").asText()).contains("the runbook keys", "too many operations");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"512, true", "64000000, false"})
+    void rotatesItsLogAtTheChosenSizeAndRestartsGracefully(int bytes, boolean rotates) throws IOException {
+        Path schedule = schedule("voters=1", "write n1\n".repeat(10) + "restart n1\nheal");
+
+        JsonNode result = run(0, "replay " + schedule + " --set wal-segment-bytes=" + bytes);
+
+        String log = Files.readString(Path.of(result.get("directory").asText(), "nodes/n1/output.log"));
+        assertThat(log).contains("closed etcd server");
+        assertThat(log.contains("created a new WAL segment")).isEqualTo(rotates);
+    }
+
+    @Test
+    void reportsAShutdownThatDoesNotEnd() throws IOException {
+        Path wrapper = Files.writeString(directory.resolve("etcd"), """
+                #!/bin/sh
+                case "$*" in *--name=n2*)
+                    if [ -d n2/member ]; then trap '' TERM; exec sleep 600; fi
+                esac
+                exec etcd "$@"
+                """);
+        assertThat(wrapper.toFile().setExecutable(true)).isTrue();
+
+        JsonNode result = run(1, "replay " + schedule("voters=3", "crash n2\nrestart n2") + " --binary " + wrapper);
+
+        assertThat(result.get("reason").asText()).contains("n2 did not finish its shutdown");
+        run(0, "replay " + schedule("voters=3", "crash n3\nrestart n3\nheal") + " --binary " + wrapper);
+    }
+
     @Test
     void startsWithALearner() throws IOException {
         run(0, "replay " + schedule("voters=3 learners=1", "read-local n4\nheal"));
@@ -310,6 +364,8 @@ class LockStepIT {
         assertUsageError("explore --system etcd --nodes 6", "must be from 1 to 5");
         assertUsageError("replay " + schedule("voters=3", "explode n1"), "line 4: unknown step");
         assertUsageError("replay " + schedule("voters=3", "set flag=--name=x\nheal"), "repeat it with --set flag");
+        assertUsageError("replay " + schedule("voters=3", "runbook vacuum"), "use one of [alarms, ");
+        assertUsageError("test --system etcd --set wal-segment-bytes=512", "needs lock-step");
         assertThat(directory.resolve("runs")).doesNotExist();
     }
 

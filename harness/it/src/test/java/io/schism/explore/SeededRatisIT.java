@@ -10,9 +10,13 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Opcodes;
@@ -28,7 +32,11 @@ class SeededRatisIT {
 
     @Test
     void aServerThatClosesItselfIsACrashNamedAfterItsRootCause() throws IOException {
-        Path build = buildThatThrowsIn("raftlog/segmented/SegmentedRaftLogWorker$FinalizeLogSegment.class", "execute");
+        Path build = buildWith(
+                "raftlog/segmented/SegmentedRaftLogWorker$FinalizeLogSegment.class",
+                "execute",
+                Opcodes.ACONST_NULL,
+                Opcodes.ATHROW);
         // A new term starts a new log segment.
         Path schedule = Files.writeString(
                 directory.resolve("new-term.schedule"),
@@ -47,8 +55,48 @@ class SeededRatisIT {
         assertThat(control.exit()).as(control.out() + control.err()).isZero();
     }
 
-    /** Copies the bundled release, and makes a method of its server throw a {@code NullPointerException}. */
-    private Path buildThatThrowsIn(String classFile, String methodName) throws IOException {
+    @ParameterizedTest
+    @CsvSource({
+        "LeaderStateImpl, checkLeadership, true, check-failover, isolated leader",
+        "VoteContext, checkLeader, true, check-stability, unstable leader",
+        "StateMachineUpdater, shouldTakeSnapshot, false, runbook snapshots, runbook"
+    })
+    void detectsACheckThatAlwaysHasTheSameResult(String type, String method, boolean result, String step, String stall)
+            throws IOException {
+        Path build = buildWith(
+                "impl/" + type + ".class", method, result ? Opcodes.ICONST_1 : Opcodes.ICONST_0, Opcodes.IRETURN);
+
+        assertThat(stallsIn(step, " --binary " + build)).containsExactly("no-progress (" + stall + ")");
+        assertThat(stallsIn(step, "")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"members", "replication"})
+    void theReleaseCompletesItsOtherRunbooks(String runbook) throws IOException {
+        assertThat(stallsIn("runbook " + runbook, "")).isEmpty();
+    }
+
+    /** Leaves out one rule, because the reads of the release have a known bug. */
+    private List<String> stallsIn(String step, String options) throws IOException {
+        Path schedule = Files.writeString(directory.resolve("step.schedule"), """
+                system ratis
+                cluster voters=3
+                set election-timeout=300ms
+                set step-down-wait=0s
+                set snapshot-threshold=10
+                """ + step);
+        CommandRun run = CommandRun.of(
+                ("replay " + schedule + options + " --json --runs " + directory.resolve("runs")).split(" "));
+        assertThat(run.exit()).as(run.out() + run.err()).isIn(0, 1);
+        ObjectMapper json = new ObjectMapper();
+        File verdict = new File(json.readTree(run.out()).get("directory").asText(), "verdict.json");
+        return json.readTree(verdict).path("failures").findValuesAsText("anomaly").stream()
+                .filter(anomaly -> !anomaly.equals("read-index-confirmed"))
+                .toList();
+    }
+
+    /** Copies the bundled release, and replaces the instructions of a method of its server. */
+    private Path buildWith(String classFile, String methodName, int... opcodes) throws IOException {
         Path build = Files.createDirectory(directory.resolve("build"));
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
             String name = new File(entry).getName();
@@ -56,7 +104,7 @@ class SeededRatisIT {
                 Path copy = Files.copy(Path.of(entry), build.resolve(name));
                 if (name.matches("ratis-server-\\d.*")) {
                     try (FileSystem jar = FileSystems.newFileSystem(copy)) {
-                        seed(jar.getPath("org/apache/ratis/server", classFile), methodName);
+                        seed(jar.getPath("org/apache/ratis/server", classFile), methodName, opcodes);
                     }
                 }
             }
@@ -64,15 +112,16 @@ class SeededRatisIT {
         return build;
     }
 
-    private static void seed(Path classFile, String methodName) throws IOException {
+    private static void seed(Path classFile, String methodName, int... opcodes) throws IOException {
         ClassNode type = new ClassNode();
         new ClassReader(Files.readAllBytes(classFile)).accept(type, ClassReader.SKIP_DEBUG);
         for (MethodNode method : type.methods) {
             if (method.name.equals(methodName)) {
                 method.tryCatchBlocks.clear();
                 method.instructions.clear();
-                method.instructions.add(new InsnNode(Opcodes.ACONST_NULL));
-                method.instructions.add(new InsnNode(Opcodes.ATHROW));
+                for (int opcode : opcodes) {
+                    method.instructions.add(new InsnNode(opcode));
+                }
             }
         }
         ClassWriter writer = new ClassWriter(0);

@@ -35,6 +35,11 @@ public interface EmbeddedLibrary extends DatabaseProvider, LockStep {
         return Set.of();
     }
 
+    /** See {@link Servers#runbooks}. {@link EmbeddedNode#administer} gets their operations. None by default. */
+    default Map<String, List<Task>> runbooks() {
+        return Map.of();
+    }
+
     /** Returns when nodes get class loaders of their own. The default is {@link NodeIsolation#ON_FAILURE}. */
     default NodeIsolation isolation() {
         return NodeIsolation.ON_FAILURE;

@@ -64,8 +64,40 @@ public interface LockStep extends VariedSettings {
             return List.of();
         }
 
+        /**
+         * Returns the procedures that a healthy cluster must complete, by their names in lowercase letters and dashes.
+         * Each must leave the cluster healthy. None by default; a system that has any also gets tours, which are
+         * episodes that take every operation in turn.
+         */
+        default Map<String, List<Task>> runbooks() {
+            return Map.of();
+        }
+
+        /** Returns the settings that a tour overrides, such as thresholds that it should exceed. None by default. */
+        default Map<String, String> tourSettings() {
+            return Map.of();
+        }
+
         /** Returns the driver of a new cluster. */
         Driver drive(List<Node> voters, Host host) throws IOException;
+    }
+
+    /**
+     * A request of a {@linkplain Servers#runbooks runbook}. It is repeated until it succeeds, so it must be idempotent.
+     *
+     * @param request a {@link Request.Maintain}, whose operation fails unless the server responds as expected; a {@link
+     *     Request.Append}, which Schism numbers itself; a {@link Request.StepDown}; or a {@link Request.ShutDown}
+     * @param atLeader whether the leader gets it, or else a voter that follows the leader
+     */
+    record Task(Request request, boolean atLeader) {
+        public Task {
+            if (!(request instanceof Request.Maintain
+                    || request instanceof Request.Append
+                    || request instanceof Request.StepDown
+                    || request instanceof Request.ShutDown)) {
+                throw new IllegalArgumentException("a runbook cannot contain " + request);
+            }
+        }
     }
 
     /** A property that not every system has. */
@@ -86,7 +118,11 @@ public interface LockStep extends VariedSettings {
         /** Every voter that has caught up starts an election within 80 election timeouts if its leader is silent. */
         FOLLOWERS_CAMPAIGN,
         /** An election begins with a pre-vote, unless the candidate has received a {@code timeout-now} message. */
-        PRE_VOTES
+        PRE_VOTES,
+        /** A leader steps down without a quorum, and members that hear from their leader reject pre-votes. */
+        CHECKS_QUORUM,
+        /** Any majority of the voters elects a leader as soon as its timeouts allow, and serves writes on its own. */
+        FAILS_OVER
     }
 
     /** What Schism provides to a {@link Driver}. */
@@ -97,8 +133,13 @@ public interface LockStep extends VariedSettings {
         /** Returns the directory for a node's durable state. */
         Path dataDirectory(Node node);
 
-        /** Starts a program with frozen clocks, for {@link Driver#start}. This needs Linux. */
-        void launch(Node node, LaunchSpec program) throws IOException;
+        /**
+         * Starts a program with frozen clocks, for {@link Driver#start}. This needs Linux.
+         *
+         * @param variables new values for 64-bit global variables that no flag sets, by their initial values. A value
+         *     is replaced only if exactly one variable has it.
+         */
+        void launch(Node node, LaunchSpec program, Map<Long, Long> variables) throws IOException;
 
         /** Returns a driver that runs the nodes inside this JVM. */
         Driver embed(EmbeddedServers servers, List<Node> voters);
@@ -239,11 +280,14 @@ public interface LockStep extends VariedSettings {
         /**
          * Changes neither the data nor the members, but may add a log entry or rewrite files, as a defragmentation does.
          *
-         * @param operation one of {@link Servers#maintenance}
+         * @param operation one of {@link Servers#maintenance}, or that of a {@link Task}
          */
         record Maintain(String operation) implements Request {}
 
-        /** Closes the server gracefully. Schism ends its process after the response, and starts it again. */
+        /**
+         * Closes the server gracefully. Schism ends its process after the response, and starts it again. A native
+         * program gets {@code SIGTERM} instead of a request.
+         */
         record ShutDown() implements Request {}
     }
 

@@ -195,6 +195,9 @@ public final class EtcdProvider
         if (options.settings().containsKey(EtcdSettings.PREFIX.name())) {
             throw new UsageException("--set prefix applies only to a running cluster; add --endpoints or omit it");
         }
+        if (!settings.text(EtcdSettings.WAL_SEGMENT_BYTES).equals(EtcdSettings.WAL_SEGMENT_BYTES.defaultValue())) {
+            throw new UsageException("--set wal-segment-bytes needs lock-step; remove it, or use schism explore");
+        }
         EtcdRelease release = EtcdRelease.of(options);
         if (settings.get(EtcdSettings.PROXY) == EtcdSettings.Proxy.GRPC
                 && release.image().isPresent()) {

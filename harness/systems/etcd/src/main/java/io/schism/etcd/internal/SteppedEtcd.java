@@ -1,5 +1,6 @@
 package io.schism.etcd.internal;
 
+import io.schism.api.environment.LaunchSpec;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.Settings;
@@ -7,17 +8,21 @@ import io.schism.api.system.SteppedStore;
 import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.client.EtcdStore;
 import io.schism.etcd.internal.raft.EtcdDriver;
+import io.schism.etcd.internal.raft.EtcdRunbooks;
 import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.settings.EtcdFlags;
 import io.schism.etcd.internal.settings.EtcdIssue;
 import io.schism.etcd.internal.settings.EtcdSettings;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.plan.Parameter;
+import io.schism.workloads.client.RevisionedStore.StreamingStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +39,9 @@ final class SteppedEtcd implements LockStep.Servers {
                     EtcdSettings.ELECTION_TIMEOUT,
                     EtcdSettings.SNAPSHOT_THRESHOLD,
                     EtcdSettings.CATCH_UP_ENTRIES,
+                    EtcdSettings.WAL_SEGMENT_BYTES,
+                    EtcdSettings.VERIFY,
+                    EtcdSettings.CORRUPT_CHECK,
                     EtcdSettings.PRE_VOTE,
                     EtcdSettings.UNSAFE_NO_FSYNC,
                     EtcdSettings.KNOWN_BUGS,
@@ -43,7 +51,24 @@ final class SteppedEtcd implements LockStep.Servers {
             .map(Parameter::name)
             .collect(Collectors.toUnmodifiableSet());
 
+    /** With one processor and no garbage collection, goroutines run in nearly the same order every time. */
+    private static final Map<String, String> GO_RUNTIME = Map.of("GOMAXPROCS", "1", "GOGC", "off");
+
+    private static final Map<String, String> FREQUENT_SNAPSHOTS =
+            Map.of(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "3", EtcdSettings.CATCH_UP_ENTRIES.name(), "1");
+
+    /** The optional settings with which a short episode rotates and purges files, and runs etcd's own checks. */
+    private static final List<Map<String, String>> OPTIONS = List.of(
+            Map.of(EtcdSettings.WAL_SEGMENT_BYTES.name(), "2048", "etcd.max-wals", "2", "etcd.max-snapshots", "2"),
+            Map.of("etcd.compaction-batch-limit", "10"),
+            Map.of(EtcdSettings.VERIFY.name(), "on"),
+            Map.of(EtcdSettings.CORRUPT_CHECK.name(), "3s"));
+
+    /** The time for a task scales with the election timeout, but some of etcd's intervals are fixed at up to 5 s. */
+    private static final Duration MIN_TIMEOUT_FOR_RUNBOOKS = Duration.ofMillis(200);
+
     private final EtcdRelease release;
+    private final EtcdRunbooks runbooks;
     private final Settings settings;
     private final EtcdSystem system;
 
@@ -58,20 +83,19 @@ final class SteppedEtcd implements LockStep.Servers {
             }
         }
         system = new EtcdSystem(release, settings, false);
+        runbooks = new EtcdRunbooks(release.version());
     }
 
     /** Returns the shortest election timeout that etcd allows, with and without pre-vote and frequent snapshots. */
     static SettingSpace variants() {
-        return EtcdFlags.withStorageVariants(SettingSpace.EMPTY)
+        SettingSpace space = EtcdFlags.withStorageVariants(SettingSpace.EMPTY)
                 .always(EtcdSettings.ELECTION_TIMEOUT.name(), "500ms")
                 .always(EtcdSettings.PRE_VOTE.name(), "on", "off")
-                .always(List.of(
-                        Map.of(),
-                        Map.of(
-                                EtcdSettings.SNAPSHOT_THRESHOLD.name(),
-                                "3",
-                                EtcdSettings.CATCH_UP_ENTRIES.name(),
-                                "1")));
+                .always(List.of(Map.of(), FREQUENT_SNAPSHOTS));
+        for (Map<String, String> option : OPTIONS) {
+            space = space.sometimes(List.of(option));
+        }
+        return space;
     }
 
     @Override
@@ -101,7 +125,11 @@ final class SteppedEtcd implements LockStep.Servers {
 
     @Override
     public Optional<SteppedStore.Support> storeSupport() {
-        return Optional.of(new SteppedStore.Support(EtcdStore.CAPABILITIES, system.storeFeatures(), Optional.empty()));
+        Set<Class<?>> capabilities = new HashSet<>(EtcdStore.CAPABILITIES);
+        if (release.version().atLeast(3, 7)) {
+            capabilities.add(StreamingStore.class);
+        }
+        return Optional.of(new SteppedStore.Support(capabilities, system.storeFeatures(), Optional.empty()));
     }
 
     @Override
@@ -110,10 +138,13 @@ final class SteppedEtcd implements LockStep.Servers {
         String program = release.program();
         List<String> command = new ArrayList<>();
         command.add(program.contains("/") ? Path.of(program).toAbsolutePath().toString() : program);
+        // The check rejects changes during the first 5 s of a connection, which outlast most episodes. A later flag
+        // wins.
+        command.add("--strict-reconfig-check=false");
         command.addAll(EtcdFlags.ofSettings(release.version(), settings));
         boolean serializable = settings.get(EtcdSettings.READ) == EtcdSettings.Read.SERIALIZABLE;
         return new EtcdDriver(
-                command,
+                new EtcdDriver.Program(new LaunchSpec(command, environment()), variables(), runbooks),
                 release.version().text(),
                 serializable,
                 EtcdIssue.checkedIssues(release.version(), settings.get(EtcdSettings.KNOWN_BUGS)),
@@ -121,10 +152,39 @@ final class SteppedEtcd implements LockStep.Servers {
                 host);
     }
 
+    private Map<String, String> environment() {
+        Map<String, String> environment = new HashMap<>(GO_RUNTIME);
+        if (settings.get(EtcdSettings.VERIFY)) {
+            environment.put("ETCD_VERIFY", "all");
+        }
+        return environment;
+    }
+
+    private Map<Long, Long> variables() {
+        long released = Long.parseLong(EtcdSettings.WAL_SEGMENT_BYTES.defaultValue());
+        long chosen = settings.get(EtcdSettings.WAL_SEGMENT_BYTES);
+        return chosen == released ? Map.of() : Map.of(released, chosen);
+    }
+
+    @Override
+    public Map<String, List<LockStep.Task>> runbooks() {
+        return electionTimeout().compareTo(MIN_TIMEOUT_FOR_RUNBOOKS) < 0 ? Map.of() : runbooks.tasks();
+    }
+
+    @Override
+    public Map<String, String> tourSettings() {
+        Map<String, String> all = new HashMap<>(FREQUENT_SNAPSHOTS);
+        OPTIONS.forEach(all::putAll);
+        all.put("etcd.strict-reconfig-check", "true");
+        return all;
+    }
+
     @Override
     public Set<LockStep.Guarantee> guarantees() {
         Set<LockStep.Guarantee> guarantees = EnumSet.of(
                 LockStep.Guarantee.AWAITS_TRANSFERS,
+                LockStep.Guarantee.CHECKS_QUORUM,
+                LockStep.Guarantee.FAILS_OVER,
                 LockStep.Guarantee.COMPLETES_ADMINISTRATION,
                 LockStep.Guarantee.FOLLOWERS_CAMPAIGN,
                 LockStep.Guarantee.FOLLOWERS_SERVE_READS,

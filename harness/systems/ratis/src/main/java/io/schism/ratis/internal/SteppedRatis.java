@@ -5,12 +5,14 @@ import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.LockStep.Task;
 import io.schism.api.system.NodeIsolation;
 import io.schism.api.system.Settings;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Node;
 import io.schism.ratis.internal.node.EmbeddedRatis;
 import io.schism.ratis.internal.node.LibraryUsage;
+import io.schism.ratis.internal.node.LibraryUsage.Replication;
 import io.schism.ratis.internal.node.NodeOptions.ReadMode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +31,39 @@ import org.apache.ratis.util.TimeDuration;
 
 /** A Ratis build and its settings, for lock-step. Thread-safe. */
 final class SteppedRatis implements EmbeddedServers {
+    private static final Task WRITE = new Task(new Request.Append(0, false), true);
+
+    /** The node's {@code RunbookChecks} implement the operations. */
+    private static final Map<String, List<Task>> RUNBOOKS = Map.of(
+            "replication",
+            List.of(
+                    WRITE,
+                    atLeader("watch-commit"),
+                    atLeader("watch-future"),
+                    atFollower("read-future"),
+                    atLeader("report-commits"),
+                    atFollower("report-commits")),
+            "snapshots",
+            List.of(
+                    WRITE,
+                    WRITE,
+                    WRITE,
+                    WRITE,
+                    WRITE,
+                    WRITE,
+                    atFollower("await-automatic-snapshot"),
+                    atLeader("create-snapshot"),
+                    atLeader("await-purge")),
+            "members",
+            List.of(
+                    atLeader("keep-members"),
+                    atLeader("compare-stale-members"),
+                    atLeader("transfer-to-self"),
+                    atLeader("transfer-to-stranger"),
+                    atFollower("suggest-leader"),
+                    new Task(new Request.StepDown(), true),
+                    WRITE));
+
     private final RatisSystem system;
     private final Settings settings;
     private final Map<String, String> nodeSettings;
@@ -50,6 +85,32 @@ final class SteppedRatis implements EmbeddedServers {
                 EmbeddedRatis.ARGUMENTS,
                 String.join(
                         "\n", system.options(any, List.of(), Optional.empty()).arguments()));
+    }
+
+    private static Task atLeader(String operation) {
+        return new Task(new Request.Maintain(operation), true);
+    }
+
+    private static Task atFollower(String operation) {
+        return new Task(new Request.Maintain(operation), false);
+    }
+
+    @Override
+    public Map<String, List<Task>> runbooks() {
+        return RUNBOOKS;
+    }
+
+    /** Keeps the state machine from failing on purpose, because a tour expects a healthy cluster. */
+    @Override
+    public Map<String, String> tourSettings() {
+        Map<String, String> reliable = new HashMap<>();
+        if (settings.get(LibraryUsage.REJECTIONS)) {
+            reliable.put(LibraryUsage.REJECTIONS.name(), "off");
+        }
+        if (settings.get(LibraryUsage.DATA) == LibraryUsage.Data.UNRELIABLE) {
+            reliable.put(LibraryUsage.DATA.name(), "on");
+        }
+        return reliable;
     }
 
     @Override
@@ -113,6 +174,7 @@ final class SteppedRatis implements EmbeddedServers {
         Set<LockStep.Guarantee> guarantees = EnumSet.of(
                 LockStep.Guarantee.ANSWERS_EVERY_REQUEST,
                 LockStep.Guarantee.AWAITS_TRANSFERS,
+                LockStep.Guarantee.CHECKS_QUORUM,
                 LockStep.Guarantee.COMPLETES_ADMINISTRATION);
         if (Set.of(ReadMode.LINEARIZABLE, ReadMode.LEASE).contains(settings.get(RatisSettings.READ))) {
             guarantees.add(LockStep.Guarantee.FOLLOWERS_SERVE_READS);
@@ -125,6 +187,10 @@ final class SteppedRatis implements EmbeddedServers {
                 nodeSettings.keySet().stream().anyMatch(name -> name.startsWith("raft.server.leaderelection."));
         if (!overridden && settings.get(RatisSettings.STEP_DOWN_WAIT).isZero()) {
             guarantees.add(LockStep.Guarantee.FOLLOWERS_CAMPAIGN);
+            if (Set.of(Replication.MAJORITY, Replication.MAJORITY_COMMITTED)
+                    .contains(settings.get(LibraryUsage.REPLICATION))) {
+                guarantees.add(LockStep.Guarantee.FAILS_OVER);
+            }
         }
         if (!overridden && settings.get(RatisSettings.PRE_VOTE)) {
             guarantees.add(LockStep.Guarantee.PRE_VOTES);

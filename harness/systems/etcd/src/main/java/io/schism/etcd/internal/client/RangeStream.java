@@ -22,7 +22,7 @@ import java.util.List;
  * first field is a {@link RangeResponse}, so it is wire-compatible with jetcd's {@link ResponseOp}.
  */
 public final class RangeStream implements StreamingStore {
-    private static final MethodDescriptor<RangeRequest, ResponseOp> METHOD =
+    static final MethodDescriptor<RangeRequest, ResponseOp> METHOD =
             MethodDescriptor.<RangeRequest, ResponseOp>newBuilder()
                     .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
                     .setFullMethodName(MethodDescriptor.generateFullMethodName(KVGrpc.SERVICE_NAME, "RangeStream"))
@@ -56,8 +56,13 @@ public final class RangeStream implements StreamingStore {
 
     /** Streams a range with any options, and returns the response that the chunks add up to. */
     static RangeResponse read(PinnedChannel channel, RangeRequest request) {
+        return combine(channel.collect(METHOD, request));
+    }
+
+    /** Returns the response that the chunks of a stream add up to. */
+    static RangeResponse combine(List<ResponseOp> chunks) {
         RangeResponse.Builder whole = RangeResponse.newBuilder();
-        channel.collect(METHOD, request).forEach(chunk -> whole.mergeFrom(chunk.getResponseRange()));
+        chunks.forEach(chunk -> whole.mergeFrom(chunk.getResponseRange()));
         if (!whole.hasHeader()) {
             throw incomplete();
         }

@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.HashKVResponse;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListRequest;
+import io.etcd.jetcd.api.ResponseOp;
 import io.etcd.jetcd.api.WatchCancelRequest;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
@@ -27,6 +28,8 @@ import io.schism.workloads.client.StoreException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -76,6 +79,10 @@ public final class SteppedEtcdStore implements SteppedStore {
     public void execute(Node node, long id, StoreRequest request, Listener listener) throws IOException {
         if (request instanceof ListLeases) {
             call(node, rpcs.of(PROBE), listener::failed, before -> listLeases(node, before.revision(), listener));
+        } else if (request instanceof Get get && get.streamed()) {
+            transport
+                    .call(node, RangeStream.METHOD.getFullMethodName(), new RangeCall(get, listener))
+                    .send(rpcs.range(get).toByteArray(), true);
         } else {
             call(node, rpcs.of(request), error -> listener.failed(rpcs.refine(request, error)), listener::received);
         }
@@ -131,6 +138,35 @@ public final class SteppedEtcdStore implements SteppedStore {
     @Override
     public Watches watches(Node node) {
         return new WatchCall(node);
+    }
+
+    private final class RangeCall implements Receiver {
+        private final Get request;
+        private final Listener listener;
+        private final List<ResponseOp> chunks = new ArrayList<>();
+
+        RangeCall(Get request, Listener listener) {
+            this.request = request;
+            this.listener = listener;
+        }
+
+        @Override
+        public void received(byte[] message) throws IOException {
+            chunks.add(ResponseOp.parseFrom(message));
+        }
+
+        @Override
+        public void ended(Status status) {
+            if (!status.isOk()) {
+                listener.failed(rpcs.refine(request, error(status)));
+                return;
+            }
+            try {
+                listener.received(rpcs.toGetResponse(request, RangeStream.combine(chunks)));
+            } catch (StoreException incomplete) {
+                listener.failed(incomplete);
+            }
+        }
     }
 
     private record HashCall(long revision, long expected, Consumer<Hash> listener) implements Receiver {

@@ -7,7 +7,6 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.schism.api.environment.LaunchSpec;
-import io.schism.api.spi.tap.FrameBuffer;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Message;
 import io.schism.api.system.LockStep.Request;
@@ -44,19 +43,23 @@ import java.util.stream.Collectors;
  * Stands in for the peers and clients of every etcd member in lock-step. Each member advertises a Unix socket of this
  * class as its peer URL, so members never connect to each other, and a connection never needs two of them to run.
  *
- * <p>As between real members, messages use a stream if there is one, and a request of their own otherwise. The stream
- * for compact appends stays unused, because its messages cannot be reordered. Not thread-safe.
+ * <p>As between real members, messages use a stream if there is one, and a request of their own otherwise. Not thread-safe.
  */
 public final class EtcdDriver implements LockStep.Driver {
 
     private static final Pattern PEER_URL = Pattern.compile("unix://peer-([a-z0-9-]+):1");
-    private static final String KEEP_ALIVE = "keep-alive";
+    private static final String RESPONSE = "-response";
+
+    /** The kinds of the requests that only a real peer can respond to, by their paths without IDs. */
+    private static final Map<String, String> RELAYED = Map.of(
+            "/leases", "keep-alive",
+            "/leases/internal", "time-to-live",
+            "/members/promote", "promote",
+            "/members/hashkv", "hash");
+
     private static final byte[] NO_BODY = new byte[0];
 
-    /** With one processor and no garbage collection, goroutines run in nearly the same order every time. */
-    private static final Map<String, String> GO_RUNTIME = Map.of("GOMAXPROCS", "1", "GOGC", "off");
-
-    private final List<String> command;
+    private final Program program;
     private final String version;
     private final boolean serializable;
     private final List<Node> voters;
@@ -68,10 +71,10 @@ public final class EtcdDriver implements LockStep.Driver {
     /** The members that each later member found when it joined. */
     private final Map<Node, Set<Node>> joined = new HashMap<>();
 
-    /** The streams from which receivers read, and those to which senders write. */
-    private final Map<Link, Connection> inboxes = new HashMap<>();
+    /** The streams of each link's receiver with its sender. */
+    private final Map<Link, PeerStreams> messageStreams = new HashMap<>();
 
-    private final Map<Link, Connection> outboxes = new HashMap<>();
+    private final Map<Link, PeerStreams> appendStreams = new HashMap<>();
     private final Map<Node, UnixGrpcClient> clients = new HashMap<>();
     private final SteppedStore store;
 
@@ -80,19 +83,25 @@ public final class EtcdDriver implements LockStep.Driver {
     /** The response for a member that is joining. */
     private Optional<String> memberList = Optional.empty();
 
-    /** A keep-alive that a member forwards to its leader, or the response to it. */
+    /** A {@linkplain #RELAYED relayed} request, or the response to it. */
     private record Forwarded(Connection caller, ByteBuffer bytes) {}
+
+    /**
+     * What is the same for all members.
+     *
+     * @param variables see {@link LockStep.Host#launch}
+     */
+    public record Program(LaunchSpec launch, Map<Long, Long> variables, EtcdRunbooks runbooks) {}
 
     /**
      * Creates the sockets of a new cluster.
      *
-     * @param command the program and those flags that are the same for all members
      * @param version the release, such as {@code 3.7.5}
      * @param serializable whether all reads are local ones
      * @param checkedIssues the known bugs to check for
      */
     public EtcdDriver(
-            List<String> command,
+            Program program,
             String version,
             boolean serializable,
             Set<EtcdIssue> checkedIssues,
@@ -100,7 +109,7 @@ public final class EtcdDriver implements LockStep.Driver {
             LockStep.Host host)
             throws IOException {
         this.serializable = serializable;
-        this.command = command;
+        this.program = program;
         this.version = version;
         this.voters = voters;
         this.host = host;
@@ -156,7 +165,7 @@ public final class EtcdDriver implements LockStep.Driver {
         // etcd 3.4 does not replace the socket of a killed process.
         Files.deleteIfExists(socket("client", node));
         Collection<Node> cluster = joined.containsKey(node) ? joined.get(node) : voters;
-        List<String> arguments = new ArrayList<>(command);
+        List<String> arguments = new ArrayList<>(program.launch().command());
         arguments.addAll(List.of(
                 "--name=" + node,
                 "--data-dir=" + host.dataDirectory(node),
@@ -169,10 +178,8 @@ public final class EtcdDriver implements LockStep.Driver {
                                 .map(member -> member + "=" + peerUrl(member))
                                 .collect(Collectors.joining(",")),
                 "--initial-cluster-state=" + (initial ? "new" : "existing"),
-                "--initial-election-tick-advance=false",
-                // The check asks how long peers have been connected, which says nothing here.
-                "--strict-reconfig-check=false"));
-        host.launch(node, new LaunchSpec(arguments, GO_RUNTIME));
+                "--initial-election-tick-advance=false"));
+        host.launch(node, new LaunchSpec(arguments, program.launch().environment()), program.variables());
         return true;
     }
 
@@ -248,11 +255,16 @@ public final class EtcdDriver implements LockStep.Driver {
             openStream(new Link(peer, identifySender(peer, connection, request.headers())), connection, path);
             return;
         }
-        if (path.equals("/leases")) {
+        String relayed = RELAYED.get(path.replaceFirst("/\\d+$", ""));
+        if (relayed != null) {
             connection.openedBy(host.reacting());
-            byte[] copy = HttpCodecs.request(HttpMethod.POST, path, Map.of(), ByteBufUtil.getBytes(request.content()));
+            byte[] copy = HttpCodecs.request(
+                    request.method(),
+                    path,
+                    Map.of("X-Etcd-Cluster-ID", clusterId),
+                    ByteBufUtil.getBytes(request.content()));
             host.sent(new Message(
-                    KEEP_ALIVE,
+                    relayed,
                     host.reacting(),
                     peer,
                     Optional.empty(),
@@ -297,31 +309,25 @@ public final class EtcdDriver implements LockStep.Driver {
         return sender;
     }
 
-    /** Accepts a member's stream from a peer. The member then knows the peer, and accepts the opposite stream too. */
     private void openStream(Link inbound, Connection connection, String path) throws IOException {
         connection.write(HttpCodecs.responseHead(HttpResponseStatus.OK, Map.of("X-Server-Version", version)));
-        if (!path.startsWith("/raft/stream/message/")) {
-            return;
-        }
-        inboxes.put(inbound, connection);
-        Link outbound = new Link(inbound.to(), inbound.from());
-        Connection outbox = outboxes.get(outbound);
-        if (outbox == null || !outbox.isOpen()) {
-            FrameBuffer frames = new FrameBuffer(bytes -> {
-                ByteBuffer frame = RaftHttpConnection.prefixed(bytes);
-                if (frame != null) {
-                    byte[] payload = new byte[frame.remaining()];
-                    frame.get(payload);
-                    sent(outbound, ByteBuffer.wrap(payload), payload);
-                }
-                return frame != null;
-            });
-            byte[] request = HttpCodecs.request(
-                    HttpMethod.GET, "/raft/stream/message/" + hexId(inbound.from()), headers(inbound), NO_BODY);
-            Node member = inbound.to();
-            sockets.connect(member, socket("raft", member), request, HttpCodecs.streamReceiver(frames::add))
-                    .ifPresent(stream -> outboxes.put(outbound, stream));
-        }
+        String opposite = path.substring(0, path.lastIndexOf('/') + 1) + hexId(inbound.from());
+        byte[] request = HttpCodecs.request(HttpMethod.GET, opposite, headers(inbound), NO_BODY);
+        Node member = inbound.to();
+        streams(inbound, path.startsWith("/raft/stream/msgapp/"))
+                .open(
+                        connection,
+                        receiver -> sockets.connect(member, socket("raft", member), request, receiver),
+                        message -> {
+                            byte[] payload = new byte[message.remaining()];
+                            message.get(payload);
+                            sent(new Link(member, inbound.from()), ByteBuffer.wrap(payload), payload);
+                        });
+    }
+
+    private PeerStreams streams(Link inbound, boolean appendsOnly) {
+        return (appendsOnly ? appendStreams : messageStreams)
+                .computeIfAbsent(inbound, first -> new PeerStreams(appendsOnly));
     }
 
     private void sent(Link link, ByteBuffer message, byte[] payload) throws IOException {
@@ -350,29 +356,25 @@ public final class EtcdDriver implements LockStep.Driver {
             relay(message, forwarded);
             return;
         }
-        var unused = transmit(message, 0);
+        var unused = transmit(message, true);
     }
 
-    /** Sends a message except for its last bytes, and returns the connection that carries it. */
-    private Optional<Connection> transmit(Message message, int withheld) throws IOException {
+    /** Sends a message or its first half, and returns the connection if that takes a request of its own. */
+    private Optional<Connection> transmit(Message message, boolean whole) throws IOException {
         Link link = new Link(message.from(), message.to());
         byte[] payload = (byte[]) message.payload();
         boolean snapshot = message.kind().equals("snapshot");
-        Connection inbox = inboxes.get(link);
-        if (!snapshot && inbox != null && inbox.isOpen()) {
-            int length = payload.length - withheld;
-            inbox.write(ByteBuffer.allocate(Long.BYTES + length)
-                    .putLong(payload.length)
-                    .put(payload, 0, length)
-                    .array());
-            return Optional.of(inbox);
+        PeerStreams stream = streams(link, message.kind().equals("append"));
+        if (!snapshot && stream.isReadable()) {
+            stream.write(payload, whole);
+            return Optional.empty();
         }
         byte[] request =
                 HttpCodecs.request(HttpMethod.POST, snapshot ? "/raft/snapshot" : "/raft", headers(link), payload);
         return sockets.connect(
                 link.to(),
                 socket("raft", link.to()),
-                Arrays.copyOf(request, request.length - withheld),
+                Arrays.copyOf(request, request.length - (whole ? 0 : payload.length / 2)),
                 (connection, response) -> {});
     }
 
@@ -382,18 +384,17 @@ public final class EtcdDriver implements LockStep.Driver {
         Node peer = end.equals(message.to()) ? message.from() : message.to();
         List<Connection> broken = new ArrayList<>();
         if (message.payload() instanceof Forwarded forwarded) {
-            if (end.equals(message.kind().equals(KEEP_ALIVE) ? message.from() : message.to())) {
+            if (end.equals(message.kind().endsWith(RESPONSE) ? message.to() : message.from())) {
                 broken.add(forwarded.caller());
             }
         } else if (end.equals(message.to())) {
-            transmit(message, ((byte[]) message.payload()).length / 2).ifPresent(broken::add);
+            transmit(message, false).ifPresent(broken::add);
             host.settle(end);
         }
         // A leader that has not yet taken over the leases forwards keep-alives to itself, without any stream.
         if (!peer.equals(end)) {
-            // The member dials again when it loses its inbox, which also replaces the outbox.
-            Optional.ofNullable(outboxes.get(new Link(end, peer))).ifPresent(broken::add);
-            Optional.ofNullable(inboxes.get(new Link(peer, end))).ifPresent(broken::add);
+            streams(new Link(peer, end), false).close();
+            streams(new Link(peer, end), true).close();
         }
         for (Connection connection : broken) {
             connection.close();
@@ -404,13 +405,13 @@ public final class EtcdDriver implements LockStep.Driver {
         byte[] bytes = new byte[forwarded.bytes().remaining()];
         forwarded.bytes().get(0, bytes);
         Connection caller = forwarded.caller();
-        if (message.kind().equals(KEEP_ALIVE)) {
+        if (!message.kind().endsWith(RESPONSE)) {
             sockets.connect(
                     message.to(),
                     socket("raft", message.to()),
                     bytes,
                     HttpCodecs.rawResponseReceiver(response -> host.sent(new Message(
-                            KEEP_ALIVE + "-response",
+                            message.kind() + RESPONSE,
                             message.to(),
                             message.from(),
                             Optional.empty(),
@@ -436,11 +437,18 @@ public final class EtcdDriver implements LockStep.Driver {
     }
 
     @Override
+    public boolean supports(Request request) {
+        return request instanceof Request.ShutDown || LockStep.Driver.super.supports(request);
+    }
+
+    @Override
     public void invoke(Node node, Request request, Consumer<Response> response) throws IOException {
         if (request instanceof Request.Add add) {
             advertise(add.member());
         }
-        GatewayCall call = GatewayCall.of(request, serializable, raft::id);
+        Optional<EtcdRunbooks.Check> check = program.runbooks().checkOf(request);
+        GatewayCall call = check.map(found -> found.call(node, raft.id(node)))
+                .orElseGet(() -> GatewayCall.of(request, serializable, raft::id));
         sockets.connect(
                 node,
                 socket("client", node),
@@ -449,7 +457,8 @@ public final class EtcdDriver implements LockStep.Driver {
                         "/v3/" + call.path(),
                         Map.of(),
                         call.body().getBytes(StandardCharsets.UTF_8)),
-                HttpCodecs.responseReceiver((ok, body) -> response.accept(GatewayCall.response(ok, body))));
+                HttpCodecs.responseReceiver((ok, body) -> response.accept(
+                        check.isPresent() ? check.get().verify(body) : GatewayCall.response(ok, body))));
     }
 
     @Override

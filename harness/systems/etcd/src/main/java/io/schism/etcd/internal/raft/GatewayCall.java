@@ -75,7 +75,7 @@ record GatewayCall(String path, String body) {
         return new GatewayCall(path, "{\"%s\":\"%s\"}".formatted(field, Long.toUnsignedString(id)));
     }
 
-    private static String base64(String text) {
+    static String base64(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
     }
 

@@ -43,6 +43,13 @@ public final class EtcdSettings {
             1,
             100_000_000,
             "Log entries retained for lagging members; a member that is further behind gets a snapshot. Fixed at 5,000 before 3.5.14.");
+    public static final Parameter<Long> WAL_SEGMENT_BYTES = Parameter.number(
+            "wal-segment-bytes",
+            64_000_000,
+            512,
+            64_000_000,
+            "In lock-step, the size at which a member starts a new WAL file. etcd has no flag for it, so Schism sets the variable"
+                    + " `wal.SegmentSizeBytes` in memory. It has no effect on a build with another default.");
     public static final Parameter<PreVote> PRE_VOTE = Parameter.choice(
             "pre-vote",
             PreVote.AS_RELEASED,
@@ -116,6 +123,7 @@ public final class EtcdSettings {
             ELECTION_TIMEOUT,
             SNAPSHOT_THRESHOLD,
             CATCH_UP_ENTRIES,
+            WAL_SEGMENT_BYTES,
             PRE_VOTE,
             UNSAFE_NO_FSYNC,
             TLS,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
+import io.schism.etcd.internal.release.EtcdVersion;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +31,9 @@ class EtcdDriverTest {
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void breaksTheConnectionOfAMemberToItself(@TempDir Path directory) throws IOException {
         RecordingHost host = new RecordingHost(directory, N1, new ArrayList<>());
-        try (EtcdDriver driver = new EtcdDriver(List.of(), "3.7.5", false, Set.of(), List.of(N1), host);
+        EtcdDriver.Program program = new EtcdDriver.Program(
+                new LaunchSpec(List.of("etcd"), Map.of()), Map.of(), new EtcdRunbooks(new EtcdVersion(3, 7, "3.7.5")));
+        try (EtcdDriver driver = new EtcdDriver(program, "3.7.5", false, Set.of(), List.of(N1), host);
                 SocketChannel member = SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve("peer-n1:1")))) {
             member.write(StandardCharsets.US_ASCII.encode("POST /leases HTTP/1.1\r\nContent-Length: 0\r\n\r\n"));
             while (host.messages().isEmpty()) {
@@ -59,7 +63,7 @@ class EtcdDriverTest {
         }
 
         @Override
-        public void launch(Node node, LaunchSpec program) {
+        public void launch(Node node, LaunchSpec program, Map<Long, Long> variables) {
             throw new UnsupportedOperationException();
         }
 

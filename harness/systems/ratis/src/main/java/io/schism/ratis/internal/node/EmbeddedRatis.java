@@ -63,6 +63,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
     private BlockingRpc blocking;
     private StateMachineWrapper stateMachine;
     private AdminClient admin;
+    private RunbookChecks checks;
     private volatile boolean shuttingDown;
     private RaftServer server;
     private RaftServer.Division division;
@@ -159,6 +160,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
         local = new LocalServer(server, stateMachine, options.read());
         server.start();
         division = server.getDivision(RatisConfiguration.GROUP);
+        checks = new RunbookChecks(division);
         admin = new AdminClient(division, LibraryUsage.get(LibraryUsage.RECONFIGURE, context), stateMachine.ids());
     }
 
@@ -292,6 +294,8 @@ public final class EmbeddedRatis implements EmbeddedNode {
         if (request instanceof Request.ShutDown) {
             shuttingDown = true;
             server.close();
+        } else if (request instanceof Request.Maintain maintain) {
+            checks.run(maintain.operation());
         } else {
             admin.execute(request);
         }

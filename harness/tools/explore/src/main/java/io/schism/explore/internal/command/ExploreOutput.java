@@ -221,7 +221,7 @@ final class ExploreOutput {
         }
         if (totals.waived() > 0) {
             missed.add(Formats.count(totals.waived(), "check")
-                    + " of administration, because the leader changed or was free to refuse");
+                    + " of administration or failover, because the leader changed or the cluster was free to refuse");
         }
         if (totals.ioErrors() > 0) {
             missed.add("exits and stalls after " + Formats.count(totals.ioErrors(), "I/O error")

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** What the responses to an episode's membership changes say about its members. Not thread-safe. */
 public final class AcknowledgedMembers {
@@ -24,6 +25,19 @@ public final class AcknowledgedMembers {
                 .filter(node -> !node.removalRequested)
                 .filter(this::becameVoter)
                 .toList();
+    }
+
+    /** Returns the members that a leader lists if all are staying voters that run, itself included; otherwise none. */
+    List<SteppedNode> healthyVoters(SteppedNode leader) throws IOException {
+        List<SteppedNode> voters =
+                stayingVoters().stream().filter(SteppedNode::running).toList();
+        Set<Node> names = voters.stream().map(SteppedNode::name).collect(Collectors.toSet());
+        return voters.contains(leader) && names.equals(cluster.members(leader)) ? voters : List.of();
+    }
+
+    /** Returns whether a change of priorities has been requested, whatever its outcome. */
+    boolean mayHavePriorities() {
+        return cluster.invocations.stream().anyMatch(call -> call.request instanceof Request.Prefer);
     }
 
     /** Returns whether {@code heal campaign} may check more than {@code heal}. */

@@ -1,6 +1,5 @@
 package io.schism.explore.internal.engine;
 
-import io.schism.api.system.LockStep.Request;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -12,7 +11,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 
 /**
  * The requests of the step {@code administer}. Whatever a cluster has been through, its leader must hand over to a
@@ -40,15 +38,11 @@ final class AdminService implements OwedRequests {
 
     /** Returns no request if a correct leader could reject one, as for a learner, a priority or a pending removal. */
     private List<ScheduleStep> validRequests(String operation) throws IOException {
-        List<Node> voters = cluster.membership.stayingVoters().stream()
-                .filter(SteppedNode::running)
+        List<Node> voters = cluster.membership.healthyVoters(leader).stream()
                 .map(SteppedNode::name)
                 .toList();
         Node at = leader.name();
-        if (voters.size() < 2
-                || !voters.contains(at)
-                || !Set.copyOf(voters).equals(cluster.members(leader))
-                || cluster.invocations.stream().anyMatch(call -> call.request instanceof Request.Prefer)) {
+        if (voters.size() < 2 || cluster.membership.mayHavePriorities()) {
             return List.of();
         }
         if (operation.equals(StepKind.TRANSFER.id())) {

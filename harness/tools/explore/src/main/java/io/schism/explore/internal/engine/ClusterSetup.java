@@ -72,12 +72,24 @@ final class ClusterSetup {
             if (checked) {
                 // A correct build may merely need other steps than those above.
                 stepper.perform(ScheduleStep.of(StepKind.HEAL));
+                requireStableLeader();
             }
             if (!stepper.ended()) {
                 throw new IOException("the cluster did not form in lock-step: " + cause);
             }
         }
         return formed;
+    }
+
+    /** A cluster without heartbeats passes {@code heal}, because each election lets it commit something. */
+    private void requireStableLeader() throws IOException {
+        ScheduleStep check = ScheduleStep.of(StepKind.CHECK_STABILITY);
+        if (!stepper.ended()
+                && stepper.shape().voters() >= LeaderChecks.MIN_VOTERS
+                && StoreLimits.problem(cluster.servers, stepper.shape().kind(), check)
+                        .isEmpty()) {
+            new LeaderChecks(stepper).awaitStableLeader(cluster.membership.stayingVoters());
+        }
     }
 
     /** Returns what is missing, with the first exception that a node has logged. */

@@ -95,7 +95,8 @@ final class EpisodeCheck {
                     + " of progress or lease expiry reached no verdict";
         }
         if (cluster.log.waived > 0) {
-            excused += "; " + Formats.count(cluster.log.waived, "check") + " of administration reached no verdict";
+            excused += "; " + Formats.count(cluster.log.waived, "check")
+                    + " of administration or failover reached no verdict";
         }
         long impairments = cluster.nodes().stream()
                 .mapToLong(node -> node.impairedLog.size())

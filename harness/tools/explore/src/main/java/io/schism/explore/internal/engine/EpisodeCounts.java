@@ -10,11 +10,11 @@ import java.util.Map;
  * @param elections the number of elections that produced a leader, after the first
  * @param shutdowns how often an added node shut itself down although its removal was not requested, which is no crash
  * @param unsettled how many checks of progress or lease expiry reached no verdict, for lack of a stable leader
- * @param waived how many {@link StepKind#ADMINISTER} steps settled but reached no verdict, because a correct leader
- *     could have rejected their requests, or the leader changed
+ * @param waived how many steps such as {@link StepKind#ADMINISTER} settled but reached no verdict, because a correct
+ *     cluster in that state could have failed them, or the leader changed
  * @param firstRequests how often a kind of request reached a member between a {@linkplain MemberTransitions transition}
  *     and its next message, by IDs such as {@code read-after-restart}
- * @param served how many requests succeeded that a {@link StepKind#SERVE} or {@link StepKind#ADMINISTER} step required
+ * @param served how many requests succeeded that a step such as {@link StepKind#SERVE} required
  */
 public record EpisodeCounts(
         Map<StepKind, Long> steps,

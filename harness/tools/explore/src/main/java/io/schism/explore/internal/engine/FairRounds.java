@@ -58,13 +58,18 @@ final class FairRounds {
 
     /** Runs another round, and returns false if none is left or the episode has ended. */
     boolean next() throws IOException {
+        // A long tick shortens the wait for the servers' slow retries.
+        return next(stepper.time.longestTick());
+    }
+
+    /** Like {@link #next()}, with the given step of time. */
+    boolean next(StepKind tick) throws IOException {
         if (count() == MAX_ROUNDS || stepper.performed() >= budget) {
             return false;
         }
         starts.add(cluster.log.now());
-        // A long tick shortens the wait for the servers' slow retries.
         for (SteppedNode node : stepper.running()) {
-            stepper.perform(ScheduleStep.of(stepper.time.longestTick(), node.name()));
+            stepper.perform(ScheduleStep.of(tick, node.name()));
             stepper.drain();
         }
         return !stepper.ended();
@@ -168,10 +173,10 @@ final class FairRounds {
         cluster.failures.add(new Incident.Failed(
                 cluster.log.now(),
                 SystemFailure.NO_PROGRESS,
-                (count() < MAX_ROUNDS ? StallKind.MESSAGE_LOOP : kind).signature(),
+                (count() < MAX_ROUNDS && stepper.performed() >= budget ? StallKind.MESSAGE_LOOP : kind).signature(),
                 nodes.stream().map(Node::name).toList(),
-                clause + " in " + Formats.count(count(), "heartbeat interval")
-                        + ", although every message was delivered",
+                clause + " in " + Formats.count(count(), "heartbeat interval") + ", although every "
+                        + (cluster.messages.cutLinks().isEmpty() ? "" : "other ") + "message was delivered",
                 Incident.NodeFacts.NONE.withErrors(errors),
                 log));
     }

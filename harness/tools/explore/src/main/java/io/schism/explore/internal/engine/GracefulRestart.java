@@ -5,8 +5,10 @@ import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.spi.Formats;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.explore.internal.process.ControlledProcess;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
+import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.results.Incident;
 import java.io.IOException;
 import java.util.List;
@@ -21,8 +23,15 @@ final class GracefulRestart {
 
     /** Restarts a running node, and returns whether the step applied. */
     static boolean run(Stepper stepper, SteppedCluster cluster, SteppedNode node) throws IOException {
-        if (node.removalRequested || node.holdsSyncs || !cluster.supports(new Request.ShutDown())) {
+        if (node.removalRequested
+                || node.holdsSyncs
+                || node.holdsStateSyncs()
+                || !cluster.supports(new Request.ShutDown())) {
             return false;
+        }
+        if (node.process instanceof ControlledProcess.Native program) {
+            terminate(stepper, node, program.process());
+            return true;
         }
         Invocation shutdown = cluster.invoke(node, new Request.ShutDown(), Optional.empty());
         cluster.threads.release(node);
@@ -32,12 +41,7 @@ final class GracefulRestart {
             }
         }
         if (shutdown.response.isEmpty() && !node.impaired) {
-            cluster.failures.add(cluster.log.failure(
-                    SystemFailure.NO_PROGRESS,
-                    Incident.StallKind.SHUTDOWN.signature(),
-                    node.name(),
-                    node.name() + " did not finish its shutdown in " + Formats.count(MAX_TICKS, "heartbeat interval"),
-                    List.of()));
+            reportStall(cluster, node);
         } else if (node.running() && !node.impaired && !shutdown.succeeded()) {
             String error = CrashReport.printable(
                     shutdown.response.orElseThrow().error().orElseThrow());
@@ -53,5 +57,37 @@ final class GracefulRestart {
             var unused = cluster.start(node);
         }
         return true;
+    }
+
+    private static void terminate(Stepper stepper, SteppedNode node, SteppedProcess process) throws IOException {
+        SteppedCluster cluster = stepper.cluster;
+        cluster.prompt(node, () -> {
+            // Its coverage counters end with the process.
+            cluster.changedLines.sample(List.of(node), stepper.length() + 1);
+            node.terminating = true;
+            process.terminate();
+        });
+        for (int i = 0; i < MAX_TICKS && node.running() && !node.impaired; i++) {
+            stepper.perform(ScheduleStep.of(stepper.time.longestTick(), node.name()));
+        }
+        NodeExits.recordFatalError(cluster, node);
+        if (stepper.ended()) {
+            return;
+        } else if (node.running() && !node.impaired) {
+            reportStall(cluster, node);
+            return;
+        }
+        cluster.log.milestone(node.name() + " restarted");
+        cluster.kill(node);
+        var unused = cluster.start(node);
+    }
+
+    private static void reportStall(SteppedCluster cluster, SteppedNode node) {
+        cluster.failures.add(cluster.log.failure(
+                SystemFailure.NO_PROGRESS,
+                Incident.StallKind.SHUTDOWN.signature(),
+                node.name(),
+                node.name() + " did not finish its shutdown in " + Formats.count(MAX_TICKS, "heartbeat interval"),
+                List.of()));
     }
 }

@@ -11,6 +11,8 @@ import java.util.regex.Pattern;
 
 /** Decides whether the end of a node's process is a failure, and names the failure after its cause. */
 final class NodeExits {
+    /** The exit status after {@code SIGTERM}. */
+    private static final int TERMINATED = 128 + 15;
 
     private static final Pattern EXHAUSTED =
             Pattern.compile("(?i)no space left on device|cannot allocate memory|out of memory|too many open files");
@@ -34,6 +36,8 @@ final class NodeExits {
         }
         if (node.impaired) {
             recordStop(log, node);
+        } else if (node.terminating && (status == 0 || status == TERMINATED)) {
+            node.stopped = true;
         } else if (status <= 1 && node.removalRequested && cluster.driver.exitedAfterRemoval(output)) {
             log.milestone(node.name() + " left the cluster");
         } else if (status == 0

@@ -86,6 +86,25 @@ final class Settling {
         run();
     }
 
+    /**
+     * Settles, and returns the {@linkplain AcknowledgedMembers#healthyVoters healthy voters}. If there are too few for
+     * the caller's check, it returns none and counts that check as waived.
+     */
+    List<SteppedNode> awaitHealthyVoters(int minimum) throws IOException {
+        int unsettled = cluster.log.unsettled;
+        run();
+        if (stepper.ended() || cluster.log.unsettled > unsettled) {
+            return List.of();
+        }
+        Optional<SteppedNode> leader = leader();
+        List<SteppedNode> voters = leader.isEmpty() ? List.of() : cluster.membership.healthyVoters(leader.get());
+        if (voters.size() < minimum) {
+            cluster.log.waived++;
+            return List.of();
+        }
+        return voters;
+    }
+
     private OwedRequests requestsOf(ScheduleStep step, SteppedNode leader) throws IOException {
         if (step.kind() == StepKind.SERVE) {
             return new MemberService(stepper, step, leader);

@@ -170,10 +170,11 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     }
 
     @Override
-    public void launch(Node name, LaunchSpec program) throws IOException {
+    public void launch(Node name, LaunchSpec program, Map<Long, Long> variables) throws IOException {
         SteppedNode node = starting(name);
 
         SteppedProcess process = SteppedProcess.start(program, directory(), workspace.log(name), node.clock);
+        process.replaceVariables(variables);
         if (!setup.replayable()) {
             process.keepRandomTimeouts();
         }

@@ -6,8 +6,10 @@ import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RoleChange.Role;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,9 @@ public final class SteppedNode {
 
     /** Whether it is down until a {@code start} step. */
     boolean stopped;
+
+    /** Whether it has been sent {@code SIGTERM} since its latest start. */
+    boolean terminating;
 
     boolean holdsSyncs;
     boolean removalRequested;
@@ -132,6 +137,13 @@ public final class SteppedNode {
         return role == Role.LEADER;
     }
 
+    /** Returns the running node that leads the latest term among some nodes. */
+    static Optional<SteppedNode> leaderAmong(List<SteppedNode> nodes) {
+        return nodes.stream()
+                .filter(node -> node.running() && node.leads())
+                .max(Comparator.comparingLong(node -> node.term));
+    }
+
     /** Returns whether it may ignore candidates, because it leads or has recently heard from a leader. */
     public boolean trustsLeader() {
         return leads() || followsLeader;
@@ -185,6 +197,7 @@ public final class SteppedNode {
         role = Role.FOLLOWER;
         followsLeader = false;
         holdsSyncs = false;
+        terminating = false;
         askedToCampaign = false;
     }
 

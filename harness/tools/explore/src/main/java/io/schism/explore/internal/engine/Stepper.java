@@ -230,6 +230,11 @@ public final class Stepper {
         return cluster.servers.maintenance();
     }
 
+    /** Returns the arguments that a {@code runbook} step can have, sorted. */
+    public List<String> runbooks() {
+        return cluster.servers.runbooks().keySet().stream().sorted().toList();
+    }
+
     /** Returns the messages that can be delivered. */
     public HeldMessages messages() {
         return cluster.messages;
@@ -347,27 +352,10 @@ public final class Stepper {
     }
 
     private boolean dispatch(ScheduleStep step) throws IOException {
-        if (step.kind() == StepKind.HEAL) {
-            new FinalHeal(this, cluster, step).run();
-            return true;
-        } else if (step.kind() == StepKind.SETTLE) {
-            new Settling(this, cluster).run();
-            if (store().isPresent() && !ended()) {
-                new StoreAudit(this, cluster, store().get()).inspect();
-            }
-            return true;
-        } else if (step.kind() == StepKind.ADMINISTER) {
-            new Settling(this, cluster).runFor(step);
-            return true;
-        } else if (step.kind() == StepKind.CHECK_LOGS) {
-            cluster.internalErrors.check();
-            return true;
-        } else if (step.kind() == StepKind.CHECK_SETUP) {
-            return true; // no step follows a failed setup
+        if (step.nodes().isEmpty()) {
+            return actOnCluster(step);
         } else if (step.kind() == StepKind.DELIVER) {
             return deliver(step);
-        } else if (step.kind() == StepKind.BACKUP || step.kind() == StepKind.RESTORE) {
-            return step.kind() == StepKind.BACKUP ? backups.backUp() : backups.restore();
         }
         Optional<SteppedNode> named = cluster.find(step.nodes().get(0));
         if (named.isEmpty()) {
@@ -382,6 +370,29 @@ public final class Stepper {
         return node.running() && actOn(node, step);
     }
 
+    private boolean actOnCluster(ScheduleStep step) throws IOException {
+        if (step.kind() == StepKind.BACKUP || step.kind() == StepKind.RESTORE) {
+            return step.kind() == StepKind.BACKUP ? backups.backUp() : backups.restore();
+        }
+        switch (step.kind()) {
+            case HEAL -> new FinalHeal(this, cluster, step).run();
+            case SETTLE -> {
+                new Settling(this, cluster).run();
+                if (store().isPresent() && !ended()) {
+                    new StoreAudit(this, cluster, store().get()).inspect();
+                }
+            }
+            case ADMINISTER -> new Settling(this, cluster).runFor(step);
+            case RUNBOOK -> new Runbook(this, step.argument()).run();
+            case CHECK_FAILOVER -> new LeaderChecks(this).checkFailover();
+            case CHECK_STABILITY -> new LeaderChecks(this).checkStability();
+            case CHECK_LOGS -> cluster.internalErrors.check();
+            case CHECK_SETUP -> {} // no step follows a failed setup
+            default -> throw new IllegalArgumentException(step + " needs a node");
+        }
+        return true;
+    }
+
     private boolean actOn(SteppedNode node, ScheduleStep step) throws IOException {
         return switch (step.kind()) {
             case TICK, WAIT, TIMEOUT, PAUSE -> time.apply(node, step.kind());
@@ -390,8 +401,6 @@ public final class Stepper {
             case PARK, UNPARK -> cluster.threads.apply(node, step);
             case HOLD_SYNC, SYNC -> shape.disks() && outages.holdSyncs(node, step);
             case REQUEST, RETRY, PROGRESS, CANCEL -> store().orElseThrow().apply(node, step);
-            case DELIVER, JOIN, CHECK_LOGS, CHECK_SETUP, BACKUP, RESTORE, SETTLE, ADMINISTER, HEAL ->
-                throw new IllegalArgumentException(step + " needs no running node");
             default -> invoke(node, step);
         };
     }

@@ -66,6 +66,7 @@ final class StoreAudit {
             if (read.getValue().response.isPresent()) {
                 awaitWatches(read.getKey(), read.getValue().response.get().revision());
                 verifyHash(read.getKey());
+                readAtCompaction(read.getKey());
                 // Both are linearizable, so they show what the node has lost.
                 var unused = execute(read.getKey(), has(Feature.LEASE_LISTS) ? new ListLeases(0) : new Get(ALL));
             }
@@ -169,9 +170,16 @@ final class StoreAudit {
         }
     }
 
+    /** Reads both sides of the latest compaction, which a node must not have left half done or forgotten. */
+    private void readAtCompaction(SteppedNode node) throws IOException {
+        for (long at = Math.max(1, store.compacted() - 1); at <= store.compacted(); at++) {
+            var unused = execute(node, new Get(ALL, at, 0, null, Part.ENTRIES, false));
+        }
+    }
+
     /** Compares a node's hash with its events. Replicas would also agree on a hash that ignores part of the data. */
     private void verifyHash(SteppedNode node) throws IOException {
-        if (!store.mayBeCompacted() && !stepper.ended()) {
+        if (store.compacted() == 0 && !stepper.ended()) {
             cluster.prompt(node, () -> store.watches.requestHash(node.name(), hash -> compare(node.name(), hash)));
         }
     }

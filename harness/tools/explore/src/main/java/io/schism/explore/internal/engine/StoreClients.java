@@ -145,9 +145,9 @@ public final class StoreClients {
         return revisions.getOrDefault(node, 0L);
     }
 
-    /** Returns whether a compaction was requested, whatever its outcome. */
-    boolean mayBeCompacted() {
-        return compacted > 0;
+    /** Returns the highest revision at which a compaction was requested, whatever its outcome; otherwise 0. */
+    long compacted() {
+        return compacted;
     }
 
     long openAt(Node node) {

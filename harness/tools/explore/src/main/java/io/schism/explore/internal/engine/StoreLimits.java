@@ -23,11 +23,13 @@ import io.schism.explore.internal.schedule.StepKind;
 import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.RevisionedStore.LeaseStore;
+import io.schism.workloads.client.RevisionedStore.StreamingStore;
 import io.schism.workloads.spi.RequestSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Says what a system or a kind of episode cannot do in a workload. */
@@ -92,8 +94,22 @@ public final class StoreLimits {
         } else if (kind.application()
                 && (step.kind().needsStore()
                         || step.kind() == StepKind.WRITE_LARGE
+                        || step.kind() == StepKind.CHECK_FAILOVER
                         || step.kind() == StepKind.RESTORE)) {
             return Optional.of("Schism's own state machine; remove it");
+        } else if (step.kind() == StepKind.RUNBOOK) {
+            Set<String> names = new TreeSet<>(servers.runbooks().keySet());
+            return unless(names.contains(step.argument()), "a runbook of this system; use one of " + names)
+                    .or(() ->
+                            unless(!kind.store(), "the append workload; remove workload=store from the cluster line"));
+        } else if (step.kind() == StepKind.CHECK_FAILOVER || step.kind() == StepKind.CHECK_STABILITY) {
+            return unless(
+                            servers.guarantees().contains(LockStep.Guarantee.FAILS_OVER),
+                            "the guarantee FAILS_OVER, which this system lacks with these settings; remove it")
+                    .or(() -> unless(
+                            servers.electionTimeout().dividedBy(servers.tick()) <= LeaderChecks.MAX_ELECTION_TICKS,
+                            "an election timeout of at most " + LeaderChecks.MAX_ELECTION_TICKS
+                                    + " heartbeat intervals; shorten it"));
         } else if (step.callId() > 0 && kind.store()) {
             return Optional.of("another workload for its call ID; use the steps request and retry");
         } else if (step.callId() > 0 && RetriedWrites.windowOf(servers).isEmpty()) {
@@ -141,7 +157,7 @@ public final class StoreLimits {
                         ((Put) request).keep() == Keep.NOTHING
                                 || support.features().contains(Feature.PARTIAL_PUTS),
                         "partial puts");
-            case GET -> unless(!((Get) request).streamed(), "streamed reads");
+            case GET -> unless(!((Get) request).streamed() || support.has(StreamingStore.class), "streamed reads");
             case APPEND -> Optional.of("appends");
             case GRANT, KEEP_ALIVE, REVOKE, LIST_LEASES -> unless(support.has(LeaseStore.class), "leases");
             case COMPACT -> unless(support.features().contains(Feature.COMPACTION), "history compaction");

@@ -54,6 +54,8 @@ class SettlingTest {
         "all-vote, add-learner n1 n4; heal, impossible-response (role of a member)",
         "failing-admin, administer add-learner, no-progress (refused membership change)",
         "mute-admin, administer add-voter, no-progress (refused membership change)",
+        "failing-admin, runbook vacuum, no-progress (runbook)",
+        "mute-admin, runbook vacuum, no-progress (runbook)",
         "greedy, compact n1; settle, lost-member (voter)"
     })
     void detectsASeededBugThatTheControlLacks(String flaw, String steps, String anomaly) throws IOException {
@@ -75,6 +77,9 @@ class SettlingTest {
         "none, administer add-learner, 0",
         "failing-admin, administer add-learner, 0",
         "none, prefer n1 n3; administer transfer, 1",
+        "none, add-learner n1 n4; check-failover, 1",
+        "none, remove n1 n3; check-stability, 1",
+        "none, check-stability, 0",
         "reelected, administer add-learner, 1"
     })
     void countsTheAdministrationThatItWaives(String flaw, String steps, long expected) throws IOException {
@@ -116,6 +121,13 @@ class SettlingTest {
     }
 
     @Test
+    void aClusterThatCannotFailOverStillHeals() throws IOException {
+        assertThat(failures("none", "check-failover")).containsOnly("no-progress (no failover)");
+        assertThat(failures("none", "prefer n1 n3; check-failover")).containsOnly("no-progress (no failover)");
+        assertThat(failures("none", "cut n1 n2; cut n1 n3; heal")).isEmpty();
+    }
+
+    @Test
     void checksTheLastVoterLikeAnyLeader() throws IOException {
         String steps = "remove n1 n3; remove n1 n2; serve n1";
 
@@ -145,7 +157,8 @@ class SettlingTest {
         assertThat(failures("mute-write-and-silent", "check-setup")).containsOnly("no-progress (no leader)");
         assertThat(run(new PrimaryBackup(), 3, "mute-write-and-silent", "heal").stuck())
                 .isPresent();
-        assertThat(run(new PrimaryBackup(), 3, "silent", "check-setup").stuck()).isPresent();
+        assertThat(failures("silent", "check-setup")).containsOnly("no-progress (unstable leader)");
+        assertThat(run(new PrimaryBackup(), 2, "silent", "check-setup").stuck()).isPresent();
         assertThat(failures("none", "check-setup")).isEmpty();
     }
 
@@ -213,6 +226,11 @@ class SettlingTest {
         @Override
         public boolean supports(Request request) {
             return true;
+        }
+
+        @Override
+        public Map<String, List<Task>> runbooks() {
+            return Map.of("vacuum", List.of(new Task(new Request.Maintain("vacuum"), false)));
         }
 
         @Override

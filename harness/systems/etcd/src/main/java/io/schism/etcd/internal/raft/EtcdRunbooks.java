@@ -1,0 +1,102 @@
+package io.schism.etcd.internal.raft;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.schism.api.spi.process.CrashReport;
+import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.LockStep.Response;
+import io.schism.api.system.LockStep.Task;
+import io.schism.etcd.internal.release.EtcdVersion;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.input.InputValue;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The runbooks in {@code runbooks.yaml} that one version of etcd supports. Immutable. */
+public final class EtcdRunbooks {
+    private static final JsonNode DEFINITIONS = load();
+    private static final Pattern BYTES = Pattern.compile("<([a-z0-9]+)>");
+
+    private final Map<String, List<Task>> tasks = new HashMap<>();
+    private final Map<Request, Check> checks = new HashMap<>();
+
+    /** A request to the JSON gateway, and a pattern that its response or its error must contain. */
+    record Check(String path, String body, Pattern expected) {
+        GatewayCall call(Node receiver, long id) {
+            return new GatewayCall(
+                    path, body.replace("$ID", Long.toUnsignedString(id)).replace("$URL", EtcdDriver.peerUrl(receiver)));
+        }
+
+        Response verify(String response) {
+            // The gateway varies its white space on purpose.
+            String compact = response.replaceAll("(?<=,)\\s+|(?<=\":)\\s+", "").strip();
+            return new Response(
+                    expected.matcher(compact).find()
+                            ? Optional.empty()
+                            : Optional.of("expected " + expected + ", but " + path + " returned "
+                                    + CrashReport.printable(compact)),
+                    List.of());
+        }
+    }
+
+    /** Selects the runbooks of a version. */
+    public EtcdRunbooks(EtcdVersion version) {
+        for (JsonNode runbook : DEFINITIONS) {
+            if (version.atLeast(3, runbook.path("since-minor").asInt())) {
+                List<Task> steps = new ArrayList<>();
+                runbook.path("tasks").forEach(task -> steps.add(taskOf(task, version)));
+                tasks.put(runbook.path("name").asText(), List.copyOf(steps));
+            }
+        }
+    }
+
+    private static JsonNode load() {
+        try (InputStream in = EtcdRunbooks.class.getResourceAsStream("runbooks.yaml")) {
+            String yaml = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+            return GatewayCall.JSON.valueToTree(InputValue.parse(yaml).toJson());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Task taskOf(JsonNode task, EtcdVersion version) {
+        if (task.asText().equals("restart")) {
+            return new Task(new Request.ShutDown(), false);
+        }
+        Request request = new Request.Maintain(task.path("name").asText());
+        // The parser returns every scalar as text, which the gateway accepts for numbers but not for booleans.
+        String body = task.has("body") ? task.path("body").toString().replace("\"true\"", "true") : "{}";
+        Check check = new Check(
+                task.path("post").asText(),
+                expand(body, version),
+                Pattern.compile(expand(task.path("expect").asText("\"header\""), version)));
+        if (checks.put(request, check) != null) {
+            throw new IllegalStateException("two tasks are named " + task.path("name"));
+        }
+        return new Task(request, task.path("at").asText().equals("leader"));
+    }
+
+    private static String expand(String text, EtcdVersion version) {
+        return BYTES.matcher(text)
+                .replaceAll(bytes -> GatewayCall.base64(bytes.group(1)))
+                .replace("$CURRENT", version.major() + "." + version.minor())
+                .replace("$PREVIOUS", version.major() + "." + (version.minor() - 1));
+    }
+
+    /** Returns the tasks of each runbook, by its name. */
+    public Map<String, List<Task>> tasks() {
+        return Map.copyOf(tasks);
+    }
+
+    Optional<Check> checkOf(Request request) {
+        return Optional.ofNullable(checks.get(request));
+    }
+}

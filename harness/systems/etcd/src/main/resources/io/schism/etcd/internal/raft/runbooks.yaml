@@ -1,0 +1,281 @@
+# The procedures of the step `runbook`. A task is `restart`, which restarts a follower gracefully, or a request:
+#
+#   name    unique among all tasks and the operations of `maintain`
+#   at      `leader`; by default, a follower gets the request
+#   post    the path below /v3/
+#   body    $ID and $URL are the member ID and the peer URL of the receiver
+#   expect  a regular expression that the response or the error must contain; by default, a response header
+#
+# <text> stands for its Base64 form, and $CURRENT and $PREVIOUS for minor versions. A request is repeated until it gets
+# the expected response, so that must allow for an earlier attempt that took effect.
+
+- name: maintenance
+  tasks:
+    - name: status
+      post: maintenance/status
+      expect: '"dbSize".*"leader".*"raftIndex":("\d+").*"raftTerm".*"raftAppliedIndex":\1.*"dbSizeInUse"'
+    - name: hash-backend
+      post: maintenance/hash
+      expect: '"hash":\d'
+    - name: defragment-follower
+      post: maintenance/defragment
+      expect: '^\{(}|"header")'
+    - name: save-snapshot
+      post: maintenance/snapshot
+      expect: '(?s)^(?!.*"error").*"blob":"[\w+/]{43}="'
+
+- name: members
+  tasks:
+    - name: update-peer-url
+      post: cluster/member/update
+      body: {ID: $ID, peerURLs: [$URL]}
+      expect: '"members"'
+    - name: add-existing-url
+      post: cluster/member/add
+      body: {peerURLs: [$URL], isLearner: true}
+      expect: 'Peer URLs already exists'
+    - name: update-stranger
+      post: cluster/member/update
+      body: {ID: 1, peerURLs: ["unix://stranger:1"]}
+      expect: 'member not found'
+    - name: remove-stranger
+      post: cluster/member/remove
+      body: {ID: 1}
+      expect: 'member not found'
+    - name: promote-stranger
+      post: cluster/member/promote
+      body: {ID: 1}
+      expect: 'member not found'
+    - name: promote-voter
+      post: cluster/member/promote
+      body: {ID: $ID}
+      expect: 'can only promote a learner'
+    - name: transfer-to-stranger
+      at: leader
+      post: maintenance/transfer-leadership
+      body: {targetID: 1}
+      expect: 'bad leader transferee'
+    - name: transfer-at-follower
+      post: maintenance/transfer-leadership
+      body: {targetID: $ID}
+      expect: 'not leader'
+    - restart
+    - name: list-published-members
+      post: cluster/member/list
+      expect: '"members":\[(\{"ID":"\d+","name":"n\d","peerURLs":\["[^"]+"],"clientURLs":\["[^"]+"][^}]*},?)+]'
+
+- name: keys
+  tasks:
+    - name: put
+      post: kv/put
+      body: {key: <key>, value: <one>}
+    - name: put-keeping-value
+      post: kv/put
+      body: {key: <key>, ignore_value: true, prev_kv: true}
+      expect: '"value":"<one>"'
+    - name: put-keeping-lease
+      post: kv/put
+      body: {key: <key>, value: <two>, ignore_lease: true}
+    - name: compare-and-get
+      post: kv/txn
+      body: {compare: [{key: <key>, target: VALUE, value: <two>}], success: [request_range: {key: <key>}]}
+      expect: '"succeeded":true.*"value":"<two>"'
+    - name: put-in-transaction
+      post: kv/txn
+      body: {success: [request_txn: {success: [request_put: {key: <key>, value: <three>}]}]}
+      expect: '"response_put"'
+    - name: delete
+      post: kv/deleterange
+      body: {key: <key>}
+    - name: compare-missing-value
+      post: kv/txn
+      body: {compare: [{key: <key>, target: VALUE, result: NOT_EQUAL, value: <two>}], failure: [request_range: {key: <key>}]}
+      expect: '"response_range"'
+    - name: keep-missing-value
+      post: kv/put
+      body: {key: <key>, ignore_value: true}
+      expect: 'key not found'
+    - name: keep-missing-lease
+      post: kv/txn
+      body: {success: [request_put: {key: <key>, ignore_lease: true}]}
+      expect: 'key not found'
+    - name: read-future
+      post: kv/range
+      body: {key: <key>, revision: 1000000}
+      expect: 'future revision'
+    - name: read-future-in-transaction
+      post: kv/txn
+      body: {success: [request_range: {key: <key>, revision: 1000000}]}
+      expect: 'future revision'
+    - name: compact-future
+      post: kv/compaction
+      body: {revision: 1000000}
+      expect: 'future revision'
+    - name: compact
+      post: kv/compaction
+      body: {revision: 4, physical: true}
+      expect: '"header"|has been compacted'
+    - restart
+    - name: compact-again
+      post: kv/compaction
+      body: {revision: 4}
+      expect: 'has been compacted'
+    - name: read-compacted
+      post: kv/range
+      body: {key: <key>, revision: 3}
+      expect: 'has been compacted'
+    - name: read-compacted-in-transaction
+      post: kv/txn
+      body: {success: [request_range: {key: <key>, revision: 3}]}
+      expect: 'has been compacted'
+    - name: read-oldest
+      post: kv/range
+      body: {key: <key>, revision: 4}
+
+- name: leases
+  tasks:
+    - name: grant
+      post: lease/grant
+      body: {ID: 7, TTL: 9999}
+      expect: '"TTL":"9999"|already exists'
+    - name: grant-again
+      post: lease/grant
+      body: {ID: 7, TTL: 9999}
+      expect: 'already exists'
+    - name: grant-any-id
+      post: lease/grant
+      body: {TTL: 9999}
+      expect: '"ID":"\d+","TTL":"9999"'
+    - name: grant-forever
+      post: lease/grant
+      body: {ID: 8, TTL: 9000000001}
+      expect: 'too large lease TTL'
+    - name: attach
+      post: kv/put
+      body: {key: <leased>, lease: 7}
+    - name: time-to-live-at-leader
+      at: leader
+      post: lease/timetolive
+      body: {ID: 7, keys: true}
+      expect: '"TTL":"9\d{3}","grantedTTL":"9999","keys":\["<leased>"]'
+    - name: time-to-live
+      post: lease/timetolive
+      body: {ID: 7}
+      expect: '"TTL":"9\d{3}","grantedTTL":"9999"(?!,"keys")'
+    - name: keep-alive-at-leader
+      at: leader
+      post: lease/keepalive
+      body: {ID: 7}
+      expect: '"TTL":"9999"'
+    - name: keep-alive
+      post: lease/keepalive
+      body: {ID: 7}
+      expect: '"TTL":"9999"'
+    - name: list-leases
+      post: lease/leases
+      expect: '"ID":"7"'
+    - name: revoke
+      post: lease/revoke
+      body: {ID: 7}
+      expect: '"header"|lease not found'
+    - name: revoke-again
+      post: lease/revoke
+      body: {ID: 7}
+      expect: 'lease not found'
+    - name: time-to-live-of-revoked
+      post: lease/timetolive
+      body: {ID: 7}
+      expect: '"TTL":"-1"'
+    - name: keep-revoked-alive
+      post: lease/keepalive
+      body: {ID: 7}
+      expect: '"ID":"7"(?!,"TTL")'
+    - name: attach-to-revoked
+      post: kv/txn
+      body: {success: [request_put: {key: <leased>, lease: 7}]}
+      expect: 'lease not found'
+    - name: grant-short
+      post: lease/grant
+      body: {ID: 9, TTL: 2}
+      expect: '"ID":"9"|already exists'
+    - name: await-expiry
+      post: lease/leases
+      expect: '^(?!.*"ID":"9").*"header"'
+
+- name: alarms
+  tasks:
+    - name: raise-no-space
+      post: maintenance/alarm
+      body: {action: ACTIVATE, memberID: 1, alarm: NOSPACE}
+      expect: '"alarm":"NOSPACE"'
+    - restart
+    - name: list-raised-alarms
+      post: maintenance/alarm
+      expect: '"alarm":"NOSPACE"'
+    - name: put-without-space
+      post: kv/put
+      body: {key: <key>}
+      expect: 'space exceeded'
+    - name: transaction-without-space
+      post: kv/txn
+      body: {failure: [request_put: {key: <key>}]}
+      expect: 'space exceeded'
+    - name: grant-without-space
+      post: lease/grant
+      body: {TTL: 9999}
+      expect: 'space exceeded'
+    - name: delete-without-space
+      post: kv/txn
+      body: {success: [request_delete_range: {key: <key>}]}
+    - name: disarm-no-space
+      post: maintenance/alarm
+      body: {action: DEACTIVATE, memberID: 1, alarm: NOSPACE}
+      expect: '^\{(}|"header"|"alarms")'
+    - name: raise-corrupt
+      post: maintenance/alarm
+      body: {action: ACTIVATE, memberID: 1, alarm: CORRUPT}
+      expect: '"alarm":"CORRUPT"'
+    - name: put-while-corrupt
+      post: kv/put
+      body: {key: <key>}
+      expect: 'corrupt cluster'
+    - name: delete-while-corrupt
+      post: kv/deleterange
+      body: {key: <key>}
+      expect: 'corrupt cluster'
+    - name: disarm-corrupt
+      post: maintenance/alarm
+      body: {action: DEACTIVATE, memberID: 1, alarm: CORRUPT}
+      expect: '^\{(}|"header"|"alarms")'
+    - restart
+    - name: list-no-alarms
+      post: maintenance/alarm
+      expect: '^\{("header":\{[^}]*})?}'
+    - name: put-after-alarms
+      post: kv/put
+      body: {key: <key>}
+
+- name: downgrade
+  since-minor: 6
+  tasks:
+    - name: validate-old-target
+      post: maintenance/downgrade
+      body: {action: VALIDATE, version: "3.0"}
+      expect: 'invalid downgrade target'
+    - name: validate-downgrade
+      post: maintenance/downgrade
+      body: {action: VALIDATE, version: $PREVIOUS}
+      expect: '"version":"$CURRENT'
+    - name: enable-downgrade
+      post: maintenance/downgrade
+      body: {action: ENABLE, version: $PREVIOUS}
+      expect: '"header"|in progress|invalid downgrade target'
+    - name: await-previous-storage
+      post: maintenance/status
+      expect: '"storageVersion":"$PREVIOUS'
+    - name: cancel-downgrade
+      post: maintenance/downgrade
+      body: {action: CANCEL}
+    - name: await-current-storage
+      post: maintenance/status
+      expect: '"storageVersion":"$CURRENT'
