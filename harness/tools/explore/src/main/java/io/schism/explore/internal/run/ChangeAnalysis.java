@@ -13,6 +13,7 @@ import io.schism.explore.internal.search.Deadline;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.explore.internal.search.SearchGuide;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.SideBySide;
 import java.io.IOException;
@@ -32,7 +33,7 @@ final class ChangeAnalysis {
     /** How many episodes are all compared. Most differences show in them, and a replay costs about one episode. */
     private static final int FIRST_EPISODES = 100;
 
-    /** After those, one in this many passing episodes is compared, unless the user expects equal behavior. */
+    /** One in this many is compared of the later episodes, and of those that run no changed line. */
     private static final int SAMPLED = 4;
 
     private final LockStepTarget target;
@@ -84,10 +85,14 @@ final class ChangeAnalysis {
     }
 
     private boolean isCompared(Episode episode, RandomSearch.Origin origin) {
-        return expectsSame
-                || episode.result().verdict() == Verdict.INVALID
-                || origin.index() < FIRST_EPISODES
-                || origin.index() % SAMPLED == 0;
+        if (expectsSame || episode.result().verdict() == Verdict.INVALID) {
+            return true;
+        } else if (origin.proposal().filter(SearchGuide.Proposal::tour).isPresent()) {
+            // Most of its steps adapt to the build, so a difference in one says little.
+            return false;
+        }
+        boolean missedChange = code.size() > 0 && episode.reached().firstSteps().isEmpty();
+        return (origin.index() < FIRST_EPISODES && !missedChange) || origin.index() % SAMPLED == 0;
     }
 
     /** Takes the next episode of the search. */

@@ -19,6 +19,7 @@ import io.schism.explore.internal.search.ExtraSteps;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
+import io.schism.explore.internal.search.TourGuide;
 import io.schism.results.Failure;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
@@ -165,6 +166,9 @@ public final class Exploration {
             pool.open(Optional.of(pool.servers(variants.usual())));
             RandomSearch search = new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual()));
             search.focusOn(options.focus());
+            if (options.extraSteps().isEmpty() && options.focus().equals(SearchFocus.NONE)) {
+                search.guideBy(new TourGuide(pool, options.voters()));
+            }
             if (compared.isEmpty()) {
                 failures.searchAlone(search, variants);
             } else {

@@ -190,7 +190,15 @@ public final class RandomSearch {
                 List<ScheduleStep> prefix = proposal.get().prefix();
                 Stepper.Script script = cluster -> {
                     Stepper.Script.of(prefix).play(cluster);
-                    play(cluster, random, cluster.length() + anyOf(prefix.isEmpty() ? LENGTHS : EXTENSIONS, random));
+                    if (proposal.get().tour()) {
+                        new Tour(cluster, random).run();
+                        checkLogs(cluster);
+                    } else {
+                        play(
+                                cluster,
+                                random,
+                                cluster.length() + anyOf(prefix.isEmpty() ? LENGTHS : EXTENSIONS, random));
+                    }
                 };
                 return new Draw(proposal.get().shape(), Stepper.Script.withSetup(setup(), script), proposal);
             }
@@ -228,6 +236,10 @@ public final class RandomSearch {
 
     private void play(Stepper cluster, RandomGenerator random, int length) throws IOException {
         Policy.play(cluster, random, length, extras, focus);
+        checkLogs(cluster);
+    }
+
+    private void checkLogs(Stepper cluster) throws IOException {
         if (strict && pool.servers(cluster.shape().settings()) instanceof EmbeddedServers) {
             cluster.apply(ScheduleStep.of(StepKind.CHECK_LOGS));
         }
@@ -292,7 +304,7 @@ public final class RandomSearch {
         // More episodes than threads are queued, so that a long one does not leave the other threads idle.
         Queue<Queued> queued = new ArrayDeque<>();
         // Queued episodes run between the trials of a failure, and those of an application can be slow.
-        int capacity = pool.application().isPresent() ? pool.size() + 1 : 4 * pool.size();
+        int capacity = pool.application().isPresent() ? pool.size() + 1 : 1 + 4 * (pool.size() - 1);
         AtomicBoolean ended = new AtomicBoolean();
         BooleanSupplier searching = () -> !ended.get() && proceed.getAsBoolean();
         Queue<Draw> drawn = new ArrayDeque<>();

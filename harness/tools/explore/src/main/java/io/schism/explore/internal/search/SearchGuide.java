@@ -17,8 +17,14 @@ public interface SearchGuide {
      * The start of an episode, which continues at random. Immutable.
      *
      * @param prefix its first steps; if there are none, the episode has the usual length
+     * @param tour whether it continues as a {@link Tour}
      */
-    record Proposal(ClusterShape shape, List<ScheduleStep> prefix) {}
+    record Proposal(ClusterShape shape, List<ScheduleStep> prefix, boolean tour) {
+        /** Creates a proposal that continues with random steps. */
+        public Proposal(ClusterShape shape, List<ScheduleStep> prefix) {
+            this(shape, prefix, false);
+        }
+    }
 
     /** Receives the next episode of the search. */
     void observe(Episode episode);

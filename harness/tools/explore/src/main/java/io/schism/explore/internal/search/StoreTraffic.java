@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Sends store requests between the steps of a {@link Policy}, and mostly lets them complete, so that its faults meet data,
@@ -39,6 +40,19 @@ final class StoreTraffic {
 
     /** Sets the numbers in a continuation apart from those of the steps that it follows. */
     private static final long FIRST_OF_CONTINUATION = 10_001;
+
+    /** Each family appears about in proportion to the variety of its requests. */
+    private static final List<Family> BALANCED = Stream.of(
+                    Collections.nCopies(10, Family.WRITE),
+                    Collections.nCopies(10, Family.READ),
+                    Collections.nCopies(6, Family.LEASE),
+                    Collections.nCopies(2, Family.WATCH),
+                    List.of(Family.COMPACTION))
+            .flatMap(List::stream)
+            .toList();
+
+    private static final List<StepKind> INTERLUDES =
+            List.of(StepKind.TICK, StepKind.TICK, StepKind.PAUSE, StepKind.PROGRESS, StepKind.CANCEL);
 
     private final Policy policy;
     private final Stepper cluster;
@@ -156,16 +170,25 @@ final class StoreTraffic {
                 .with(RequestText.format(new Get(KeyRange.from("k"), 0, 0, null, Part.ENTRIES, local)));
     }
 
+    /** Sends a request of any family, whatever the focus, and sometimes lets time pass or attends to a watch. */
+    void sendAny(Node node) throws IOException {
+        send(node, policy.anyOf(BALANCED));
+        if (policy.chance(0.15)) {
+            policy.apply(policy.anyOf(INTERLUDES), node);
+        }
+    }
+
     void write(Node node) throws IOException {
         send(node, Family.WRITE);
     }
 
-    private void send(Node node, Family family) throws IOException {
+    /** Sends a request of a family, or a write if the store lacks that family. */
+    void send(Node node, Family family) throws IOException {
         for (; learned < store.exchanges().size(); learned++) {
             StoreHistory.Exchange exchange = store.exchanges().get(learned);
             requests.succeeded(exchange.request(), exchange.response());
         }
-        StoreRequest request = store.fit(requests.next(family));
+        StoreRequest request = store.fit(requests.next(requests.supports(family) ? family : Family.WRITE));
         String text = RequestText.format(request);
         if (text.length() > MAX_CHARACTERS) {
             return;
