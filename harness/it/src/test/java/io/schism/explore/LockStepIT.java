@@ -271,6 +271,7 @@ class LockStepIT {
                 runbook leases
                 runbook maintenance
                 runbook members
+                crash n3
                 check-failover
                 check-stability
                 """ + (binary.equals("3.7") ? "runbook downgrade" : ""));

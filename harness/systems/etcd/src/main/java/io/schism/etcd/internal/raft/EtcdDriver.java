@@ -252,7 +252,14 @@ public final class EtcdDriver implements LockStep.Driver {
     private void serve(Node peer, Connection connection, FullHttpRequest request) throws IOException {
         String path = request.uri();
         if (path.startsWith("/raft/stream/")) {
-            openStream(new Link(peer, identifySender(peer, connection, request.headers())), connection, path);
+            Node member = identifySender(peer, connection, request.headers());
+            if (hexId(peer).equals(request.headers().get("X-Raft-To"))) {
+                openStream(new Link(peer, member), connection, path);
+            } else {
+                // A member that replays a rejected addition dials that ID at the URL of another member, or at its own.
+                connection.write(HttpCodecs.responseHead(HttpResponseStatus.PRECONDITION_FAILED, Map.of()));
+                connection.close();
+            }
             return;
         }
         String relayed = RELAYED.get(path.replaceFirst("/\\d+$", ""));
