@@ -302,6 +302,7 @@ public final class RandomSearch {
             BooleanSupplier proceed)
             throws IOException {
         // More episodes than threads are queued, so that a long one does not leave the other threads idle.
+        // A single thread gets one at a time, because the next would only delay the trials of a failure.
         Queue<Queued> queued = new ArrayDeque<>();
         // Queued episodes run between the trials of a failure, and those of an application can be slow.
         int capacity = pool.application().isPresent() ? pool.size() + 1 : 1 + 4 * (pool.size() - 1);
