@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * revision R was compacted, no later compaction up to R + 1 can succeed.
  *
  * <p>A store that has completed a {@linkplain Compact#physical physical} compaction is held to etcd's stricter rules. It
- * rejects every linearizable read below that or a later compaction, and cancels a watch with its exact compaction
- * revision. Other stores may retain more history than required. Not thread-safe.
+ * rejects every linearizable read below that revision, and cancels a watch with its exact compaction revision. Other
+ * stores may retain more history than required. Not thread-safe.
  */
 final class CompactionCheck {
     private final Violations violations;
@@ -33,10 +33,10 @@ final class CompactionCheck {
 
     private long compacted;
 
-    /** The highest compaction that has succeeded since the first physical one, inclusive; or null. */
-    private @Nullable StoreCall binding;
+    /** The highest physical compaction that has succeeded, or null. */
+    private @Nullable StoreCall physical;
 
-    private long bindingRevision;
+    private long physicalRevision;
 
     /** Maps each read in flight that must be rejected to the compaction that has removed its revision. */
     private final Map<StoreCall, StoreCall> lateReads = new HashMap<>();
@@ -59,12 +59,12 @@ final class CompactionCheck {
             if (highest != null && compact.at() <= highest.revision + 1) {
                 doomed.put(call, highest);
             }
-        } else if (binding != null
+        } else if (physical != null
                 && call.request() instanceof Get get
                 && !get.serializable()
                 && get.at() > 0
-                && get.at() < bindingRevision) {
-            lateReads.put(call, binding);
+                && get.at() < physicalRevision) {
+            lateReads.put(call, physical);
         }
     }
 
@@ -84,9 +84,9 @@ final class CompactionCheck {
             if (rejection != null && ok) {
                 report(call, rejection);
             }
-            if (ok && (compact.physical() || binding != null) && compact.at() > bindingRevision) {
-                binding = call;
-                bindingRevision = compact.at();
+            if (ok && compact.physical() && compact.at() > physicalRevision) {
+                physical = call;
+                physicalRevision = compact.at();
             }
         } else if (call.request() instanceof Get get) {
             StoreCall compaction = lateReads.remove(call);
@@ -95,7 +95,7 @@ final class CompactionCheck {
             } else if (completion.errorKind() == ErrorKind.COMPACTED) {
                 rejected(call, get.at());
             }
-        } else if (binding != null
+        } else if (physical != null
                 && call.request() instanceof Changes watch
                 && completion.value() instanceof Map<?, ?> value
                 && value.get(StoreChecker.COMPACT_REVISION) instanceof Long revision) {

@@ -85,14 +85,6 @@ class RequestOptionsTest {
                 1 invoke get {"key":"b","at":2}
                 1 ok get {"at":3,"count":0}
                 """, "false", "true", "Compacted revision served"),
-        LATER_COMPACTION_FORGOTTEN(WRITES + """
-                1 invoke compact {"at":2,"physical":%s}
-                1 ok compact {"at":3}
-                1 invoke compact {"at":3}
-                1 ok compact {"at":3}
-                1 invoke get {"key":"b","at":2}
-                1 ok get {"at":3,"count":0}
-                """, "false", "true", "Compacted revision served"),
         COMPACTED_REVISION_SERVED_LOCALLY(WRITES + COMPACTION + """
                 1 invoke get {"key":"b","at":1,"serializable":%s}
                 1 ok get {"at":3,"count":0}
