@@ -250,6 +250,11 @@ public final class Stepper {
         return cluster.log.lines.size();
     }
 
+    /** Returns whether a check of progress has reached no verdict. */
+    public boolean failedToSettle() {
+        return cluster.log.unsettled > 0;
+    }
+
     /** Returns the number of steps so far, including those within others. */
     long performed() {
         return counts.values().stream().mapToLong(Long::longValue).sum();

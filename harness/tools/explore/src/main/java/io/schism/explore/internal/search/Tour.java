@@ -102,9 +102,21 @@ final class Tour extends Policy {
             fillStore();
             step(StepKind.SETTLE, "");
         }
-        while (!stages.isEmpty() && !cluster.ended()) {
+        while (!stages.isEmpty() && isHealthy()) {
             next();
         }
+        if (isHealthy()) {
+            runLastStage();
+        }
+        cluster.apply(ScheduleStep.of(StepKind.HEAL).with(cluster.membership().mayOweCampaigns() ? "campaign" : ""));
+    }
+
+    /** Once a cluster fails to settle, each further stage would use up its steps, and only the heal can decide. */
+    private boolean isHealthy() {
+        return !cluster.ended() && !cluster.failedToSettle();
+    }
+
+    private void runLastStage() throws IOException {
         // These come last: some servers refuse to start with a torn log, many watches slow down every write, and
         // priorities rule out administration.
         if (cluster.shape().disks()) {
@@ -119,7 +131,6 @@ final class Tour extends Policy {
             step(StepKind.CHECK_STABILITY, "");
             step(StepKind.CHECK_FAILOVER, "");
         }
-        step(StepKind.HEAL, cluster.membership().mayOweCampaigns() ? "campaign" : "");
     }
 
     @Override
@@ -219,7 +230,9 @@ final class Tour extends Policy {
     }
 
     private void step(StepKind kind, String argument) throws IOException {
-        cluster.apply(ScheduleStep.of(kind).with(argument));
+        if (isHealthy()) {
+            cluster.apply(ScheduleStep.of(kind).with(argument));
+        }
     }
 
     private void flow() throws IOException {
