@@ -8,7 +8,6 @@ import io.schism.linux.spi.step.Tracer.Event;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -179,14 +178,7 @@ public final class SteppedProcess implements AutoCloseable {
         if (clock == null || exitStatus.isPresent()) {
             return Optional.empty();
         }
-        try (RandomAccessFile memory = new RandomAccessFile("/proc/" + tracer.pid() + "/mem", "r")) {
-            byte[] bytes = new byte[length];
-            memory.seek(address);
-            memory.readFully(bytes);
-            return Optional.of(bytes);
-        } catch (IOException ended) {
-            return Optional.empty();
-        }
+        return tracer.readMemory(address, length);
     }
 
     /** Describes what each thread is doing, in one line each. */

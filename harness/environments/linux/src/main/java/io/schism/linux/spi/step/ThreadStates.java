@@ -4,8 +4,10 @@ import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -36,6 +38,9 @@ final class ThreadStates implements AutoCloseable {
     private static final Set<SystemCall> SYNCS = EnumSet.of(SystemCall.FSYNC, SystemCall.FDATASYNC);
     /** At least two seconds, far longer than a file operation takes. Unlike a clock, scans pause when the machine does. */
     private static final int SCANS_UNTIL_BLOCKED = 2_000;
+
+    /** The length of the sleeps in {@code runtime.freezetheworld}. Go's monitor thread never sleeps for exactly this long. */
+    private static final Duration SLEEP_BEFORE_PANIC = Duration.ofMillis(1);
 
     private static final int NO_CALL = -2;
     private static final char RUNNABLE = 'R';
@@ -133,6 +138,7 @@ final class ThreadStates implements AutoCloseable {
         if (((syncs > heldSyncs || otherCalls > 0) && !blockedBehind(heldSyncs))
                 || (!sharesCore && threads.stream().anyMatch(thread -> state(thread) == RUNNABLE))
                 || findThreads()
+                || resumePanic()
                 || tracer.cpuNanos() != before) {
             return false;
         }
@@ -140,6 +146,39 @@ final class ThreadStates implements AutoCloseable {
         idleAt = blocked ? Long.MIN_VALUE : before;
         // A runtime with green threads notices a blocked system call only when its monitor thread wakes up.
         return !blocked || !interrupt(SLEEPS);
+    }
+
+    /**
+     * Wakes a thread that is about to print a panic, and returns whether there is one. Go first sleeps several times, which
+     * the timer slack stretches to seconds. The process would meanwhile seem idle, and its crash would look like a stall.
+     */
+    private boolean resumePanic() {
+        for (Task thread : threads) {
+            if (thread.call == SystemCall.NANOSLEEP.number() && sleepOf(thread).equals(SLEEP_BEFORE_PANIC)) {
+                tracer.interrupt(thread.id);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Reads the {@code timespec} to which the first argument of {@code nanosleep} points; zero unless it is under a second. */
+    private Duration sleepOf(Task thread) {
+        try {
+            var unused = readStart(thread.syscall);
+            String[] call =
+                    StandardCharsets.ISO_8859_1.decode(buffer.flip()).toString().split(" ", 3);
+            if (!call[0].equals(Integer.toString(SystemCall.NANOSLEEP.number()))) {
+                return Duration.ZERO;
+            }
+            return tracer.readMemory(Long.decode(call[1]), 2 * Long.BYTES)
+                    .map(bytes -> ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()))
+                    .filter(timespec -> timespec.getLong(0) == 0)
+                    .map(timespec -> Duration.ofNanos(timespec.getLong(Long.BYTES)))
+                    .orElse(Duration.ZERO);
+        } catch (IOException exited) {
+            return Duration.ZERO;
+        }
     }
 
     /** Returns whether the threads that seem busy have slept for so long that they must be waiting for a held sync. */

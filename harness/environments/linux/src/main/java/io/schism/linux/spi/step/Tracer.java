@@ -1,11 +1,13 @@
 package io.schism.linux.spi.step;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.Optional;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Memory;
 import jnr.ffi.Pointer;
@@ -182,6 +184,18 @@ public final class Tracer {
         long[] time = new long[2];
         int clock = (~pid << 3) | 2; // as clock_getcpuclockid(3) computes it
         return LIBC.clock_gettime(clock, time) == 0 ? time[0] * 1_000_000_000L + time[1] : -1;
+    }
+
+    /** Returns a copy of a part of the process's memory; empty if it is gone, or has not mapped that part. */
+    Optional<byte[]> readMemory(long address, int length) {
+        try (RandomAccessFile memory = new RandomAccessFile("/proc/" + pid + "/mem", "r")) {
+            byte[] bytes = new byte[length];
+            memory.seek(address);
+            memory.readFully(bytes);
+            return Optional.of(bytes);
+        } catch (IOException ended) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the ID of the process. */

@@ -20,6 +20,7 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class GoChangeIT {
@@ -88,6 +89,22 @@ class GoChangeIT {
         assertThat(coverage.missed())
                 .containsExactly(new ChangeCoverage.SourceLines("example.org/store/server/v3/main.go", List.of(7, 9)));
         assertThat(coverage.note()).contains("tool/main.go", "1 line without a counter");
+    }
+
+    @Test
+    @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aProgramThatPanicsIsNotIdleBeforeItsExit() throws IOException {
+        Files.writeString(directory.resolve("main.go"), "package main\nfunc main() { panic(\"seeded\") }\n");
+        LaunchSpec program = new LaunchSpec(List.of(build("-cover=false").toString()), Map.of());
+        Path log = directory.resolve("log");
+
+        try (SteppedProcess process =
+                SteppedProcess.start(program, directory, log, Duration.ofDays(1).toNanos())) {
+            process.awaitIdle(() -> 0);
+
+            assertThat(process.exitStatus()).hasValue(2);
+            assertThat(log).content().contains("panic: seeded");
+        }
     }
 
     @Test
