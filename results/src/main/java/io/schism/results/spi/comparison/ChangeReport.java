@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param comparedEpisodes how many episodes the reference replayed
  * @param cutShort how many of them were compared only up to a step that got stuck, or that interleaved the threads of
  *     the builds differently
- * @param unconfirmedDifferences in how many of them the builds differed once, but not in every replay
+ * @param unconfirmedDifferences in how many of them the builds differed, but replays did not confirm that
  * @param differences the confirmed differences in behavior, the most frequent first
  * @param fixed the failures of the reference that the tested build no longer has
  * @param unplayedSchedules how many schedules of known bugs were not played, so that their fixes cannot be listed

@@ -48,6 +48,7 @@ public final class Differences implements SearchGuide {
     private final EpisodePool tested;
     private final Reference reference;
     private final Map<String, Group> groups = new LinkedHashMap<>();
+    private int earlyReplays = Integer.MAX_VALUE;
     private long compared;
     private long cutShort;
     private long unconfirmed;
@@ -64,10 +65,13 @@ public final class Differences implements SearchGuide {
         private long episodes;
         private long continuations;
 
-        private Group(Example confirmed) {
-            kind = confirmed.kind();
-            example = confirmed;
-            earliest = confirmed.hit();
+        /** Whether its example has had all replays. */
+        private boolean confirmed;
+
+        private Group(Example first) {
+            kind = first.kind();
+            example = first;
+            earliest = first.hit();
         }
 
         /** Returns its shortest confirmed schedule. */
@@ -109,6 +113,18 @@ public final class Differences implements SearchGuide {
     }
 
     /**
+     * Leaves most replays of a native server to {@link #shrink}, whose schedules are short. Those of one whole episode
+     * could take half of a search. The search continues from a difference in the meantime.
+     */
+    public void deferConfirmation() {
+        deferConfirmationAfter(JAVA_REPLAYS);
+    }
+
+    void deferConfirmationAfter(int replays) {
+        earlyReplays = replays;
+    }
+
+    /**
      * Compares an episode of the search, and returns the kind of its difference if that is new and confirmed.
      *
      * @param proceed whether to go on confirming; must be thread-safe
@@ -125,12 +141,13 @@ public final class Differences implements SearchGuide {
         Hit hit = found.get().hit();
         Group group = groups.get(kind);
         if (group == null) {
-            Optional<Example> confirmed = confirm(hit, kind, proceed);
-            if (confirmed.isEmpty()) {
+            Optional<Example> recurring = confirm(hit, kind, Math.min(earlyReplays, replaysFor(hit)), proceed);
+            if (recurring.isEmpty()) {
                 unconfirmed++;
                 return Optional.empty();
             }
-            group = new Group(confirmed.get());
+            group = new Group(recurring.get());
+            group.confirmed = earlyReplays >= replaysFor(hit);
             groups.put(kind, group);
         }
 
@@ -140,7 +157,7 @@ public final class Differences implements SearchGuide {
         if (found.get().step() > 0 && group.starts.size() < MAX_STARTS) {
             group.starts.add(new Proposal(episode.shape(), hit.steps()));
         }
-        return group.episodes == 1 ? Optional.of(kind) : Optional.empty();
+        return group.episodes == 1 && group.confirmed ? Optional.of(kind) : Optional.empty();
     }
 
     private static Optional<Example> firstDifference(Episode episode, EpisodeComparison builds) {
@@ -153,17 +170,23 @@ public final class Differences implements SearchGuide {
                 .filter(found -> found.kind().equals(kind));
     }
 
+    private int replaysFor(Hit hit) {
+        return tested.servers(hit.episode().shape().settings()) instanceof EmbeddedServers
+                ? JAVA_REPLAYS
+                : NATIVE_REPLAYS;
+    }
+
     /** Replays the steps up to a difference on both builds, and returns the last replay if all of them show it. */
-    private Optional<Example> confirm(Hit hit, String kind, BooleanSupplier proceed) throws IOException {
+    private Optional<Example> confirm(Hit hit, String kind, int replays, BooleanSupplier proceed) throws IOException {
         ClusterShape shape = hit.episode().shape();
-        int replays = tested.servers(shape.settings()) instanceof EmbeddedServers ? JAVA_REPLAYS : NATIVE_REPLAYS;
+        int left = replays;
         Optional<Example> same;
         do {
             Optional<Episode> replay = tested.run(shape, Stepper.Script.of(hit.steps()), proceed);
             same = replay.isEmpty()
                     ? Optional.empty()
                     : find(replay.get(), kind).filter(found -> found.hit().step() == hit.step());
-        } while (same.isPresent() && --replays > 0);
+        } while (same.isPresent() && --left > 0);
         return same;
     }
 
@@ -171,7 +194,13 @@ public final class Differences implements SearchGuide {
     public void shrink(Group group, BooleanSupplier shrinkTime, BooleanSupplier running) throws IOException {
         Hit shrunk = ScheduleShrinker.shrink(
                 tested, group.earliest, trial -> find(trial, group.kind).map(Example::hit), shrinkTime);
-        group.example = confirm(shrunk, group.kind, running).orElse(group.example);
+        Optional<Example> confirmed = confirm(shrunk, group.kind, replaysFor(shrunk), running);
+        if (confirmed.isEmpty() && !group.confirmed) {
+            // Shrinking can end at a race of the same kind.
+            confirmed = confirm(group.example.hit(), group.kind, replaysFor(shrunk), running);
+        }
+        group.example = confirmed.orElse(group.example);
+        group.confirmed |= confirmed.isPresent();
     }
 
     @Override
@@ -201,6 +230,11 @@ public final class Differences implements SearchGuide {
 
     /** Returns the confirmed differences, the most frequent first. */
     public List<Group> groups() {
+        return candidates().stream().filter(group -> group.confirmed).toList();
+    }
+
+    /** Like {@link #groups}, including those whose confirmation is {@linkplain #deferConfirmation deferred}. */
+    public List<Group> candidates() {
         return groups.values().stream()
                 .sorted(Comparator.comparing(Group::episodes).reversed())
                 .toList();
@@ -216,8 +250,12 @@ public final class Differences implements SearchGuide {
         return cutShort;
     }
 
-    /** Returns the number of episodes whose difference did not recur. */
+    /** Returns the number of episodes whose difference did not recur, or lacks its deferred replays. */
     public long unconfirmed() {
-        return unconfirmed;
+        return unconfirmed
+                + groups.values().stream()
+                        .filter(group -> !group.confirmed)
+                        .mapToLong(Group::episodes)
+                        .sum();
     }
 }

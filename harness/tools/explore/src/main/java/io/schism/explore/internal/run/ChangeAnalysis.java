@@ -70,6 +70,9 @@ final class ChangeAnalysis {
         guide = new ChangeGuide(code.size());
         running = new Deadline(() -> !progress.stopped());
         differences = new Differences(pool, reference);
+        if (!expectsSame) {
+            differences.deferConfirmation();
+        }
     }
 
     /** Steers a search to differences and changed lines, and lets the reference replay its episodes as they end. */
@@ -88,7 +91,7 @@ final class ChangeAnalysis {
         if (expectsSame || episode.result().verdict() == Verdict.INVALID) {
             return true;
         } else if (origin.proposal().filter(SearchGuide.Proposal::tour).isPresent()) {
-            // Most of its steps adapt to the build, so a difference in one says little.
+            // Each step of a tour stands for hundreds of messages, whose order a harmless change can alter.
             return false;
         }
         boolean missedChange = code.size() > 0 && episode.reached().firstSteps().isEmpty();
@@ -124,7 +127,7 @@ final class ChangeAnalysis {
     void shrinkDifferences(Deadline budget, Duration limit) throws IOException {
         progress.enter("shrinking differences");
         Deadline deadline = budget.within(limit);
-        List<Differences.Group> groups = differences.groups();
+        List<Differences.Group> groups = differences.candidates();
         for (Differences.Group group : groups) {
             if (deadline.getAsBoolean()) {
                 differences.shrink(group, deadline.within(limit.dividedBy(Math.min(3, groups.size()))), running);

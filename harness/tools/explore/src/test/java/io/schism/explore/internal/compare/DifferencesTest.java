@@ -64,6 +64,22 @@ class DifferencesTest {
     }
 
     @Test
+    void listsADeferredDifferenceOnlyAfterAllItsReplays() throws IOException {
+        try (ToyBuilds builds = new ToyBuilds("toy-store", "hesitant", "none")) {
+            Differences differences = new Differences(builds.tested, builds.reference);
+            differences.deferConfirmationAfter(1);
+
+            assertThat(differences.add(builds.play("write read"), () -> true)).isEmpty();
+            assertThat(differences.groups()).isEmpty();
+            assertThat(differences.unconfirmed()).isOne();
+
+            differences.shrink(differences.candidates().get(0), () -> true, () -> true);
+            assertThat(differences.groups()).hasSize(1);
+            assertThat(differences.unconfirmed()).isZero();
+        }
+    }
+
+    @Test
     void groupsByKindAndShrinks() throws IOException {
         try (ToyBuilds builds = new ToyBuilds("toy-store", "miscount_hesitant", "none")) {
             Differences differences =
