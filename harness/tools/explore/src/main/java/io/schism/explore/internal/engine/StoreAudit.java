@@ -1,5 +1,6 @@
 package io.schism.explore.internal.engine;
 
+import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.SteppedStore;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
@@ -18,9 +19,9 @@ import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.RevisionedStore.LeaseStore;
+import io.schism.workloads.client.StoreException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,40 @@ final class StoreAudit {
                 var unused = execute(read.getKey(), has(Feature.LEASE_LISTS) ? new ListLeases(0) : new Get(ALL));
             }
         }
+        repeatRejectedReads();
+    }
+
+    /** A failed read proves nothing to the checker, so an option that always fails would go unnoticed. */
+    private void repeatRejectedReads() throws IOException {
+        for (StoreRequest request : store.takeRejectedReads()) {
+            SteppedNode node = leaderOrFirst();
+            if (!servesRead(node)) {
+                cluster.log.unsettled += stepper.ended() ? 0 : 1;
+                return;
+            }
+            Optional<StoreException> rejection = execute(node, request).rejection;
+            store.history.checked("repeated-reads");
+            if (rejection.isPresent() && servesRead(node)) {
+                store.history.violated(
+                        Anomaly.of("valid-read-rejected"),
+                        node.name(),
+                        "Valid read rejected: " + request + " on " + node.name() + " failed with \""
+                                + CrashReport.printable(
+                                        String.valueOf(rejection.get().getMessage()))
+                                + "\", between two linearizable reads that succeeded");
+                return;
+            }
+        }
+    }
+
+    private boolean servesRead(SteppedNode node) throws IOException {
+        return execute(node, new Get(ALL)).response.isPresent();
+    }
+
+    /** A single voter sends no message that would show its role. */
+    private SteppedNode leaderOrFirst() {
+        return SteppedNode.leaderAmong(stepper.running())
+                .orElse(stepper.runningOrAll().get(0));
     }
 
     /** Ends the leases, and inspects the members. */
@@ -87,10 +122,7 @@ final class StoreAudit {
         long start = cluster.elapsed();
         int elections = cluster.log.elections();
         while (!stepper.ended() && cluster.log.elections() == elections) {
-            SteppedNode leader = stepper.running().stream()
-                    .filter(SteppedNode::leads)
-                    .max(Comparator.comparingLong(node -> node.state().term()))
-                    .orElse(stepper.runningOrAll().get(0));
+            SteppedNode leader = leaderOrFirst();
             Call read = execute(leader, new Get(ALL));
             if (read.response.isEmpty()) {
                 break;
@@ -170,7 +202,7 @@ final class StoreAudit {
         }
     }
 
-    /** Reads both sides of the latest compaction, which a node must not have left half done or forgotten. */
+    /** Reads both sides of the latest compaction, so that the checker sees any wrong data that it has left. */
     private void readAtCompaction(SteppedNode node) throws IOException {
         for (long at = Math.max(1, store.compacted() - 1); at <= store.compacted(); at++) {
             var unused = execute(node, new Get(ALL, at, 0, null, Part.ENTRIES, false));

@@ -67,6 +67,10 @@ public final class StoreClients {
     private final Map<Long, Call> grants = new TreeMap<>();
 
     private final Map<Node, Long> revisions = new HashMap<>();
+
+    /** The reads that have failed with an error that no fault explains, until the audit repeats them. */
+    private final List<StoreRequest> rejectedReads = new ArrayList<>();
+
     private long compacted;
 
     /** A request with all its attempts. */
@@ -74,6 +78,10 @@ public final class StoreClients {
         final int process = history.newProcess();
         final StoreRequest request;
         Optional<StoreResponse> response = Optional.empty();
+
+        /** The error of a read, if neither a fault nor the state of the store explains it. */
+        Optional<StoreException> rejection = Optional.empty();
+
         private final long sent = cluster.elapsed();
         private final Set<Long> knownLeases = Set.copyOf(grants.keySet());
         private final RetryWindow window = new RetryWindow(cluster);
@@ -326,6 +334,10 @@ public final class StoreClients {
         Call call = attempt.call();
         if (call.listClient == null) {
             cluster.log.reacted(call.request.f() + " returns an error");
+            if (call.request.readOnly() && isUnexplained(call.request, error)) {
+                call.rejection = Optional.of(error);
+                rejectedReads.add(call.request);
+            }
         }
         if (call.response.isEmpty() && call.ended()) {
             // The error of one attempt says nothing about the others.
@@ -337,6 +349,23 @@ public final class StoreClients {
                             ? Outcome.of(error, call.request.readOnly())
                             : Outcome.info(ErrorKind.UNAVAILABLE, String.valueOf(error.getMessage())));
         }
+    }
+
+    private static boolean isUnexplained(StoreRequest request, StoreException error) {
+        return switch (error.kind()) {
+            case OTHER, INVALID_REQUEST, REFUSED -> true;
+            // A store may decline to sort or filter a stream.
+            case UNSUPPORTED ->
+                !(request instanceof Get get && get.streamed() && (get.order() != null || get.filter() != null));
+            default -> false;
+        };
+    }
+
+    /** Returns the distinct reads that have had a {@link Call#rejection} since the last call. */
+    List<StoreRequest> takeRejectedReads() {
+        List<StoreRequest> reads = rejectedReads.stream().distinct().toList();
+        rejectedReads.clear();
+        return reads;
     }
 
     /** Checks that a lease list has every live lease. The store checker detects a missing lease only if it has keys. */

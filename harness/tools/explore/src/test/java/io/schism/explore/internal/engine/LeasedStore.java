@@ -23,6 +23,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.RevisionedStore.LeaseStore;
+import io.schism.workloads.client.StoreException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,6 +77,7 @@ public final class LeasedStore extends ToyStore {
 
         private final SteppedCluster cluster;
         private final String flaw;
+        private int hiccups;
         private final List<Entry> events = new ArrayList<>();
         private final Map<String, Entry> keys = new TreeMap<>();
         private final Map<Long, Long> expiries = new TreeMap<>();
@@ -106,6 +108,12 @@ public final class LeasedStore extends ToyStore {
         @Override
         public void execute(Node node, long id, StoreRequest request, Listener listener) {
             if (flaw.equals("unreadable") && request.equals(new Get(KeyRange.from("!")))) {
+                return;
+            }
+            if (request instanceof Get get
+                    && get.limit() > 0
+                    && (flaw.equals("limitless") || (flaw.equals("hiccup") && hiccups++ == 0))) {
+                listener.failed(new StoreException(StoreException.Kind.OTHER, "no limits", null));
                 return;
             }
             listener.received(

@@ -86,6 +86,19 @@ class StoreEpisodeTest {
     }
 
     @Test
+    void aValidReadMayFailOnceButNotAgainOnASettledCluster() throws IOException {
+        String steps = """
+            request n1 put {"key":"a","value":"v1"}
+            request n1 get {"key":"a","to":"z","limit":3}
+            settle
+            """;
+
+        assertThat(play("limitless", steps).violations())
+                .containsExactly(new Occurrence(3, Anomaly.of("valid-read-rejected")));
+        assertThat(play("hiccup", steps).violations()).isEmpty();
+    }
+
+    @Test
     void countsAnAuditOfLeasesWhoseReadGetsNoResponse() throws IOException {
         assertThat(play("unreadable", STEPS).counts().unsettled()).isOne();
         assertThat(play("none", STEPS).counts().unsettled()).isZero();
