@@ -267,6 +267,7 @@ class LockStepIT {
         NeedsEtcd.version("3.7");
         Path schedule = schedule("voters=3", """
                 runbook alarms
+                runbook bulk
                 runbook keys
                 runbook leases
                 runbook maintenance
@@ -274,9 +275,22 @@ class LockStepIT {
                 crash n3
                 check-failover
                 check-stability
-                """ + (binary.equals("3.7") ? "runbook downgrade" : ""));
+                """ + (binary.equals("3.7") ? "runbook downgrade\nrunbook auth" : ""));
 
         run(0, "replay " + schedule + " --binary " + binary);
+    }
+
+    @Test
+    void raisesAnAlarmForAMemberWhoseHashDiffers() throws IOException {
+        NeedsEtcd.version("3.7");
+        String replay =
+                "replay " + schedule("voters=3", "runbook corruption\nheal") + " --binary 3.7 --set corrupt-check=3s";
+
+        run(0, replay);
+        assertThat(run(1, replay + " --set flag=--corrupt-check-time=1h")
+                        .get("reason")
+                        .asText())
+                .contains("await-corruption-alarm");
     }
 
     @Test

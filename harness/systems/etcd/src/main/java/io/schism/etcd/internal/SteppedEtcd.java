@@ -64,7 +64,10 @@ final class SteppedEtcd implements LockStep.Servers {
             Map.of(EtcdSettings.VERIFY.name(), "on"),
             Map.of(EtcdSettings.CORRUPT_CHECK.name(), "3s"));
 
-    /** The time for a task scales with the election timeout, but some of etcd's intervals are fixed at up to 5 s. */
+    /** A task may take about 120 election timeouts, which must span several hash checks. */
+    private static final int TIMEOUTS_PER_HASH_CHECK = 20;
+
+    /** With a shorter election timeout, a task could end before etcd's fixed intervals of up to 5 s have passed. */
     private static final Duration MIN_TIMEOUT_FOR_RUNBOOKS = Duration.ofMillis(200);
 
     private final EtcdRelease release;
@@ -83,7 +86,12 @@ final class SteppedEtcd implements LockStep.Servers {
             }
         }
         system = new EtcdSystem(release, settings, false);
-        runbooks = new EtcdRunbooks(release.version());
+        Duration hashInterval = settings.get(EtcdSettings.CORRUPT_CHECK);
+        runbooks = new EtcdRunbooks(
+                release.version(),
+                EtcdFlags.ofSettings(release.version(), settings),
+                !hashInterval.isZero()
+                        && hashInterval.compareTo(system.electionTimeout().multipliedBy(TIMEOUTS_PER_HASH_CHECK)) <= 0);
     }
 
     /** Returns the shortest election timeout that etcd allows, with and without pre-vote and frequent snapshots. */
@@ -176,6 +184,7 @@ final class SteppedEtcd implements LockStep.Servers {
         Map<String, String> all = new HashMap<>(FREQUENT_SNAPSHOTS);
         OPTIONS.forEach(all::putAll);
         all.put("etcd.strict-reconfig-check", "true");
+        all.put("etcd.bcrypt-cost", "4");
         return all;
     }
 

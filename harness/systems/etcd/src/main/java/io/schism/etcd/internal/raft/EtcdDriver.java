@@ -76,6 +76,7 @@ public final class EtcdDriver implements LockStep.Driver {
 
     private final Map<Link, PeerStreams> appendStreams = new HashMap<>();
     private final Map<Node, UnixGrpcClient> clients = new HashMap<>();
+    private final RunbookClient runbooks = new RunbookClient();
     private final SteppedStore store;
 
     private String clusterId = "";
@@ -422,7 +423,7 @@ public final class EtcdDriver implements LockStep.Driver {
                             message.to(),
                             message.from(),
                             Optional.empty(),
-                            new Forwarded(caller, response)))));
+                            new Forwarded(caller, runbooks.relayed(message.to(), response))))));
         } else if (caller.isOpen()) {
             caller.write(bytes);
             caller.close();
@@ -454,18 +455,14 @@ public final class EtcdDriver implements LockStep.Driver {
             advertise(add.member());
         }
         Optional<EtcdRunbooks.Check> check = program.runbooks().checkOf(request);
-        GatewayCall call = check.map(found -> found.call(node, raft.id(node)))
-                .orElseGet(() -> GatewayCall.of(request, serializable, raft::id));
         sockets.connect(
                 node,
                 socket("client", node),
-                HttpCodecs.request(
-                        HttpMethod.POST,
-                        "/v3/" + call.path(),
-                        Map.of(),
-                        call.body().getBytes(StandardCharsets.UTF_8)),
+                check.map(found -> runbooks.request(found, node, raft.id(node)))
+                        .orElseGet(() ->
+                                GatewayCall.of(request, serializable, raft::id).encode(Map.of())),
                 HttpCodecs.responseReceiver((ok, body) -> response.accept(
-                        check.isPresent() ? check.get().verify(body) : GatewayCall.response(ok, body))));
+                        check.isPresent() ? runbooks.verify(check.get(), body) : GatewayCall.response(ok, body))));
     }
 
     @Override

@@ -1,12 +1,9 @@
 package io.schism.etcd.internal.raft;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.LockStep.Request;
-import io.schism.api.system.LockStep.Response;
 import io.schism.api.system.LockStep.Task;
 import io.schism.etcd.internal.release.EtcdVersion;
-import io.schism.nemesis.control.Node;
 import io.schism.nemesis.input.InputValue;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,34 +25,34 @@ public final class EtcdRunbooks {
     private final Map<String, List<Task>> tasks = new HashMap<>();
     private final Map<Request, Check> checks = new HashMap<>();
 
-    /** A request to the JSON gateway, and a pattern that its response or its error must contain. */
-    record Check(String path, String body, Pattern expected) {
-        GatewayCall call(Node receiver, long id) {
-            return new GatewayCall(
-                    path, body.replace("$ID", Long.toUnsignedString(id)).replace("$URL", EtcdDriver.peerUrl(receiver)));
-        }
+    /** A request to the JSON gateway. The YAML file describes the components, which are empty if it omits them. */
+    record Check(String path, String body, String token, String expected, String save, boolean wrongHash) {}
 
-        Response verify(String response) {
-            // The gateway varies its white space on purpose.
-            String compact = response.replaceAll("(?<=,)\\s+|(?<=\":)\\s+", "").strip();
-            return new Response(
-                    expected.matcher(compact).find()
-                            ? Optional.empty()
-                            : Optional.of("expected " + expected + ", but " + path + " returned "
-                                    + CrashReport.printable(compact)),
-                    List.of());
-        }
-    }
-
-    /** Selects the runbooks of a version. */
-    public EtcdRunbooks(EtcdVersion version) {
+    /**
+     * Selects the runbooks of a version.
+     *
+     * @param flags the command-line flags of the members
+     * @param comparesHashes whether a leader checks the hashes of its peers within the time for a task
+     */
+    public EtcdRunbooks(EtcdVersion version, List<String> flags, boolean comparesHashes) {
         for (JsonNode runbook : DEFINITIONS) {
-            if (version.atLeast(3, runbook.path("since-minor").asInt())) {
+            if (version.atLeast(3, runbook.path("since-minor").asInt())
+                    && flags.stream().noneMatch(flag -> conflicts(runbook, flag))
+                    && (comparesHashes || runbook.findValue("wrong-hash") == null)) {
                 List<Task> steps = new ArrayList<>();
                 runbook.path("tasks").forEach(task -> steps.add(taskOf(task, version)));
                 tasks.put(runbook.path("name").asText(), List.copyOf(steps));
             }
         }
+    }
+
+    private static boolean conflicts(JsonNode runbook, String flag) {
+        for (JsonNode name : runbook.path("not-with")) {
+            if (flag.contains("-" + name.asText())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static JsonNode load() {
@@ -77,7 +74,10 @@ public final class EtcdRunbooks {
         Check check = new Check(
                 task.path("post").asText(),
                 expand(body, version),
-                Pattern.compile(expand(task.path("expect").asText("\"header\""), version)));
+                task.path("token").asText(),
+                expand(task.path("expect").asText("\"header\""), version),
+                task.path("save").asText(),
+                task.has("wrong-hash"));
         if (checks.put(request, check) != null) {
             throw new IllegalStateException("two tasks are named " + task.path("name"));
         }

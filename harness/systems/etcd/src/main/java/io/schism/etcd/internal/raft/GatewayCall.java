@@ -2,6 +2,7 @@ package io.schism.etcd.internal.raft;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.netty.handler.codec.http.HttpMethod;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Response;
 import io.schism.nemesis.control.Node;
@@ -69,6 +70,11 @@ record GatewayCall(String path, String body) {
         }
         Node transferee = ((Request.Transfer) request).member();
         return withId("maintenance/transfer-leadership", "targetID", ids.applyAsLong(transferee));
+    }
+
+    /** Returns the HTTP request. */
+    byte[] encode(Map<String, String> headers) {
+        return HttpCodecs.request(HttpMethod.POST, "/v3/" + path, headers, body.getBytes(StandardCharsets.UTF_8));
     }
 
     private static GatewayCall withId(String path, String field, long id) {

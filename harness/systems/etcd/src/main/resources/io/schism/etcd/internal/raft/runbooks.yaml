@@ -1,10 +1,18 @@
-# The procedures of the step `runbook`. A task is `restart`, which restarts a follower gracefully, or a request:
+# The procedures of the step `runbook`. `since-minor` leaves one out on older versions, and `not-with` if the members
+# have a flag that could change its responses.
+#
+# A task is `restart`, which restarts a follower gracefully, or a request:
 #
 #   name    unique among all tasks and the operations of `maintain`
 #   at      `leader`; by default, a follower gets the request
 #   post    the path below /v3/
 #   body    $ID and $URL are the member ID and the peer URL of the receiver
+#           `bulk` is a transaction that puts 3,600 keys
+#   token   the authentication token
 #   expect  a regular expression that the response or the error must contain; by default, a response header
+#   save    the name of a variable for later tasks, which gets the first group of that expression
+#
+# During a task with `wrong-hash`, the peers of its first receiver get altered hashes from it. $CORRUPT is its ID.
 #
 # <text> stands for its Base64 form, and $CURRENT and $PREVIOUS for minor versions. A request is repeated until it gets
 # the expected response, so that must allow for an earlier attempt that took effect.
@@ -16,7 +24,14 @@
       expect: '"dbSize".*"leader".*"raftIndex":("\d+").*"raftTerm".*"raftAppliedIndex":\1.*"dbSizeInUse"'
     - name: hash-backend
       post: maintenance/hash
-      expect: '"hash":\d'
+      expect: '"hash":(\d+)'
+      save: HASH
+    - name: put-between-hashes
+      post: kv/put
+      body: {key: <hashed>}
+    - name: hash-changed-backend
+      post: maintenance/hash
+      expect: '"hash":(?!$HASH\b)\d'
     - name: defragment-follower
       post: maintenance/defragment
       expect: '^\{(}|"header")'
@@ -25,11 +40,50 @@
       expect: '(?s)^(?!.*"error").*"blob":"[\w+/]{43}="'
 
 - name: members
+  not-with: [max-learners]
   tasks:
-    - name: update-peer-url
+    - name: add-unreachable-url
       post: cluster/member/update
-      body: {ID: $ID, peerURLs: [$URL]}
-      expect: '"members"'
+      body: {ID: $ID, peerURLs: ["unix://absent:1", $URL]}
+      expect: '"ID":"(\d+)"[^}]*absent'
+      save: UPDATED
+    - restart
+    - name: list-updated-urls
+      post: cluster/member/list
+      expect: '"unix://absent:1","([\w:/-]+)"'
+      save: REACHABLE
+    - name: put-beside-unreachable-url
+      post: kv/put
+      body: {key: <reached>}
+    - name: remove-unreachable-url
+      post: cluster/member/update
+      body: {ID: $UPDATED, peerURLs: [$REACHABLE]}
+      expect: '^(?!.*absent).*"members"'
+    - name: add-absent-learner
+      post: cluster/member/add
+      body: {peerURLs: ["unix://absent:1"], isLearner: true}
+      expect: '"isLearner":true|Peer URLs already exists'
+    - name: list-absent-learner
+      post: cluster/member/list
+      expect: '"ID":"(\d+)"[^}]*"isLearner":true'
+      save: LEARNER
+    - name: promote-absent-learner
+      post: cluster/member/promote
+      body: {ID: $LEARNER}
+      expect: 'in sync with leader'
+    - name: transfer-to-learner
+      at: leader
+      post: maintenance/transfer-leadership
+      body: {targetID: $LEARNER}
+      expect: 'bad leader transferee'
+    - name: update-to-existing-url
+      post: cluster/member/update
+      body: {ID: $LEARNER, peerURLs: [$URL]}
+      expect: 'Peer URLs already exists'
+    - name: remove-absent-learner
+      post: cluster/member/remove
+      body: {ID: $LEARNER}
+      expect: '^(?!.*absent).*"members"|member not found'
     - name: add-existing-url
       post: cluster/member/add
       body: {peerURLs: [$URL], isLearner: true}
@@ -279,3 +333,248 @@
     - name: await-current-storage
       post: maintenance/status
       expect: '"storageVersion":"$CURRENT'
+
+- name: corruption
+  since-minor: 6
+  tasks:
+    - name: await-corruption-alarm
+      post: maintenance/alarm
+      expect: '"alarms":\[\{"memberID":"$CORRUPT","alarm":"CORRUPT"}]'
+      wrong-hash: true
+    - name: disarm-corruption-alarm
+      post: maintenance/alarm
+      body: {action: DEACTIVATE, memberID: $CORRUPT, alarm: CORRUPT}
+      expect: '^\{(}|"header"|"alarms")'
+    - name: put-after-corruption
+      post: kv/put
+      body: {key: <key>}
+
+# etcd commits, restores and defragments in batches of 10,000 records.
+- name: bulk
+  not-with: [max-txn-ops, max-request-bytes, quota-backend-bytes, auto-compaction-retention]
+  tasks:
+    - name: put-first-bulk
+      post: kv/txn
+      body: bulk
+    - name: put-second-bulk
+      post: kv/txn
+      body: bulk
+    - name: put-third-bulk
+      post: kv/txn
+      body: bulk
+      expect: '"revision":"(\d+)"'
+      save: REVISION
+    - name: defragment-bulk
+      post: maintenance/defragment
+      expect: '^\{(}|"header")'
+    - restart
+    - name: compare-bulk
+      post: kv/txn
+      body: {compare: [{key: <bulk>, range_end: <bull>, target: VERSION, result: GREATER, version: 2}]}
+      expect: '"succeeded":true'
+    - name: count-bulk
+      post: kv/range
+      body: {key: <bulk>, range_end: <bull>, revision: $REVISION, count_only: true}
+      expect: '"count":"3600"'
+
+- name: auth
+  not-with: [auth-token]
+  since-minor: 7
+  tasks:
+    - name: add-root
+      post: auth/user/add
+      body: {name: root, password: first}
+      expect: '"header"|already exists'
+    - name: make-root
+      post: auth/user/grant
+      body: {user: root, role: root}
+    - name: add-reader
+      post: auth/user/add
+      body: {name: reader, password: first}
+      expect: '"header"|already exists'
+    - name: change-password
+      post: auth/user/changepw
+      body: {name: reader, password: second}
+    - name: add-reading-role
+      post: auth/role/add
+      body: {name: reading}
+      expect: '"header"|already exists'
+    - name: permit-reading
+      post: auth/role/grant
+      body: {name: reading, perm: {permType: READ, key: <public>}}
+    - name: make-reader
+      post: auth/user/grant
+      body: {user: reader, role: reading}
+    - name: grant-private-lease
+      post: lease/grant
+      body: {ID: 11, TTL: 9999}
+      expect: '"header"|already exists'
+    - name: put-private
+      post: kv/put
+      body: {key: <private>, lease: 11}
+    - name: enable-auth
+      post: auth/enable
+      expect: '"header"|user name is empty'
+    - restart
+    - name: read-anonymously
+      post: kv/range
+      body: {key: <public>}
+      expect: 'user name is empty'
+    - name: grant-anonymously
+      post: lease/grant
+      body: {TTL: 9999}
+      expect: 'user name is empty'
+    - name: use-old-password
+      post: auth/authenticate
+      body: {name: reader, password: first}
+      expect: 'authentication failed'
+    - name: authenticate-reader
+      post: auth/authenticate
+      body: {name: reader, password: second}
+      expect: '"token":"([\w.-]+)"'
+      save: READER
+    - name: authenticate-root
+      post: auth/authenticate
+      body: {name: root, password: first}
+      expect: '"token":"([\w.-]+)"'
+      save: ROOT
+    - name: read-public
+      post: kv/range
+      body: {key: <public>}
+      token: $READER
+    - name: time-to-live-as-reader
+      post: lease/timetolive
+      body: {ID: 11}
+      token: $READER
+      expect: '"grantedTTL"'
+    - name: read-private
+      post: kv/range
+      body: {key: <private>}
+      token: $READER
+      expect: 'permission denied'
+    - name: read-private-in-transaction
+      post: kv/txn
+      body: {success: [request_range: {key: <private>}]}
+      token: $READER
+      expect: 'permission denied'
+    - name: put-as-reader
+      post: kv/put
+      body: {key: <public>}
+      token: $READER
+      expect: 'permission denied'
+    - name: put-in-transaction-as-reader
+      post: kv/txn
+      body: {success: [request_put: {key: <public>}]}
+      token: $READER
+      expect: 'permission denied'
+    - name: delete-as-reader
+      post: kv/deleterange
+      body: {key: <public>}
+      token: $READER
+      expect: 'permission denied'
+    - name: list-private-keys
+      post: lease/timetolive
+      body: {ID: 11, keys: true}
+      token: $READER
+      expect: 'permission denied'
+    - name: list-private-leases
+      post: lease/leases
+      token: $READER
+      expect: 'permission denied'
+    - name: keep-private-alive
+      post: lease/keepalive
+      body: {ID: 11}
+      token: $READER
+      expect: 'permission denied'
+    - name: revoke-private
+      post: lease/revoke
+      body: {ID: 11}
+      token: $READER
+      expect: 'permission denied'
+    - name: list-users-as-reader
+      post: auth/user/list
+      token: $READER
+      expect: 'permission denied'
+    - name: remove-member-as-reader
+      post: cluster/member/remove
+      body: {ID: 1}
+      token: $READER
+      expect: 'permission denied'
+    - name: keep-private-alive-at-leader
+      at: leader
+      post: lease/keepalive
+      body: {ID: 11}
+      token: $READER
+      expect: 'permission denied'
+    - name: permit-private
+      post: auth/role/grant
+      body: {name: reading, perm: {permType: READWRITE, key: <private>}}
+      token: $ROOT
+    - name: list-permitted-keys
+      post: lease/timetolive
+      body: {ID: 11, keys: true}
+      token: $READER
+      expect: '"<private>"'
+    - name: keep-permitted-alive
+      post: lease/keepalive
+      body: {ID: 11}
+      token: $READER
+      expect: '"TTL":"9999"'
+    - name: list-leases-as-root
+      post: lease/leases
+      token: $ROOT
+      expect: '"ID":"11"'
+    - name: revoke-permitted
+      post: lease/revoke
+      body: {ID: 11}
+      token: $READER
+      expect: '"header"|lease not found'
+    - name: auth-status
+      post: auth/status
+      token: $ROOT
+      expect: '"enabled":true'
+    - name: list-users
+      post: auth/user/list
+      token: $ROOT
+      expect: '"reader","root"'
+    - name: get-reader
+      post: auth/user/get
+      body: {name: reader}
+      token: $ROOT
+      expect: '"roles":\["reading"]'
+    - name: get-reading-role
+      post: auth/role/get
+      body: {role: reading}
+      token: $ROOT
+      expect: '"<public>"'
+    - name: forbid-private
+      post: auth/role/revoke
+      body: {role: reading, key: <private>}
+      token: $ROOT
+      expect: '"header"|not granted'
+    - name: read-forbidden
+      post: kv/range
+      body: {key: <private>}
+      token: $READER
+      expect: 'permission denied'
+    - name: revoke-reading-role
+      post: auth/user/revoke
+      body: {name: reader, role: reading}
+      token: $ROOT
+      expect: '"header"|not granted'
+    - name: read-without-role
+      post: kv/range
+      body: {key: <public>}
+      token: $READER
+      expect: 'permission denied'
+    - name: delete-reader
+      post: auth/user/delete
+      body: {name: reader}
+      token: $ROOT
+      expect: '"header"|not found'
+    - name: disable-auth
+      post: auth/disable
+      token: $ROOT
+    - name: put-after-auth
+      post: kv/put
+      body: {key: <key>}

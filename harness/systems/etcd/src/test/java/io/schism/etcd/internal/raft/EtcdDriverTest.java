@@ -32,7 +32,9 @@ class EtcdDriverTest {
     void breaksTheConnectionOfAMemberToItself(@TempDir Path directory) throws IOException {
         RecordingHost host = new RecordingHost(directory, N1, new ArrayList<>());
         EtcdDriver.Program program = new EtcdDriver.Program(
-                new LaunchSpec(List.of("etcd"), Map.of()), Map.of(), new EtcdRunbooks(new EtcdVersion(3, 7, "3.7.5")));
+                new LaunchSpec(List.of("etcd"), Map.of()),
+                Map.of(),
+                new EtcdRunbooks(new EtcdVersion(3, 7, "3.7.5"), List.of(), false));
         try (EtcdDriver driver = new EtcdDriver(program, "3.7.5", false, Set.of(), List.of(N1), host);
                 SocketChannel member = SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve("peer-n1:1")))) {
             member.write(StandardCharsets.US_ASCII.encode("POST /leases HTTP/1.1\r\nContent-Length: 0\r\n\r\n"));

@@ -4,11 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.LockStep.Request;
 import io.schism.etcd.internal.release.EtcdVersion;
+import io.schism.nemesis.control.Node;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class EtcdRunbooksTest {
-    private final EtcdRunbooks runbooks = new EtcdRunbooks(new EtcdVersion(3, 7, "3.7.5"));
+    private static final EtcdVersion LATEST = new EtcdVersion(3, 7, "3.7.5");
+    private static final Node N2 = new Node("n2");
+
+    private final EtcdRunbooks runbooks = new EtcdRunbooks(LATEST, List.of(), true);
+    private final RunbookClient client = new RunbookClient();
 
     @Test
     void noTaskAcceptsATimeoutOrALostConnection() {
@@ -17,10 +23,11 @@ class EtcdRunbooksTest {
                         .flatMap(task -> runbooks.checkOf(task.request()).stream()))
                 .isNotEmpty()
                 .allSatisfy(check -> {
-                    assertThat(check.verify("{\"code\":14, \"message\":\"etcdserver: request timed out\"}")
+                    assertThat(client.verify(check, "{\"code\":14, \"message\":\"etcdserver: request timed out\"}")
                                     .error())
                             .isPresent();
-                    assertThat(check.verify("connection closed").error()).isPresent();
+                    assertThat(client.verify(check, "connection closed").error())
+                            .isPresent();
                 });
     }
 
@@ -29,10 +36,10 @@ class EtcdRunbooksTest {
         EtcdRunbooks.Check check =
                 runbooks.checkOf(new Request.Maintain("remove-stranger")).orElseThrow();
 
-        assertThat(check.verify("{\"message\":\"etcdserver: member not found\"}")
+        assertThat(client.verify(check, "{\"message\":\"etcdserver: member not found\"}")
                         .error())
                 .isEmpty();
-        assertThat(check.verify("{\"header\": {}}").error())
+        assertThat(client.verify(check, "{\"header\": {}}").error())
                 .contains("expected member not found, but cluster/member/remove returned {\"header\":{}}");
     }
 
@@ -45,6 +52,49 @@ class EtcdRunbooksTest {
     @Test
     void leavesOutWhatAVersionLacks() {
         assertThat(runbooks.tasks()).containsKey("downgrade");
-        assertThat(new EtcdRunbooks(new EtcdVersion(3, 5, "3.5.37")).tasks()).doesNotContainKey("downgrade");
+        assertThat(new EtcdRunbooks(new EtcdVersion(3, 5, "3.5.37"), List.of(), true).tasks())
+                .doesNotContainKey("downgrade");
+    }
+
+    @Test
+    void leavesOutWhatTheSettingsRuleOut() {
+        assertThat(runbooks.tasks()).containsKeys("bulk", "corruption");
+        assertThat(new EtcdRunbooks(LATEST, List.of("--max-txn-ops=64"), false).tasks())
+                .containsKey("keys")
+                .doesNotContainKeys("bulk", "corruption");
+    }
+
+    @Test
+    void usesWhatAnEarlierTaskHasSaved() {
+        client.verify(task("authenticate-root"), "{\"token\":\"abc.12\"}");
+        client.verify(task("hash-backend"), "{\"hash\":41}");
+
+        assertThat(client.request(task("disable-auth"), N2, 2))
+                .asString(StandardCharsets.UTF_8)
+                .contains("Authorization: abc.12");
+        assertThat(client.verify(task("hash-changed-backend"), "{\"hash\":41}").error())
+                .isPresent();
+        assertThat(client.verify(task("hash-changed-backend"), "{\"hash\":411}").error())
+                .isEmpty();
+    }
+
+    @Test
+    void altersTheHashOfOneMemberDuringOneTask() {
+        client.request(task("await-corruption-alarm"), N2, 2);
+        assertThat(relayedHashOf(N2)).isEqualTo("{\"hash\":40}");
+        assertThat(relayedHashOf(new Node("n3"))).isEqualTo("{\"hash\":41}");
+
+        client.request(task("disarm-corruption-alarm"), N2, 2);
+        assertThat(relayedHashOf(N2)).isEqualTo("{\"hash\":41}");
+    }
+
+    private String relayedHashOf(Node sender) {
+        return StandardCharsets.UTF_8
+                .decode(client.relayed(sender, StandardCharsets.UTF_8.encode("{\"hash\":41}")))
+                .toString();
+    }
+
+    private EtcdRunbooks.Check task(String name) {
+        return runbooks.checkOf(new Request.Maintain(name)).orElseThrow();
     }
 }

@@ -1,0 +1,86 @@
+package io.schism.etcd.internal.raft;
+
+import io.schism.api.spi.process.CrashReport;
+import io.schism.api.system.LockStep.Response;
+import io.schism.etcd.internal.raft.EtcdRunbooks.Check;
+import io.schism.nemesis.control.Node;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Encodes and verifies the requests of one cluster's {@link EtcdRunbooks}, and keeps their variables. Not thread-safe. */
+final class RunbookClient {
+    private static final Pattern VARIABLE = Pattern.compile("\\$([A-Z]+)");
+    private static final Pattern LAST_DIGIT_OF_HASH = Pattern.compile("(\"hash\":\\d*)(\\d)");
+
+    /** etcd limits the sum of the widths of nested transactions to 128. */
+    private static final int WIDTH = 60;
+
+    private final Map<String, String> variables = new HashMap<>();
+
+    /** The member whose hashes reach its peers altered. */
+    private Optional<Node> seemsCorrupt = Optional.empty();
+
+    /** Returns the HTTP request of a task for the member with the given name and ID. */
+    byte[] request(Check check, Node receiver, long id) {
+        variables.put("ID", Long.toUnsignedString(id));
+        variables.put("URL", EtcdDriver.peerUrl(receiver));
+        seemsCorrupt = check.wrongHash() ? seemsCorrupt.or(() -> Optional.of(receiver)) : Optional.empty();
+        seemsCorrupt.filter(receiver::equals).ifPresent(same -> variables.put("CORRUPT", Long.toUnsignedString(id)));
+        String body = check.body().equals("\"bulk\"") ? bulkTransaction() : expand(check.body());
+        return new GatewayCall(check.path(), body)
+                .encode(check.token().isEmpty() ? Map.of() : Map.of("Authorization", expand(check.token())));
+    }
+
+    private static String bulkTransaction() {
+        return transaction(outer -> "{\"request_txn\":" + transaction(inner -> put(outer * WIDTH + inner)) + "}");
+    }
+
+    private static String transaction(IntFunction<String> operations) {
+        return IntStream.range(0, WIDTH).mapToObj(operations).collect(Collectors.joining(",", "{\"success\":[", "]}"));
+    }
+
+    private static String put(int number) {
+        return "{\"request_put\":{\"key\":\"" + GatewayCall.base64("bulk" + number) + "\"}}";
+    }
+
+    /** Returns success if a response or an error is as expected. */
+    Response verify(Check check, String response) {
+        // The gateway varies its white space on purpose.
+        String compact = response.replaceAll("(?<=,)\\s+|(?<=\":)\\s+", "").strip();
+        String expected = expand(check.expected());
+        Matcher found = Pattern.compile(expected).matcher(compact);
+        if (!found.find()) {
+            String error =
+                    "expected " + expected + ", but " + check.path() + " returned " + CrashReport.printable(compact);
+            return new Response(Optional.of(error), List.of());
+        }
+        if (!check.save().isEmpty()) {
+            variables.put(check.save(), found.group(1));
+        }
+        return new Response(Optional.empty(), List.of());
+    }
+
+    private String expand(String text) {
+        return VARIABLE.matcher(text)
+                .replaceAll(name -> Matcher.quoteReplacement(variables.getOrDefault(name.group(1), name.group())));
+    }
+
+    /** Returns a member's HTTP response as its peer gets it: with one bit of its hash flipped, if a task asks for that. */
+    ByteBuffer relayed(Node sender, ByteBuffer response) {
+        if (!seemsCorrupt.equals(Optional.of(sender))) {
+            return response;
+        }
+        return StandardCharsets.ISO_8859_1.encode(LAST_DIGIT_OF_HASH
+                .matcher(StandardCharsets.ISO_8859_1.decode(response))
+                .replaceFirst(hash -> hash.group(1) + (Integer.parseInt(hash.group(2)) ^ 1)));
+    }
+}
