@@ -279,6 +279,14 @@
       settings: {build: release}
       logged: {event: snapshot-installed, within: 3m}
 
+- id: ratis-appender-term-assertion
+  reason: A log appender fails an assertion while its leader steps down
+  description: The appender is about to stop anyway, and no harm to a client has been observed.
+  versions: [3.3.0]
+  match:
+    - anomaly: internal-error (IllegalStateException in LeaderStateImpl.getCurrentTerm)
+      evidence: {log: "*LogAppenderDaemon.run(*"}
+
 - id: ratis-stuck-after-snapshot
   reason: A follower never applies another entry
   description: The nodes work around it by default.
