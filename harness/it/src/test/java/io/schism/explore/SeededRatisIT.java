@@ -11,6 +11,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,9 +72,40 @@ class SeededRatisIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"members", "replication"})
+    @ValueSource(strings = {"clients", "leadership", "members", "replication"})
     void theReleaseCompletesItsOtherRunbooks(String runbook) throws IOException {
         assertThat(stallsIn("runbook " + runbook, "")).isEmpty();
+    }
+
+    @Test
+    void theReleaseCompletesItsRunbooksIfItAnnouncesCommitsLate() throws IOException {
+        assertThat(stallsIn(
+                        "set raft.server.read.read-index.type=REPLIED_INDEX\nrunbook replication\ncheck-invariants",
+                        ""))
+                .noneMatch(anomaly -> anomaly.startsWith("no-progress") || anomaly.startsWith("broken-invariant"));
+    }
+
+    @Tag("smoke")
+    @Test
+    void detectsAConfigurationThatIsNeverStored() throws IOException {
+        detectsAnOmissionThatNoClientSees(
+                "impl/ServerState", "writeRaftConfiguration", "settle", "stored-configuration");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "impl/ServerState, persistMetadata, settle, stored-term",
+        "impl/LeaderStateImpl, updateSenders, administer add-voter, followers",
+        "raftlog/segmented/BufferedWriteChannel, flush, write n1, stored-log",
+        "impl/RaftServerImpl, cancelTransaction, set raft.server.write.element-limit=1; write n1; write n1, transactions-ended"
+    })
+    void detectsAnOmissionThatNoClientSees(String type, String method, String steps, String invariant)
+            throws IOException {
+        Path build = buildWith(type + ".class", method, Opcodes.RETURN);
+        String schedule = steps.replace("; ", "\n") + "\ncheck-invariants";
+
+        assertThat(stallsIn(schedule, " --binary " + build)).containsExactly("broken-invariant (" + invariant + ")");
+        assertThat(stallsIn(schedule, "")).isEmpty();
     }
 
     /** Leaves out one rule, because the reads of the release have a known bug. */

@@ -122,7 +122,9 @@ public interface LockStep extends VariedSettings {
         /** A leader steps down without a quorum, and members that hear from their leader reject pre-votes. */
         CHECKS_QUORUM,
         /** Any majority of the voters elects a leader as soon as its timeouts allow, and serves writes on its own. */
-        FAILS_OVER
+        FAILS_OVER,
+        /** The members of a settled cluster have no {@linkplain Driver#brokenInvariants broken invariants}. */
+        KEEPS_INVARIANTS
     }
 
     /** What Schism provides to a {@link Driver}. */
@@ -224,6 +226,16 @@ public interface LockStep extends VariedSettings {
             return Optional.empty();
         }
 
+        /**
+         * Inspects a running member of a settled cluster, if the system has {@link Guarantee#KEEPS_INVARIANTS}. An
+         * invariant fails the episode only if it stays broken for 60 heartbeat intervals under one leader.
+         *
+         * @return a clause that describes each broken invariant, by its name in lowercase letters and dashes
+         */
+        default Map<String, String> brokenInvariants(Node node) throws IOException {
+            return Map.of();
+        }
+
         @Override
         void close() throws IOException;
     }
@@ -278,7 +290,7 @@ public interface LockStep extends VariedSettings {
         record StepDown() implements Request {}
 
         /**
-         * Changes neither the data nor the members, but may add a log entry or rewrite files, as a defragmentation does.
+         * Leaves the data under test and the members as they are, but may add log entries or rewrite files.
          *
          * @param operation one of {@link Servers#maintenance}, or that of a {@link Task}
          */

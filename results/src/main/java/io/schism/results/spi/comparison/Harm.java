@@ -16,7 +16,7 @@ public enum Harm {
     /** A node crashed or stopped making progress. */
     OUTAGE,
 
-    /** A rule of the protocol was broken, but no client observed it. */
+    /** A rule of the protocol or an invariant was broken, but no client observed it. */
     BROKEN_RULE,
 
     /** A node logged a programming error, and kept running. */
@@ -38,6 +38,7 @@ public enum Harm {
         return anomaly.systemFailure()
                 .map(kind -> switch (kind) {
                     case INTERNAL_ERROR -> LOGGED_ERROR;
+                    case BROKEN_INVARIANT -> BROKEN_RULE;
                     case IMPOSSIBLE_RESPONSE -> WRONG_RESULT;
                     default -> OUTAGE;
                 })

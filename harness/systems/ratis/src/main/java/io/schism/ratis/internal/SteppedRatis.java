@@ -35,10 +35,20 @@ final class SteppedRatis implements EmbeddedServers {
 
     /** The node's {@code RunbookChecks} implement the operations. */
     private static final Map<String, List<Task>> RUNBOOKS = Map.of(
+            "clients",
+            List.of(atLeader("repeat-write"), atLeader("stream-message"), atLeader("read-in-each-mode")),
+            "leadership",
+            List.of(
+                    atFollower("pause-and-resume-elections"),
+                    atLeader("raise-own-priority"),
+                    atLeader("reset-priorities"),
+                    atLeader("write-during-transfer"),
+                    WRITE),
             "replication",
             List.of(
                     WRITE,
                     atLeader("watch-commit"),
+                    atLeader("exceed-watch-limit"),
                     atLeader("watch-future"),
                     atFollower("read-future"),
                     atLeader("report-commits"),
@@ -53,7 +63,8 @@ final class SteppedRatis implements EmbeddedServers {
                     WRITE,
                     atFollower("await-automatic-snapshot"),
                     atLeader("create-snapshot"),
-                    atLeader("await-purge")),
+                    atLeader("await-purge"),
+                    atLeader("await-snapshot-retention")),
             "members",
             List.of(
                     atLeader("keep-members"),
@@ -175,7 +186,8 @@ final class SteppedRatis implements EmbeddedServers {
                 LockStep.Guarantee.ANSWERS_EVERY_REQUEST,
                 LockStep.Guarantee.AWAITS_TRANSFERS,
                 LockStep.Guarantee.CHECKS_QUORUM,
-                LockStep.Guarantee.COMPLETES_ADMINISTRATION);
+                LockStep.Guarantee.COMPLETES_ADMINISTRATION,
+                LockStep.Guarantee.KEEPS_INVARIANTS);
         if (Set.of(ReadMode.LINEARIZABLE, ReadMode.LEASE).contains(settings.get(RatisSettings.READ))) {
             guarantees.add(LockStep.Guarantee.FOLLOWERS_SERVE_READS);
         }

@@ -11,6 +11,7 @@ import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -160,6 +161,9 @@ public final class EmbeddedRatis implements EmbeddedNode {
         local = new LocalServer(server, stateMachine, options.read());
         server.start();
         division = server.getDivision(RatisConfiguration.GROUP);
+        if (stateMachine.delegate() instanceof VariedStore store) {
+            store.contract().logOpened(division.getRaftLog().getLastEntryTermIndex());
+        }
         checks = new RunbookChecks(division);
         admin = new AdminClient(division, LibraryUsage.get(LibraryUsage.RECONFIGURE, context), stateMachine.ids());
     }
@@ -202,6 +206,8 @@ public final class EmbeddedRatis implements EmbeddedNode {
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,1000000");
         RaftServerConfigKeys.Watch.setTimeout(properties, TimeDuration.ONE_SECOND);
+        RaftServerConfigKeys.Watch.setElementLimit(properties, RunbookChecks.WATCH_LIMIT);
+        RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf("8MB"));
         options.properties().forEach(properties::set);
         return properties;
     }
@@ -253,6 +259,16 @@ public final class EmbeddedRatis implements EmbeddedNode {
     @Override
     public Map<String, String> state() {
         return DivisionState.of(division);
+    }
+
+    @Override
+    public Map<String, String> brokenInvariants() {
+        exitIfClosed();
+        Map<String, String> broken = new HashMap<>(new ServerInvariants(division).check());
+        if (stateMachine.delegate() instanceof VariedStore store) {
+            broken.putAll(store.contract().check(division));
+        }
+        return broken;
     }
 
     private List<RaftPeer> peers(RaftPeerRole role) {

@@ -1,5 +1,11 @@
 package io.schism.ratis.internal.node;
 
+import static io.schism.ratis.internal.node.Expectations.expectError;
+import static io.schism.ratis.internal.node.Expectations.expectSuccess;
+import static io.schism.ratis.internal.node.Expectations.require;
+
+import io.schism.ratis.internal.store.Request;
+import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,15 +14,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.ClientInvocationId;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.GroupInfoRequest;
+import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -25,24 +32,31 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.NotReplicatedException;
+import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
+import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.protocol.exceptions.StaleReadException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * The operations of Ratis' runbooks. Each uses a part of the server's API, and throws an {@link IOException} unless it
  * behaves as documented for a settled cluster. Thread-safe.
  */
 final class RunbookChecks {
+    /** How many watch requests a leader accepts in lock-step; more than the clients of an episode have open. */
+    static final int WATCH_LIMIT = 64;
+
     /** Beyond the log of any episode. */
     private static final long FUTURE_INDEX = 1_000_000;
 
-    private static final ClientId CLIENT = ClientId.valueOf(new UUID(0, 2));
+    private static final Message PING = StateMachineProbe.message(Request.ping().command());
     private static final Pattern CLOSED_SEGMENT = Pattern.compile("log_\\d+-(\\d+)");
     private static final List<ReplicationLevel> LEVELS = List.of(
             ReplicationLevel.MAJORITY,
@@ -52,21 +66,23 @@ final class RunbookChecks {
 
     private final RaftServer.Division division;
     private final RaftServer server;
-    private final AtomicLong callIds = new AtomicLong();
 
-    private interface Submission {
-        CompletableFuture<RaftClientReply> submit() throws IOException;
-    }
+    /** Differs between nodes and their runs, because the retry cache would take a reused call ID for a retry. */
+    private final ClientId client;
+
+    private final AtomicLong callIds = new AtomicLong();
 
     RunbookChecks(RaftServer.Division division) {
         this.division = division;
         server = division.getRaftServer();
+        client = ClientId.valueOf(new UUID(server.getId().hashCode(), System.nanoTime()));
     }
 
     void run(String operation) throws IOException {
         switch (operation) {
             case "watch-commit" -> watchCommit();
             case "watch-future" -> watchFuture();
+            case "exceed-watch-limit" -> exceedWatchLimit();
             case "read-future" ->
                 expectError(
                         StaleReadException.class, () -> submit(RaftClientRequest.staleReadRequestType(FUTURE_INDEX)));
@@ -74,28 +90,54 @@ final class RunbookChecks {
             case "await-automatic-snapshot" -> awaitAutomaticSnapshot();
             case "create-snapshot" -> createSnapshot();
             case "await-purge" -> awaitPurge();
-            case "keep-members" -> expectSuccess(compareAndSet(voters()));
+            case "keep-members" -> expectSuccess(compareAndSet(voters(), voters()));
             case "compare-stale-members" ->
-                expectError(SetConfigurationException.class, () -> compareAndSet(List.of(division.getPeer())));
+                expectError(
+                        SetConfigurationException.class, () -> compareAndSet(List.of(division.getPeer()), voters()));
             case "transfer-to-self" -> expectSuccess(transferTo(server.getId()));
             case "transfer-to-stranger" ->
                 expectError(TransferLeadershipException.class, () -> transferTo(RaftPeerId.valueOf("stranger")));
             case "suggest-leader" -> suggestLeader();
+            case "raise-own-priority" -> raiseOwnPriority();
+            case "reset-priorities" -> expectSuccess(compareAndSet(voters(), withOwnPriority(0)));
+            case "write-during-transfer" -> writeDuringTransfer();
+            case "pause-and-resume-elections" -> pauseAndResumeElections();
+            case "await-snapshot-retention" -> awaitSnapshotRetention();
+            case "read-in-each-mode" -> readInEachMode();
+            case "repeat-write" -> repeatWrite();
+            case "stream-message" -> streamMessage();
             default -> throw new IllegalArgumentException("unknown operation " + operation);
         }
     }
 
     private void watchCommit() throws IOException {
-        for (CompletableFuture<RaftClientReply> watch :
-                watchAllLevels(division.getRaftLog().getLastCommittedIndex())) {
+        for (CompletableFuture<RaftClientReply> watch : watchAllLevels(lastCommandIndex())) {
             expectSuccess(watch);
         }
     }
 
+    /** Watches of the same index and level share their result. */
     private void watchFuture() throws IOException {
-        for (CompletableFuture<RaftClientReply> watch :
-                watchAllLevels(division.getRaftLog().getNextIndex())) {
+        long next = division.getRaftLog().getNextIndex();
+        List<CompletableFuture<RaftClientReply>> watches = watchAllLevels(next);
+        watches.addAll(watchAllLevels(next));
+        for (CompletableFuture<RaftClientReply> watch : watches) {
             expectError(NotReplicatedException.class, () -> watch);
+        }
+    }
+
+    /** The accepted requests must return their permits when they time out, or later ones fail. */
+    private void exceedWatchLimit() throws IOException {
+        int limit = RaftServerConfigKeys.Watch.elementLimit(server.getProperties());
+        List<CompletableFuture<RaftClientReply>> watches = new ArrayList<>();
+        for (int i = 0; i <= WATCH_LIMIT; i++) {
+            watches.add(submit(RaftClientRequest.watchRequestType(FUTURE_INDEX + i, ReplicationLevel.ALL)));
+        }
+        for (int i = 0; i < watches.size(); i++) {
+            CompletableFuture<RaftClientReply> watch = watches.get(i);
+            Class<? extends IOException> error =
+                    i < limit ? NotReplicatedException.class : ResourceUnavailableException.class;
+            expectError(error, () -> watch);
         }
     }
 
@@ -109,16 +151,17 @@ final class RunbookChecks {
 
     private void reportCommits() throws IOException {
         GroupInfoReply info = server.getGroupInfo(
-                new GroupInfoRequest(CLIENT, server.getId(), RatisConfiguration.GROUP, callIds.incrementAndGet()));
+                new GroupInfoRequest(client, server.getId(), RatisConfiguration.GROUP, callIds.incrementAndGet()));
         Map<String, Long> reported = new TreeMap<>();
         info.getCommitInfos()
                 .forEach(member -> reported.put(member.getServer().getId().toStringUtf8(), member.getCommitIndex()));
-        Map<String, Long> expected = new TreeMap<>();
-        voters().forEach(voter ->
-                expected.put(voter.getId().toString(), division.getRaftLog().getLastCommittedIndex()));
-        require(
-                reported.entrySet().containsAll(expected.entrySet()),
-                "expected the commit indexes " + expected + ", but got " + reported);
+        for (RaftPeer voter : voters()) {
+            long commit = reported.getOrDefault(voter.getId().toString(), -1L);
+            require(
+                    lastCommandIndex() <= commit
+                            && commit < division.getRaftLog().getNextIndex(),
+                    "the last command has index " + lastCommandIndex() + ", but the commit indexes are " + reported);
+        }
     }
 
     private void awaitAutomaticSnapshot() throws IOException {
@@ -133,7 +176,7 @@ final class RunbookChecks {
     private void createSnapshot() throws IOException {
         long applied = division.getInfo().getLastAppliedIndex();
         long index = expectSuccess(server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
-                        CLIENT,
+                        client,
                         server.getId(),
                         RatisConfiguration.GROUP,
                         callIds.incrementAndGet(),
@@ -167,12 +210,102 @@ final class RunbookChecks {
         expectError(
                 NotLeaderException.class, () -> submit(RaftClientRequest.watchRequestType(0, ReplicationLevel.ALL)));
         expectError(NotLeaderException.class, () -> transferTo(server.getId()));
-        RaftPeer suggested = expectError(NotLeaderException.class, () -> compareAndSet(voters()))
+        expectError(NotLeaderException.class, () -> submit(request(RaftClientRequest.readRequestType(true), PING)));
+        RaftPeer suggested = expectError(NotLeaderException.class, () -> compareAndSet(voters(), voters()))
                 .getSuggestedLeader();
         RaftPeerId leader = division.getInfo().getLeaderId();
         require(
                 suggested != null && suggested.getId().equals(leader),
                 "a follower of " + leader + " suggested " + suggested);
+    }
+
+    /** No message is delivered before this thread waits for the change, so it is pending until then. */
+    private void raiseOwnPriority() throws IOException {
+        long term = division.getInfo().getCurrentTerm();
+        int priority = 1 + division.getRaftConf().getPeer(server.getId()).getPriority();
+        CompletableFuture<RaftClientReply> change = compareAndSet(voters(), withOwnPriority(priority));
+        expectError(ReconfigurationInProgressException.class, () -> compareAndSet(voters(), withOwnPriority(0)));
+        expectSuccess(change);
+        expectError(
+                TransferLeadershipException.class, () -> transferTo(followers().get(0)));
+        require(division.getInfo().getCurrentTerm() == term, "a transfer to a lower priority started an election");
+    }
+
+    private List<RaftPeer> withOwnPriority(int priority) {
+        return voters().stream()
+                .map(peer -> RaftPeer.newBuilder(peer)
+                        .setPriority(peer.getId().equals(server.getId()) ? priority : 0)
+                        .build())
+                .toList();
+    }
+
+    /** A pending transfer rules out writes. */
+    private void writeDuringTransfer() throws IOException {
+        CompletableFuture<RaftClientReply> transfer = transferTo(followers().get(0));
+        expectError(LeaderSteppingDownException.class, () -> submit(emptyWrite()));
+        expectSuccess(transfer);
+    }
+
+    private void pauseAndResumeElections() throws IOException {
+        expectSuccess(server.leaderElectionManagementAsync(LeaderElectionManagementRequest.newPause(
+                client, server.getId(), RatisConfiguration.GROUP, callIds.incrementAndGet())));
+        expectSuccess(server.leaderElectionManagementAsync(LeaderElectionManagementRequest.newResume(
+                client, server.getId(), RatisConfiguration.GROUP, callIds.incrementAndGet())));
+    }
+
+    /** Ratis counts only the snapshots that have a digest. */
+    private void awaitSnapshotRetention() throws IOException {
+        int retained = RaftServerConfigKeys.Snapshot.retentionFileNum(server.getProperties());
+        File directory = division.getRaftStorage().getStorageDir().getStateMachineDir();
+        int digests =
+                Objects.requireNonNull(directory.list((parent, name) -> name.matches("snapshot\\.\\w+\\.md5"))).length;
+        require(retained < 1 || digests <= retained, digests + " snapshots remain, but the limit is " + retained);
+    }
+
+    private void readInEachMode() throws IOException {
+        for (RaftClientRequest.Type mode : List.of(
+                RaftClientRequest.readRequestType(true),
+                RaftClientRequest.readAfterWriteConsistentRequestType(),
+                RaftClientRequest.staleReadRequestType(division.getInfo().getLastAppliedIndex()))) {
+            require(expectSuccess(submit(request(mode, PING))).getMessage() != null, mode + " returned no message");
+        }
+    }
+
+    /** Also uses the blocking API, and tells the server that it may forget the response. */
+    private void repeatWrite() throws IOException {
+        RaftClientRequest write = emptyWrite().build();
+        long index = expectSuccess(server.submitClientRequestAsync(write)).getLogIndex();
+        long repeated = server.submitClientRequest(write).getLogIndex();
+        require(index > 0 && index == repeated, "a write returned index " + index + ", and its retry " + repeated);
+        expectSuccess(submit(emptyWrite().setRepliedCallIds(List.of(write.getCallId()))));
+        require(
+                division.getRetryCache().getIfPresent(ClientInvocationId.valueOf(write)) == null,
+                "the retry cache retains a response that its client has confirmed");
+    }
+
+    private void streamMessage() throws IOException {
+        ByteString whole = StateMachineWrapper.BARRIER.getContent();
+        long stream = callIds.incrementAndGet();
+        long next = division.getRaftLog().getNextIndex();
+        expectSuccess(submit(request(
+                RaftClientRequest.messageStreamRequestType(stream, 0, false), Message.valueOf(whole.substring(0, 1)))));
+        long index = expectSuccess(submit(request(
+                        RaftClientRequest.messageStreamRequestType(stream, 1, true),
+                        Message.valueOf(whole.substring(1)))))
+                .getLogIndex();
+        require(index >= next, "a streamed message returned index " + index + ", but the next index was " + next);
+    }
+
+    private List<RaftPeerId> followers() {
+        return voters().stream()
+                .map(RaftPeer::getId)
+                .filter(id -> !id.equals(server.getId()))
+                .toList();
+    }
+
+    /** With {@code REPLIED_INDEX}, a leader announces the commit of later entries only with the next command. */
+    private long lastCommandIndex() {
+        return ((StateMachineWrapper) division.getStateMachine()).lastCommandIndex();
     }
 
     private long snapshotIndex() {
@@ -185,62 +318,40 @@ final class RunbookChecks {
     }
 
     private CompletableFuture<RaftClientReply> submit(RaftClientRequest.Type type) throws IOException {
-        return server.submitClientRequestAsync(RaftClientRequest.newBuilder()
-                .setClientId(CLIENT)
-                .setServerId(server.getId())
-                .setGroupId(RatisConfiguration.GROUP)
-                .setCallId(callIds.incrementAndGet())
-                .setMessage(Message.EMPTY)
-                .setType(type)
-                .build());
+        return submit(request(type, Message.EMPTY));
     }
 
-    /** Requests the current voters, on the condition that they are the given ones. */
-    private CompletableFuture<RaftClientReply> compareAndSet(List<RaftPeer> expected) throws IOException {
+    private CompletableFuture<RaftClientReply> submit(RaftClientRequest.Builder request) throws IOException {
+        return server.submitClientRequestAsync(request.build());
+    }
+
+    private RaftClientRequest.Builder emptyWrite() {
+        return request(RaftClientRequest.writeRequestType(), StateMachineWrapper.BARRIER);
+    }
+
+    private RaftClientRequest.Builder request(RaftClientRequest.Type type, Message content) {
+        return LocalServer.request(server, client, callIds.incrementAndGet(), content, type);
+    }
+
+    /** Requests new voters, on the condition that the current ones are as expected. */
+    private CompletableFuture<RaftClientReply> compareAndSet(List<RaftPeer> expected, List<RaftPeer> requested)
+            throws IOException {
         SetConfigurationRequest.Arguments change = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(expected)
-                .setServersInNewConf(voters())
+                .setServersInNewConf(requested)
                 .build();
         return server.setConfigurationAsync(new SetConfigurationRequest(
-                CLIENT, server.getId(), RatisConfiguration.GROUP, callIds.incrementAndGet(), change));
+                client, server.getId(), RatisConfiguration.GROUP, callIds.incrementAndGet(), change));
     }
 
     private CompletableFuture<RaftClientReply> transferTo(RaftPeerId target) throws IOException {
         return server.transferLeadershipAsync(new TransferLeadershipRequest(
-                CLIENT,
+                client,
                 server.getId(),
                 RatisConfiguration.GROUP,
                 callIds.incrementAndGet(),
                 target,
                 LocalServer.TRANSFER_TIMEOUT_MS));
-    }
-
-    private static RaftClientReply expectSuccess(CompletableFuture<RaftClientReply> submitted) throws IOException {
-        RaftClientReply reply = submitted.join();
-        require(reply.isSuccess(), "expected success, but got " + reply.getException());
-        return reply;
-    }
-
-    /** Ratis throws some errors, and returns others in its reply. */
-    private static <T extends Exception> T expectError(Class<T> type, Submission request) throws IOException {
-        Throwable error;
-        try {
-            error = request.submit().join().getException();
-        } catch (IOException | CompletionException e) {
-            error = e;
-        }
-        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-            if (type.isInstance(cause)) {
-                return type.cast(cause);
-            }
-        }
-        throw new IOException("expected " + type.getSimpleName() + ", but got " + Objects.toString(error, "no error"));
-    }
-
-    private static void require(boolean condition, String violation) throws IOException {
-        if (!condition) {
-            throw new IOException(violation);
-        }
     }
 }

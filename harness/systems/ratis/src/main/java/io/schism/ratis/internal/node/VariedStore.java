@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -51,6 +52,7 @@ final class VariedStore extends ReplicatedStore {
     private final LibraryUsage.Data data;
     private final boolean rejections;
     private final Set<Long> failedReads = ConcurrentHashMap.newKeySet();
+    private final CallbackContract contract = new CallbackContract();
     private final AtomicInteger stalls = new AtomicInteger();
     private volatile CompletableFuture<Boolean> stall = CompletableFuture.completedFuture(true);
 
@@ -63,6 +65,19 @@ final class VariedStore extends ReplicatedStore {
         apply = LibraryUsage.get(LibraryUsage.APPLY, context);
         data = LibraryUsage.get(LibraryUsage.DATA, context);
         rejections = LibraryUsage.get(LibraryUsage.REJECTIONS, context);
+    }
+
+    CallbackContract contract() {
+        return contract;
+    }
+
+    @Override
+    protected void setLastAppliedTermIndex(TermIndex ofSnapshot) {
+        super.setLastAppliedTermIndex(ofSnapshot);
+        // The constructor of BaseStateMachine calls this too.
+        if (ofSnapshot.getIndex() >= 0) {
+            contract.snapshotLoaded(ofSnapshot.getIndex());
+        }
     }
 
     private boolean oneIn(int odds, String purpose, long number) {
@@ -78,15 +93,24 @@ final class VariedStore extends ReplicatedStore {
             builder.setLogData(command).setStateMachineData(dataOf(command));
         }
         TransactionContext transaction = builder.build();
-        return rejects("start", request)
-                ? transaction.setException(new IOException("rejected as invalid"))
-                : transaction;
+        if (rejects("start", request)) {
+            return transaction.setException(new IOException("rejected as invalid"));
+        }
+        contract.started(transaction);
+        return transaction;
+    }
+
+    @Override
+    public TransactionContext cancelTransaction(TransactionContext transaction) {
+        contract.ended(List.of(transaction));
+        return transaction;
     }
 
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
         RaftClientRequest request = transaction.getClientRequest();
         if (rejects("append", request)) {
+            contract.ended(List.of(transaction));
             throw new StateMachineException(
                     "rejected before the append",
                     oneIn(3, "step down", request.getMessage().getContent().hashCode()));
@@ -106,6 +130,11 @@ final class VariedStore extends ReplicatedStore {
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         long index = transaction.getLogEntry().getIndex();
+        contract.delivered(index);
+        contract.ended(List.of(transaction));
+        if (data != LibraryUsage.Data.OFF) {
+            contract.dataNeeded(transaction.getLogEntry());
+        }
         mayStall(index);
         CompletableFuture<Message> result = super.applyTransaction(transaction);
         // Every node must fail the same entries.
@@ -122,6 +151,7 @@ final class VariedStore extends ReplicatedStore {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        contract.configured(index);
         // Installing a snapshot calls this too, on a thread that must respond to the leader.
         if (Thread.currentThread().getName().contains("StateMachineUpdater")) {
             mayStall(index);
@@ -130,6 +160,7 @@ final class VariedStore extends ReplicatedStore {
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
+        contract.delivered(index);
         super.notifyTermIndexUpdated(term, index);
         mayStall(-index);
     }
@@ -159,12 +190,20 @@ final class VariedStore extends ReplicatedStore {
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, @Nullable RaftPeerId leader) {
         if (leader != null) {
+            contract.leaderChanged(leader);
             overlap();
         }
     }
 
     @Override
+    public void notifyLeaderReady() {
+        contract.leading(true);
+    }
+
+    @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
+        contract.leading(false);
+        contract.ended(pending);
         overlap();
     }
 
@@ -175,6 +214,7 @@ final class VariedStore extends ReplicatedStore {
 
     @Override
     public CompletableFuture<?> write(LogEntryProto entry) {
+        contract.dataWritten(entry);
         var content = entry.getStateMachineLogEntry();
         if (!content.getStateMachineEntry().getStateMachineData().equals(dataOf(content.getLogData()))) {
             StateMachineWrapper.exitAfterLogFailure(new IOException("an entry has the state machine data of another"));
@@ -182,6 +222,18 @@ final class VariedStore extends ReplicatedStore {
         return apply == LibraryUsage.Apply.ASYNC
                 ? later(true, entry.getIndex())
                 : CompletableFuture.completedFuture(true);
+    }
+
+    @Override
+    public CompletableFuture<Void> flush(long index) {
+        contract.dataFlushed(index);
+        return super.flush(index);
+    }
+
+    @Override
+    public CompletableFuture<Void> truncate(long index) {
+        contract.dataTruncated(index);
+        return super.truncate(index);
     }
 
     @Override

@@ -74,6 +74,7 @@ record ExploreJson(
             long waived,
             Map<String, Long> firstRequests,
             long served,
+            long repeated,
             Map<String, Long> storeCases,
             Map<String, Long> cases) {
         static Exercised of(SearchTotals totals) {
@@ -84,6 +85,7 @@ record ExploreJson(
                     totals.waived(),
                     totals.firstRequests(),
                     totals.served(),
+                    totals.repeated(),
                     totals.workloadCases(),
                     totals.cases());
         }

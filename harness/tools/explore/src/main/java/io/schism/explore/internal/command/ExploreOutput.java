@@ -220,8 +220,9 @@ final class ExploreOutput {
                     + " of progress or lease expiry, for lack of a stable leader");
         }
         if (totals.waived() > 0) {
-            missed.add(Formats.count(totals.waived(), "check")
-                    + " of administration or failover, because the leader changed or the cluster was free to refuse");
+            missed.add(
+                    Formats.count(totals.waived(), "check")
+                            + " of administration, failover or invariants, because the leader changed or the cluster was free to refuse");
         }
         if (totals.ioErrors() > 0) {
             missed.add("exits and stalls after " + Formats.count(totals.ioErrors(), "I/O error")

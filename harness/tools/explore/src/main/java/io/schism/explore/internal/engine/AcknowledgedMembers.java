@@ -35,9 +35,21 @@ public final class AcknowledgedMembers {
         return voters.contains(leader) && names.equals(cluster.members(leader)) ? voters : List.of();
     }
 
-    /** Returns whether a change of priorities has been requested, whatever its outcome. */
+    /** Returns whether the requests so far may have given a voter a priority. A second {@code prefer} undoes the first. */
     boolean mayHavePriorities() {
-        return cluster.invocations.stream().anyMatch(call -> call.request instanceof Request.Prefer);
+        Optional<Node> preferred = Optional.empty();
+        for (Invocation call : cluster.invocations) {
+            if (call.request instanceof Request.Prefer prefer) {
+                // A parked thread can reorder two requests.
+                if (!call.succeeded() || !cluster.log.parks.isEmpty()) {
+                    return true;
+                }
+                preferred = preferred.equals(Optional.of(prefer.member()))
+                        ? Optional.empty()
+                        : Optional.of(prefer.member());
+            }
+        }
+        return preferred.isPresent();
     }
 
     /** Returns whether {@code heal campaign} may check more than {@code heal}. */
@@ -56,6 +68,14 @@ public final class AcknowledgedMembers {
         return cluster.nodes().stream()
                 .allMatch(other -> other.equals(node)
                         || succeeded(call -> call.removedMember().equals(Optional.of(other.name()))));
+    }
+
+    /** Returns the only staying voter if it runs and lists no other member, as after a rejected addition. */
+    Optional<SteppedNode> onlyMember() throws IOException {
+        List<SteppedNode> staying = stayingVoters();
+        return staying.size() == 1 && staying.get(0).running()
+                ? healthyVoters(staying.get(0)).stream().findFirst()
+                : Optional.empty();
     }
 
     /** Returns whether only one voter stays, and the members that it lists can no longer give it a quorum. */

@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * The requests of the step {@code administer}. Whatever a cluster has been through, its leader must hand over to a
- * voter, or add a member and remove it again. A request is repeated while it fails. Not thread-safe.
+ * voter, remove one, or add a member and remove it again. A request is repeated while it fails. Not thread-safe.
  */
 final class AdminService implements OwedRequests {
     private final Stepper stepper;
@@ -42,12 +42,14 @@ final class AdminService implements OwedRequests {
                 .map(SteppedNode::name)
                 .toList();
         Node at = leader.name();
-        if (voters.size() < 2 || cluster.membership.mayHavePriorities()) {
+        if (voters.isEmpty() || cluster.membership.mayHavePriorities()) {
             return List.of();
         }
-        if (operation.equals(StepKind.TRANSFER.id())) {
-            return List.of(
-                    ScheduleStep.of(StepKind.TRANSFER, at, voters.get((voters.indexOf(at) + 1) % voters.size())));
+        for (StepKind needsFollower : List.of(StepKind.TRANSFER, StepKind.REMOVE)) {
+            if (operation.equals(needsFollower.id())) {
+                Node next = voters.get((voters.indexOf(at) + 1) % voters.size());
+                return next.equals(at) ? List.of() : List.of(ScheduleStep.of(needsFollower, at, next));
+            }
         }
         return ClusterShape.nodes(ScheduleStep.MAX_NODES).stream()
                 .filter(node -> cluster.find(node).isEmpty())

@@ -44,6 +44,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -230,18 +231,29 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
     @Override
     public Set<Node> members(Node node) throws IOException {
         Member member = member(node);
-        List<Collection<String>> returned = new ArrayList<>();
-        member.process.spawn(
-                "client", () -> returned.add(List.copyOf(member.started().members())));
-        cluster.settle(node);
-        if (returned.isEmpty() && members.containsKey(node)) {
-            throw new IOException(servers.nodeClass().getSimpleName() + ".members() did not return on " + node
-                    + "; it must not throw, or wait for a message or a timer");
-        }
-        return returned.stream()
+        return inspect(member, "members", () -> List.copyOf(member.started().members())).stream()
                 .flatMap(Collection::stream)
                 .map(Node::new)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    @Override
+    public Map<String, String> brokenInvariants(Node node) throws IOException {
+        Member member = member(node);
+        return inspect(member, "brokenInvariants", () -> member.started().brokenInvariants())
+                .orElse(Map.of());
+    }
+
+    /** Calls a method on a thread of a node, and returns empty if the node exits meanwhile. */
+    private <T> Optional<T> inspect(Member member, String method, Callable<T> call) throws IOException {
+        List<T> returned = new ArrayList<>();
+        member.process.spawn("client", () -> returned.add(call.call()));
+        cluster.settle(member.node);
+        if (returned.isEmpty() && members.containsKey(member.node)) {
+            throw new IOException(servers.nodeClass().getSimpleName() + "." + method + "() did not return on "
+                    + member.node + "; it must not throw, or wait for a message or a timer");
+        }
+        return returned.stream().findFirst();
     }
 
     @Override

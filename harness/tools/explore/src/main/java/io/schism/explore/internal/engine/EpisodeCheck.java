@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Runs the checkers on what a cluster has recorded. */
 final class EpisodeCheck {
@@ -68,7 +69,8 @@ final class EpisodeCheck {
                         log.unsettled,
                         log.waived,
                         cluster.transitions.firstRequests(),
-                        log.served),
+                        log.served,
+                        log.repeated),
                 log.milestones,
                 log.observations,
                 log.powerFailures,
@@ -85,8 +87,9 @@ final class EpisodeCheck {
     }
 
     private static CheckResult systemHealth(SteppedCluster cluster) {
-        List<Evidence> evidence =
-                cluster.failures.stream().map(Incident.Failed::evidence).toList();
+        List<Evidence> evidence = Stream.concat(cluster.brokenInvariants.stream(), cluster.failures.stream())
+                .map(Incident.Failed::evidence)
+                .toList();
         int shutdowns = cluster.log.shutdowns;
         String excused =
                 shutdowns == 0 ? "" : ", apart from " + Formats.count(shutdowns, "shutdown") + " of added nodes";
@@ -96,7 +99,7 @@ final class EpisodeCheck {
         }
         if (cluster.log.waived > 0) {
             excused += "; " + Formats.count(cluster.log.waived, "check")
-                    + " of administration or failover reached no verdict";
+                    + " of administration, failover or invariants reached no verdict";
         }
         long impairments = cluster.nodes().stream()
                 .mapToLong(node -> node.impairedLog.size())

@@ -15,6 +15,7 @@ import java.util.Map;
  * @param firstRequests how often a kind of request reached a member between a {@linkplain MemberTransitions transition}
  *     and its next message, by IDs such as {@code read-after-restart}
  * @param served how many requests succeeded that a step such as {@link StepKind#SERVE} required
+ * @param repeated how many tasks of runbooks and checks of invariants did not pass at their first attempt
  */
 public record EpisodeCounts(
         Map<StepKind, Long> steps,
@@ -23,4 +24,5 @@ public record EpisodeCounts(
         int unsettled,
         int waived,
         Map<String, Long> firstRequests,
-        int served) {}
+        int served,
+        int repeated) {}

@@ -57,6 +57,9 @@ final class EpisodeLog {
     /** See {@link Episode#served}. */
     int served;
 
+    /** See {@link EpisodeCounts#repeated}. */
+    int repeated;
+
     /** Whether a leader may serve reads without confirming its leadership. Only the history can then show a wrong read. */
     boolean leaderLeases;
 

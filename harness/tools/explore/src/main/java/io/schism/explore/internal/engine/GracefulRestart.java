@@ -52,9 +52,7 @@ final class GracefulRestart {
                     "the shutdown of " + node.name() + " failed with " + error,
                     List.of()));
         } else if (node.running()) {
-            cluster.log.milestone(node.name() + " restarted");
-            cluster.kill(node);
-            var unused = cluster.start(node);
+            startAgain(cluster, node);
         }
         return true;
     }
@@ -73,10 +71,15 @@ final class GracefulRestart {
         NodeExits.recordFatalError(cluster, node);
         if (stepper.ended()) {
             return;
-        } else if (node.running() && !node.impaired) {
-            reportStall(cluster, node);
-            return;
         }
+        if (node.running() && !node.impaired) {
+            reportStall(cluster, node);
+        } else {
+            startAgain(cluster, node);
+        }
+    }
+
+    private static void startAgain(SteppedCluster cluster, SteppedNode node) throws IOException {
         cluster.log.milestone(node.name() + " restarted");
         cluster.kill(node);
         var unused = cluster.start(node);

@@ -47,6 +47,7 @@ final class Runbook {
         if (attempt(task, attempts)) {
             return;
         }
+        cluster.log.repeated++;
         FairRounds rounds = new FairRounds(stepper, cluster);
         while ((attempts.size() < MAX_ATTEMPTS || isPending(attempts)) && rounds.next()) {
             if (rounds.attempts()) {

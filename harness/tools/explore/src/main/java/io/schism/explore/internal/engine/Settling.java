@@ -91,9 +91,7 @@ final class Settling {
      * the caller's check, it returns none and counts that check as waived.
      */
     List<SteppedNode> awaitHealthyVoters(int minimum) throws IOException {
-        int unsettled = cluster.log.unsettled;
-        run();
-        if (stepper.ended() || cluster.log.unsettled > unsettled) {
+        if (!settle()) {
             return List.of();
         }
         Optional<SteppedNode> leader = leader();
@@ -103,6 +101,13 @@ final class Settling {
             return List.of();
         }
         return voters;
+    }
+
+    /** Like {@link #run}, and returns whether the cluster has settled. */
+    boolean settle() throws IOException {
+        int unsettled = cluster.log.unsettled;
+        run();
+        return !stepper.ended() && cluster.log.unsettled == unsettled;
     }
 
     private OwedRequests requestsOf(ScheduleStep step, SteppedNode leader) throws IOException {
@@ -119,6 +124,7 @@ final class Settling {
         FairRounds rounds = new FairRounds(stepper, cluster);
         List<Stall> stalls = List.of();
         int leaderless = 0;
+        Optional<SteppedNode> silentLeader = Optional.empty();
         while (leaderless < MAX_LEADERLESS_ATTEMPTS && rounds.next()) {
             if (!rounds.attempts()) {
                 continue;
@@ -133,6 +139,11 @@ final class Settling {
                 }
                 continue;
             }
+            if (silentLeader.equals(leader)) {
+                // Its first message shows its term, which is no change of leader.
+                term = leader.get().state().term();
+            }
+            silentLeader = leader.filter(node -> !node.leads());
             if (leader.get().state().term() != term) {
                 term = leader.get().state().term();
                 stableSince = rounds.count();
@@ -180,10 +191,11 @@ final class Settling {
     }
 
     /** The only node of a cluster sends no message that would show its role. */
-    private Optional<SteppedNode> leader() {
-        return stepper.running().stream()
+    Optional<SteppedNode> leader() throws IOException {
+        Optional<SteppedNode> leader = stepper.running().stream()
                 .filter(node -> node.leads() || cluster.membership.isAlone(node))
                 .max(Comparator.comparingLong(node -> node.state().term()));
+        return leader.isPresent() ? leader : cluster.membership.onlyMember();
     }
 
     /** Returns what is missing for the first condition that does not hold yet. */

@@ -57,6 +57,10 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     final AcknowledgedMembers membership = new AcknowledgedMembers(this);
     final InternalErrors internalErrors = new InternalErrors(this);
     final List<Incident.Failed> failures = new ArrayList<>();
+
+    /** Unlike the {@link #failures}, these do not end the episode, so one that the reference shares hides nothing. */
+    final List<Incident.Failed> brokenInvariants = new ArrayList<>();
+
     final List<Invocation> invocations = new ArrayList<>();
     final LineRecorder changedLines;
     final FileFaults fileFaults;

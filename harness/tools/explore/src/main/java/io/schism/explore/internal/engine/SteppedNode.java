@@ -7,9 +7,11 @@ import io.schism.nemesis.control.Node;
 import io.schism.results.RoleChange.Role;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,9 @@ public final class SteppedNode {
 
     /** Whether a leadership transfer has reached it since its latest start. */
     boolean askedToCampaign;
+
+    /** The names of the invariants that have been reported for it. */
+    final Set<String> reportedInvariants = new HashSet<>();
 
     int campaigns;
     int preVotes;

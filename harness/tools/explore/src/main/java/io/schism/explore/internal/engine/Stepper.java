@@ -383,9 +383,11 @@ public final class Stepper {
             case HEAL -> new FinalHeal(this, cluster, step).run();
             case SETTLE -> {
                 new Settling(this, cluster).run();
-                if (store().isPresent() && !ended()) {
-                    new StoreAudit(this, cluster, store().get()).inspect();
-                }
+                auditStore();
+            }
+            case CHECK_INVARIANTS -> {
+                new InvariantCheck(this).run();
+                auditStore();
             }
             case ADMINISTER -> new Settling(this, cluster).runFor(step);
             case RUNBOOK -> new Runbook(this, step.argument()).run();
@@ -396,6 +398,12 @@ public final class Stepper {
             default -> throw new IllegalArgumentException(step + " needs a node");
         }
         return true;
+    }
+
+    private void auditStore() throws IOException {
+        if (store().isPresent() && !ended()) {
+            new StoreAudit(this, cluster, store().get()).inspect();
+        }
     }
 
     private boolean actOn(SteppedNode node, ScheduleStep step) throws IOException {

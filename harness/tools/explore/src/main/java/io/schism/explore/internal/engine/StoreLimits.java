@@ -95,6 +95,7 @@ public final class StoreLimits {
                 && (step.kind().needsStore()
                         || step.kind() == StepKind.WRITE_LARGE
                         || step.kind() == StepKind.CHECK_FAILOVER
+                        || step.kind() == StepKind.CHECK_INVARIANTS
                         || step.kind() == StepKind.RESTORE)) {
             return Optional.of("Schism's own state machine; remove it");
         } else if (step.kind() == StepKind.RUNBOOK) {
@@ -102,6 +103,10 @@ public final class StoreLimits {
             return unless(names.contains(step.argument()), "a runbook of this system; use one of " + names)
                     .or(() ->
                             unless(!kind.store(), "the append workload; remove workload=store from the cluster line"));
+        } else if (step.kind() == StepKind.CHECK_INVARIANTS) {
+            return unless(
+                    servers.guarantees().contains(LockStep.Guarantee.KEEPS_INVARIANTS),
+                    "the guarantee KEEPS_INVARIANTS, which this system lacks; use settle");
         } else if (step.kind() == StepKind.CHECK_FAILOVER || step.kind() == StepKind.CHECK_STABILITY) {
             return unless(
                             servers.guarantees().contains(LockStep.Guarantee.FAILS_OVER),

@@ -98,14 +98,16 @@ public enum StepKind {
     SETTLE(0),
     /** Like {@link #SETTLE}, after which the voter A must serve requests. For an application, it gets this query. */
     SERVE(1, CommandText.OPTIONAL, CommandText.EXAMPLE),
-    /** Like {@link #SETTLE}, after which the leader must complete a transfer, or add a member and remove it again. */
-    ADMINISTER(0, "transfer|add-voter|add-learner", "transfer"),
+    /** Like {@link #SETTLE}, after which the leader must complete a transfer, remove a follower, or add a member and remove it again. */
+    ADMINISTER(0, "transfer|add-voter|add-learner|remove", "transfer"),
     /** Like {@link #SETTLE}, after which the cluster must complete one of the system's runbooks. */
     RUNBOOK(0, "[a-z]+(-[a-z]+)*", "alarms"),
     /** Like {@link #SETTLE}, after which the leader is isolated until the others have served a write. */
     CHECK_FAILOVER(0),
     /** Like {@link #SETTLE}, after which a leader must stay in office, even if one follower times out. */
     CHECK_STABILITY(0),
+    /** Like {@link #SETTLE}, after which every member must satisfy the invariants of its system. */
+    CHECK_INVARIANTS(0),
     /**
      * Drops all waiting messages, then runs all nodes fairly until each has served a new write. With {@code campaign},
      * followers must then start an election. For an application, the argument is the command to write.
@@ -175,7 +177,7 @@ public enum StepKind {
     /** Returns whether a step of this kind ends all faults, and then takes other steps that adapt to the cluster. */
     public boolean adapts() {
         return switch (this) {
-            case SETTLE, SERVE, ADMINISTER, RUNBOOK, CHECK_FAILOVER, CHECK_STABILITY, HEAL -> true;
+            case SETTLE, SERVE, ADMINISTER, RUNBOOK, CHECK_FAILOVER, CHECK_STABILITY, CHECK_INVARIANTS, HEAL -> true;
             default -> false;
         };
     }

@@ -114,7 +114,7 @@ abstract sealed class Policy permits SingleSteps, Rounds, Tour, WholeOperations 
     /** A check can repair what the next would find, and takes time, so an episode has only some of them. */
     private void finish(FirstRequests first) throws IOException {
         if (cluster.store().isPresent() || chance(0.5)) {
-            cluster.apply(ScheduleStep.of(StepKind.SETTLE));
+            settle();
         }
         if (chance(0.25)) {
             if (chance(0.3)) {
@@ -155,7 +155,14 @@ abstract sealed class Policy permits SingleSteps, Rounds, Tour, WholeOperations 
                 cluster.apply(ScheduleStep.of(StepKind.CRASH, node.name()));
             }
         }
-        cluster.apply(ScheduleStep.of(StepKind.SETTLE));
+        settle();
+    }
+
+    /** Settles, and also checks the invariants of a system that has any. */
+    final void settle() throws IOException {
+        if (cluster.apply(ScheduleStep.of(StepKind.CHECK_INVARIANTS)).isEmpty()) {
+            cluster.apply(ScheduleStep.of(StepKind.SETTLE));
+        }
     }
 
     /** Applies the next step, or the next few. */

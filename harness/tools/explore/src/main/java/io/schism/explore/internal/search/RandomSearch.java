@@ -191,8 +191,7 @@ public final class RandomSearch {
                 Stepper.Script script = cluster -> {
                     Stepper.Script.of(prefix).play(cluster);
                     if (proposal.get().tour()) {
-                        new Tour(cluster, random).run();
-                        checkLogs(cluster);
+                        new Tour(cluster, random).run(() -> checkLogs(cluster));
                     } else {
                         play(
                                 cluster,

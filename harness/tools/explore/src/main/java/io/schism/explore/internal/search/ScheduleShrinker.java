@@ -149,6 +149,8 @@ public final class ScheduleShrinker {
         }
         trials.add(current.replacing(StepKind.WRITE_LARGE, StepKind.WRITE));
         trials.add(current.replacing(StepKind.POWER, StepKind.POWER)); // without its options
+        trials.add(current.replacing(StepKind.CHECK_INVARIANTS, StepKind.SETTLE));
+        trials.add(current.replacing(StepKind.ADMINISTER, StepKind.SETTLE));
         trials.add(current.replacing(StepKind.HEAL, StepKind.HEAL));
         trials.add(current.replacing(StepKind.POWER, StepKind.CRASH).on(shape.voters(), shape.learners(), false));
         trials.add(current.on(shape.voters(), 0, shape.disks()));

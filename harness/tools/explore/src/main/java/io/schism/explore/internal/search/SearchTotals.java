@@ -24,6 +24,7 @@ public final class SearchTotals {
     private final Map<String, Long> workloadCases = new TreeMap<>();
     private final Map<String, Long> firstRequests = new TreeMap<>();
     private long served;
+    private long repeated;
     private RequestOutcomes requestOutcomes = RequestOutcomes.NONE;
     private long installs;
     private long episodes;
@@ -59,6 +60,7 @@ public final class SearchTotals {
         unsettled += counts.unsettled();
         waived += counts.waived();
         served += counts.served();
+        repeated += counts.repeated();
         counts.firstRequests().forEach((id, count) -> firstRequests.merge(id, count, Long::sum));
         operations += episode.history().invocations();
         if (episode.shape().kind().application()) {
@@ -164,7 +166,12 @@ public final class SearchTotals {
         return new TreeMap<>(firstRequests);
     }
 
-    /** Returns the sum of {@link Episode#served}. */
+    /** Returns the sum of {@link EpisodeCounts#repeated}. */
+    public synchronized long repeated() {
+        return repeated;
+    }
+
+    /** Returns the sum of {@link EpisodeCounts#served}. */
     public synchronized long served() {
         return served;
     }

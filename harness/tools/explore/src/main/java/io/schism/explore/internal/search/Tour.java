@@ -3,6 +3,7 @@ package io.schism.explore.internal.search;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.WatchOptions;
+import io.schism.explore.internal.engine.HeldMessages.Held;
 import io.schism.explore.internal.engine.RetriedWrites.WriteState;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
@@ -37,13 +38,13 @@ final class Tour extends Policy {
     private final List<Stage> stages = new ArrayList<>();
     private final Optional<StoreTraffic> traffic;
 
-    private interface Stage {
+    /** Applies some steps. */
+    interface Stage {
         void run() throws IOException;
     }
 
     Tour(Stepper cluster, RandomGenerator random) {
         super(cluster, random, Set.of());
-        network.isolate(Set.of());
         traffic = cluster.store().map(store -> new StoreTraffic(this, cluster, store, Set.of()));
         if (traffic.isPresent()) {
             planStore();
@@ -73,18 +74,15 @@ final class Tour extends Policy {
         stages.add(this::catchUp);
         stages.add(() -> restartAll(StepKind.POWER));
         stages.add(() -> {
-            step(StepKind.CHECK_FAILOVER, "");
-            step(StepKind.SETTLE, "");
+            overwriteLog();
             restartAll(StepKind.POWER);
         });
     }
 
     private void planAdministration() {
-        for (String runbook : cluster.runbooks()) {
-            stages.add(() -> step(StepKind.RUNBOOK, runbook));
-        }
+        stages.add(this::completeRunbooks);
         if (cluster.membership().owesAdministration()) {
-            for (StepKind operation : List.of(StepKind.TRANSFER, StepKind.ADD_VOTER, StepKind.ADD_LEARNER)) {
+            for (StepKind operation : List.of(StepKind.TRANSFER, StepKind.ADD_LEARNER)) {
                 stages.add(() -> step(StepKind.ADMINISTER, operation.id()));
             }
         }
@@ -92,11 +90,16 @@ final class Tour extends Policy {
         stages.add(() -> step(StepKind.CHECK_STABILITY, ""));
         stages.add(() -> restartAll(StepKind.RESTART));
         stages.add(this::retryAfterFailover);
+        stages.add(this::breakConnections);
         stages.add(this::catchUp);
     }
 
-    /** Applies all stages, and heals the cluster. */
-    void run() throws IOException {
+    /**
+     * Applies all stages, and heals the cluster.
+     *
+     * @param checkLogs runs at the end, and also before the last stage, in which an old bug may end the episode
+     */
+    void run(Stage checkLogs) throws IOException {
         if (traffic.isPresent()) {
             // Hashes can be verified only until the first compaction.
             fillStore();
@@ -106,9 +109,11 @@ final class Tour extends Policy {
             next();
         }
         if (isHealthy()) {
+            checkLogs.run();
             runLastStage();
         }
         cluster.apply(ScheduleStep.of(StepKind.HEAL).with(cluster.membership().mayOweCampaigns() ? "campaign" : ""));
+        checkLogs.run();
     }
 
     /** Once a cluster fails to settle, each further stage would use up its steps, and only the heal can decide. */
@@ -118,19 +123,42 @@ final class Tour extends Policy {
 
     private void runLastStage() throws IOException {
         // These come last: some servers refuse to start with a torn log, many watches slow down every write, and
-        // priorities rule out administration.
+        // the rules of Raft cannot be checked once a single voter is left.
         if (cluster.shape().disks()) {
             for (PowerCut.Kind kind : List.of(PowerCut.Kind.TEAR, PowerCut.Kind.ZEROS)) {
                 tearWrite(new PowerCut(kind, random.nextInt(10, 90)));
             }
         } else if (cluster.shape().voters() == 1) {
             crowdWatchStream();
-        } else if (cluster.apply(ScheduleStep.of(StepKind.PREFER, leader(), follower()))
-                .isPresent()) {
-            flow();
+        } else if (traffic.isEmpty()) {
+            prefer(follower());
+            if (cluster.membership().owesAdministration()) {
+                shrinkAndGrow();
+            }
+        }
+    }
+
+    private void prefer(Node voter) throws IOException {
+        if (cluster.apply(ScheduleStep.of(StepKind.PREFER, leader(), voter)).isPresent()) {
+            flowUnderLoad();
             step(StepKind.CHECK_STABILITY, "");
             step(StepKind.CHECK_FAILOVER, "");
+            step(StepKind.CHECK_STABILITY, "");
+            apply(StepKind.PREFER, leader(), voter);
+            flow();
         }
+    }
+
+    /** Elections, reads and membership changes all have a special case for a single voter. */
+    private void shrinkAndGrow() throws IOException {
+        step(StepKind.ADMINISTER, StepKind.ADD_VOTER.id());
+        for (int voters = cluster.shape().voters(); voters > 1; voters--) {
+            step(StepKind.ADMINISTER, StepKind.REMOVE.id());
+        }
+        Node last = anyOf(cluster.membership().stayingVoters()).name();
+        apply(StepKind.STEP_DOWN, last);
+        cluster.apply(ScheduleStep.of(StepKind.SERVE, last));
+        step(StepKind.ADMINISTER, StepKind.ADD_VOTER.id());
     }
 
     @Override
@@ -141,7 +169,16 @@ final class Tour extends Policy {
             write();
         }
         stages.remove(random.nextInt(stages.size())).run();
-        step(StepKind.SETTLE, "");
+        if (isHealthy()) {
+            settle();
+        }
+    }
+
+    private void completeRunbooks() throws IOException {
+        List<String> runbooks = new ArrayList<>(cluster.runbooks());
+        while (!runbooks.isEmpty()) {
+            step(StepKind.RUNBOOK, runbooks.remove(random.nextInt(runbooks.size())));
+        }
     }
 
     private void burst() throws IOException {
@@ -197,6 +234,34 @@ final class Tour extends Policy {
         act(StepKind.POWER, follower);
     }
 
+    /** Leaves a leader with uncommitted entries in several files, has its successor replace them, and reinstates it. */
+    private void overwriteLog() throws IOException {
+        Node former = leader();
+        SteppedNode successor = anyNode(1, node -> !node.name().equals(former));
+        network.isolate(Set.of(former));
+        cluster.apply(cluster.retries().newWrite(former));
+        burst();
+        expireLeaderFor(successor);
+        apply(StepKind.TIMEOUT, successor.name());
+        flow();
+        apply(StepKind.WRITE, successor.name());
+        flow();
+        network.isolate(Set.of());
+        settle();
+        apply(StepKind.TRANSFER, leader(), former);
+        flow();
+        cluster.apply(ScheduleStep.of(StepKind.SERVE, former));
+    }
+
+    /** Breaks the connection to each follower in the middle of a message. */
+    private void breakConnections() throws IOException {
+        cluster.apply(newWrite(leader()));
+        for (ScheduleStep delivery :
+                network.deliverable().stream().map(cluster.messages()::stepFor).toList()) {
+            cluster.apply(new ScheduleStep(StepKind.BREAK, delivery.nodes(), delivery.argument(), 0));
+        }
+    }
+
     private void tearWrite(PowerCut cut) throws IOException {
         Node follower = follower();
         apply(StepKind.HOLD_SYNC, follower);
@@ -237,6 +302,16 @@ final class Tour extends Policy {
 
     private void flow() throws IOException {
         deliverPromptly(held -> true);
+    }
+
+    /** Sends a write to the receiver of each message, so that clients meet the intermediate states of an operation. */
+    private void flowUnderLoad() throws IOException {
+        for (int i = 0; i < BURST_OF_WRITES && !network.deliverable().isEmpty(); i++) {
+            Held next = network.deliverable().get(0);
+            cluster.apply(cluster.messages().stepFor(next));
+            apply(StepKind.WRITE, next.message().to());
+        }
+        flow();
     }
 
     private Node leader() {

@@ -56,13 +56,14 @@ public final class TourGuide implements SearchGuide {
         if (testsStore && chosenVoters.isEmpty()) {
             kinds.add(new TourKind(1, false, true));
         }
-        kinds.add(new TourKind(voters, false, false));
         if (testsStore) {
             kinds.add(new TourKind(voters, false, true));
         }
         if (pool.disksUnsupportedReason().isEmpty()) {
             kinds.add(new TourKind(voters, true, false));
         }
+        // Administration takes longest, and its failures are the quickest to shrink.
+        kinds.add(new TourKind(voters, false, false));
     }
 
     @Override

@@ -56,6 +56,9 @@ class SettlingTest {
         "mute-admin, administer add-voter, no-progress (refused membership change)",
         "failing-admin, runbook vacuum, no-progress (runbook)",
         "mute-admin, runbook vacuum, no-progress (runbook)",
+        "mute-admin, administer remove, no-progress (refused membership change)",
+        "lonely, administer remove; administer remove; administer add-learner, no-progress (refused membership change)",
+        "untidy, check-invariants, broken-invariant (tidy)",
         "greedy, compact n1; settle, lost-member (voter)"
     })
     void detectsASeededBugThatTheControlLacks(String flaw, String steps, String anomaly) throws IOException {
@@ -80,6 +83,10 @@ class SettlingTest {
         "none, add-learner n1 n4; check-failover, 1",
         "none, remove n1 n3; check-stability, 1",
         "none, check-stability, 0",
+        "none, prefer n1 n3; prefer n1 n2; administer add-learner, 1",
+        "none, prefer n1 n3; prefer n1 n3; administer add-learner, 0",
+        "none, administer remove; administer remove; administer remove, 1",
+        "untidy-and-reelected, check-invariants, 1",
         "reelected, administer add-learner, 1"
     })
     void countsTheAdministrationThatItWaives(String flaw, String steps, long expected) throws IOException {
@@ -88,6 +95,54 @@ class SettlingTest {
 
         assertThat(totals.waived()).isEqualTo(expected);
         assertThat(totals.unsettled()).isZero();
+    }
+
+    @Test
+    void anInvariantMayBeBrokenOnlyForAWhile() throws IOException {
+        assertThat(failures("tidying", "check-invariants")).isEmpty();
+        assertThat(run(new PrimaryBackup(), 3, "tidying", "check-invariants")
+                        .counts()
+                        .repeated())
+                .isOne();
+        assertThat(run(new PrimaryBackup(), 3, "none", "check-invariants")
+                        .counts()
+                        .repeated())
+                .isZero();
+    }
+
+    @Test
+    void aBrokenInvariantHidesNoLaterFailure() throws IOException {
+        assertThat(failures("untidy", "check-invariants; serve n2"))
+                .containsOnly("broken-invariant (tidy)", "no-progress (refused read)");
+    }
+
+    @Test
+    void countsATaskThatItRepeats() throws IOException {
+        assertThat(run(new PrimaryBackup(), 3, "failing-admin", "runbook vacuum")
+                        .counts()
+                        .repeated())
+                .isOne();
+        assertThat(run(new PrimaryBackup(), 3, "none", "runbook vacuum")
+                        .counts()
+                        .repeated())
+                .isZero();
+    }
+
+    @Test
+    void waivesAFailoverWithoutPreVoteOnlyWhileAVoterHasAPriority() throws IOException {
+        LockStep system = new PrimaryBackup() {
+            @Override
+            public Set<Guarantee> guarantees() {
+                return Set.of(Guarantee.FAILS_OVER);
+            }
+        };
+
+        assertThat(run(system, 3, "none", "prefer n1 n3; check-failover")
+                        .counts()
+                        .waived())
+                .isOne();
+        assertThat(failures(system, "none", "prefer n1 n3; prefer n1 n3; check-failover"))
+                .containsOnly("no-progress (no failover)");
     }
 
     @Test
@@ -217,7 +272,7 @@ class SettlingTest {
         }
     }
 
-    private static final class PrimaryBackup extends ToyStore {
+    private static class PrimaryBackup extends ToyStore {
         @Override
         public Class<? extends EmbeddedNode> nodeClass() {
             return Replica.class;
@@ -248,6 +303,7 @@ class SettlingTest {
         private String flaw;
         private long term = 1;
         private int ticks;
+        private int inspections;
 
         private record State(List<byte[]> log, Set<String> members) {}
 
@@ -344,6 +400,8 @@ class SettlingTest {
             } else if (flaw.equals("half-removing")) {
                 flaw = "ignoring";
                 throw new IllegalStateException("the removal failed");
+            } else if (flaw.equals("lonely") && members.size() == 1) {
+                throw new IllegalStateException("there is no quorum");
             } else if (request instanceof Request.Add add) {
                 members.add(add.member().name());
             } else if (request instanceof Request.Remove remove) {
@@ -354,6 +412,13 @@ class SettlingTest {
                 throw new UnsupportedOperationException();
             }
             return flaw.equals("mute-admin") ? new CompletableFuture<>() : CompletableFuture.completedFuture(true);
+        }
+
+        @Override
+        public Map<String, String> brokenInvariants() {
+            term += flaw.endsWith("and-reelected") ? 1 : 0;
+            boolean broken = flaw.startsWith("untidy") || (flaw.equals("tidying") && ++inspections < 50);
+            return broken && context.name().equals("n3") ? Map.of("tidy", "a file remains") : Map.of();
         }
 
         @Override
