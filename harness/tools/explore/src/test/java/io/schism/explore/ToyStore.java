@@ -202,6 +202,9 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
                 context.injected("a failed read");
                 return CompletableFuture.failedFuture(new IllegalStateException("try again"));
             }
+            if (flaw.contains("fragile") && index == 0) {
+                Runtime.getRuntime().halt(2);
+            }
             if (flaw.contains("wedged") && reads > 1) {
                 return new CompletableFuture<>();
             }

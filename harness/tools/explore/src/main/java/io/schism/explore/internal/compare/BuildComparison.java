@@ -59,6 +59,7 @@ public final class BuildComparison {
     private final ReferenceFailures onReference;
     private final Map<Symptom, FailureGroup> reproduced = new LinkedHashMap<>();
     private final Map<Symptom, Suspect> suspects = new LinkedHashMap<>();
+    private final ShrinkAllowance allowance;
     private final SplittableRandom random = new SplittableRandom(0);
 
     /** A failure of an application that needs no trials, until it is taken. */
@@ -112,6 +113,7 @@ public final class BuildComparison {
         this.source = source;
         this.limits = limits;
         this.rejected = rejected;
+        allowance = new ShrinkAllowance(limits.perShrink().dividedBy(3), System::nanoTime);
         onReference = new ReferenceFailures(reference, catalog);
         reference.compareWith(tested);
         reference.observe(onReference::add);
@@ -234,9 +236,20 @@ public final class BuildComparison {
             suspect.addMismatch(index, hit);
             if (outcome.followed(hit) && suspect.hasScheduleToCompare() && !foundNew()) {
                 mismatchListener.accept(hit);
-                compareSchedule(suspect, outcome, limits.perShrink());
+                compareSchedule(suspect, outcome, limits.perShrink(), trial -> revealsNewFailure(suspect, trial));
             }
         }
+    }
+
+    /**
+     * One bug often has several symptoms, of which another needs far fewer steps. Examines such a symptom in a trial of
+     * the shrinker first, and returns whether it is new.
+     */
+    private boolean revealsNewFailure(Suspect suspect, Episode trial) throws IOException {
+        if (!suspect.seenOnReference()) {
+            classifyUnseen(suspect.latestEpisode(), trial);
+        }
+        return foundNew();
     }
 
     private void countReproduced(int index, Episode episode, List<Occurrence> violations, ReferenceEvidence evidence) {
@@ -348,19 +361,26 @@ public final class BuildComparison {
         compareSchedule(
                 suspect,
                 reference.replay(suspect.nextSchedule().episode()),
-                limits.perShrink().dividedBy(3));
+                limits.perShrink().dividedBy(3),
+                trial -> false);
     }
 
-    private void compareSchedule(Suspect suspect, Reference.ReferenceReplay replay, Duration shrinkLimit)
+    private void compareSchedule(
+            Suspect suspect, Reference.ReferenceReplay replay, Duration shrinkLimit, ScheduleTrials.Shortcut shortcut)
             throws IOException {
+        boolean probablyOld = suspect.seenOnReference() && suspect.status(true) != Status.NEW;
+        long start = System.nanoTime();
         ScheduleTrials trials = new ScheduleTrials(
                 tested,
                 reference,
                 catalog,
                 suspect.ordinal(),
-                limits.shrinking().within(shrinkLimit),
+                limits.shrinking().within(probablyOld ? allowance.available() : shrinkLimit),
                 limits.running());
-        suspect.addSchedule(trials.compare(suspect.nextSchedule(), replay));
+        suspect.addSchedule(trials.compare(suspect.nextSchedule(), replay, shortcut));
+        if (probablyOld) {
+            allowance.charge(Duration.ofNanos(System.nanoTime() - start));
+        }
     }
 
     private boolean isOpen() {

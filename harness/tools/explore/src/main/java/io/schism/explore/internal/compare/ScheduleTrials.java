@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -37,6 +38,15 @@ final class ScheduleTrials {
     private final BooleanSupplier shrinkTime;
     private final BooleanSupplier running;
 
+    /** Set once a {@link Shortcut} has made these trials needless. */
+    private volatile boolean superseded;
+
+    /** Looks for another failure in the trials of the shrinker. */
+    interface Shortcut {
+        /** Returns whether a trial has led to a failure that ends the search. */
+        boolean takes(Episode trial) throws IOException;
+    }
+
     /**
      * What the trials showed.
      *
@@ -55,28 +65,42 @@ final class ScheduleTrials {
         this.reference = reference;
         this.catalog = catalog;
         this.ordinal = ordinal;
-        this.shrinkTime = shrinkTime;
-        this.running = running;
+        this.shrinkTime = () -> !superseded && shrinkTime.getAsBoolean();
+        this.running = () -> !superseded && running.getAsBoolean();
     }
 
     /** Compares the builds on a violation that the reference lacked when it replayed the episode. */
-    Result compare(Hit hit, Reference.ReferenceReplay replay) throws IOException {
-        Result result = shrinkAndPlay(hit, replay);
+    Result compare(Hit hit, Reference.ReferenceReplay replay, Shortcut shortcut) throws IOException {
+        Result result = shrinkAndPlay(hit, replay, shortcut);
         return result.sample().showsRise() && settlesDifferently(result.shrunk()) ? compareUnrolled(result) : result;
     }
 
-    private Result shrinkAndPlay(Hit hit, Reference.ReferenceReplay replay) throws IOException {
+    private Result shrinkAndPlay(Hit hit, Reference.ReferenceReplay replay, Shortcut shortcut) throws IOException {
         Anomaly anomaly = hit.failure().anomaly();
         // Preserving only the symptom strips what made the builds drift apart, but can slip to an old bug of that kind.
         Result plain = catalog.symptomsIn(replay.episode()).containsKey(catalog.symptomOf(hit))
                 ? reproduced(hit)
-                : play(ScheduleShrinker.shrink(tested, hit, catalog.sameSymptomAs(hit), shrinkTime));
+                : play(ScheduleShrinker.shrink(tested, hit, sameSymptomOr(shortcut, hit), shrinkTime));
         if (plain.sample().showsRise() || !replay.followed(hit)) {
             return plain;
         }
         Result differential =
                 play(ScheduleShrinker.shrink(tested, hit, trial -> unmatched(trial, anomaly), shrinkTime));
         return differential.sample().showsRise() ? differential : plain;
+    }
+
+    /** Preserves a symptom, and offers a shortcut the trials that lack it and have at most half of its steps. */
+    private ScheduleShrinker.Goal sameSymptomOr(Shortcut shortcut, Hit hit) {
+        AtomicInteger shortest = new AtomicInteger(hit.step());
+        return trial -> {
+            Optional<Hit> same = catalog.sameSymptomAs(hit).in(trial);
+            if (same.isPresent()) {
+                shortest.set(same.get().step());
+            } else if (2 * trial.lines().size() <= shortest.get() && shortcut.takes(trial)) {
+                superseded = true;
+            }
+            return same;
+        };
     }
 
     /** Returns the first violation of an anomaly that the reference lacks although it took the same steps. */
@@ -216,7 +240,7 @@ final class ScheduleTrials {
                 tested.run(shape, Stepper.Script.of(unrolled), () -> true).flatMap(hit::in);
         // If only the checks at the end of settle or heal show the failure, it is comparable as a stall is.
         return explicit.isPresent()
-                ? shrinkAndPlay(explicit.get(), reference.replay(explicit.get().episode()))
+                ? shrinkAndPlay(explicit.get(), reference.replay(explicit.get().episode()), trial -> false)
                 : rolled;
     }
 }

@@ -72,6 +72,7 @@ public final class ScheduleShrinker {
             shrinkOutline();
         }
         var unusedSuffix = indexOfFailing(suffixes());
+        var unusedStages = indexOfFailing(sinceSettling());
         for (ShrinkTrial before = null; !current.equals(before) && proceed.getAsBoolean(); ) {
             before = current;
             var unused = indexOfFailing(withoutPrefix());
@@ -117,13 +118,32 @@ public final class ScheduleShrinker {
     private List<ShrinkTrial> suffixes() {
         List<ShrinkTrial> trials = new ArrayList<>();
         for (int kept = 1; 2 * kept <= current.items().size(); kept *= 4) {
-            int dropped = current.items().size() - kept;
-            trials.add(current.without(item -> item.number() <= dropped));
+            trials.add(startingAfter(current.items().size() - kept));
         }
         return trials;
     }
 
-    /** Starts at one of the last elections, whose winner takes the place of the first leader. */
+    /** A cluster that has settled is much like a new one, so this starts after each such step, from the last. */
+    private List<ShrinkTrial> sinceSettling() {
+        List<ShrinkTrial> trials = new ArrayList<>();
+        for (Item settling : current.items()) {
+            if (settling.step().kind().adapts()) {
+                trials.add(0, startingAfter(settling.number()));
+            }
+        }
+        return trials;
+    }
+
+    /** Removes the first steps. Their last leader takes the place of the first. */
+    private ShrinkTrial startingAfter(int step) {
+        Node leader = best.episode().roles().stream()
+                .filter(change -> change.role() == RoleChange.Role.LEADER && Episode.stepAt(change.time()) <= step)
+                .map(change -> new Node(change.node()))
+                .reduce(ClusterShape.node(1), (earlier, later) -> later);
+        return current.without(item -> item.number() <= step).swapping(leader, ClusterShape.node(1));
+    }
+
+    /** Starts at one of the last elections. */
     private List<ShrinkTrial> withoutPrefix() {
         List<ShrinkTrial> trials = new ArrayList<>();
         for (RoleChange change : best.episode().roles()) {
@@ -131,8 +151,7 @@ public final class ScheduleShrinker {
             if (change.role() == RoleChange.Role.LEADER
                     && step > 0
                     && step < current.steps().size()) {
-                trials.add(current.without(item -> item.number() <= step)
-                        .swapping(new Node(change.node()), ClusterShape.node(1)));
+                trials.add(startingAfter(step));
             }
         }
         Collections.reverse(trials);

@@ -354,6 +354,17 @@ class BuildComparisonTest {
     }
 
     @Test
+    void reportsAnotherSymptomThatNeedsFarFewerStepsOnlyIfItIsNewToo() throws IOException {
+        String steps = "write write write read";
+
+        assertThat(classify("stale_fragile", "none", steps).orElseThrow().steps())
+                .map(ScheduleStep::toString)
+                .containsExactly("read n1");
+        assertThat(classify("stale_fragile", "fragile", steps).orElseThrow().steps())
+                .hasSize(4);
+    }
+
+    @Test
     void aStoppedRunPlaysNoTrialsAndLeavesItsFailureUndecided() throws IOException {
         stopped = true;
 
