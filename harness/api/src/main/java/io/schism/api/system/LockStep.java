@@ -86,7 +86,8 @@ public interface LockStep extends VariedSettings {
      * A request of a {@linkplain Servers#runbooks runbook}. It is repeated until it succeeds, so it must be idempotent.
      *
      * @param request a {@link Request.Maintain}, whose operation fails unless the server responds as expected; a {@link
-     *     Request.Append}, which Schism numbers itself; a {@link Request.StepDown}; or a {@link Request.ShutDown}
+     *     Request.Append}, which Schism numbers itself; a {@link Request.StepDown}; or a {@link Request.ShutDown},
+     *     at which a leader must transfer its leadership
      * @param atLeader whether the leader gets it, or else a voter that follows the leader
      */
     record Task(Request request, boolean atLeader) {

@@ -26,7 +26,10 @@ final class FairRounds {
     /** At least 15 election timeouts. */
     private static final int MAX_ROUNDS = 150;
 
-    /** Ends an exchange of messages that never would. All rounds of a healthy cluster take fewer steps. */
+    /** After this many rounds that have left messages waiting, their exchange counts as a loop. */
+    private static final int MAX_CONGESTED_ROUNDS = 30;
+
+    /** Ends a loop whose messages multiply. All rounds of a healthy cluster take fewer steps. */
     private static final int MAX_STEPS = 10_000;
 
     /** After this many attempts, a node keeps its turn to time out for {@link #LONG_TURN} attempts. */
@@ -38,6 +41,7 @@ final class FairRounds {
     private final SteppedCluster cluster;
     private final Map<Node, Long> logOffsets = new HashMap<>();
     private final long budget;
+    private int congestedRounds;
 
     /** The time at which each round began. */
     private final List<Long> starts = new ArrayList<>();
@@ -64,7 +68,7 @@ final class FairRounds {
 
     /** Like {@link #next()}, with the given step of time. */
     boolean next(StepKind tick) throws IOException {
-        if (count() == MAX_ROUNDS || stepper.performed() >= budget) {
+        if (count() == MAX_ROUNDS || loops()) {
             return false;
         }
         starts.add(cluster.log.now());
@@ -72,7 +76,13 @@ final class FairRounds {
             stepper.perform(ScheduleStep.of(tick, node.name()));
             stepper.drain();
         }
+        congestedRounds += cluster.messages.all().isEmpty() ? 0 : 1;
         return !stepper.ended();
+    }
+
+    /** Returns whether an endless exchange of messages has ended the rounds early. */
+    boolean loops() {
+        return count() < MAX_ROUNDS && (congestedRounds >= MAX_CONGESTED_ROUNDS || stepper.performed() >= budget);
     }
 
     /** Returns the number of rounds so far. */
@@ -173,7 +183,7 @@ final class FairRounds {
         cluster.failures.add(new Incident.Failed(
                 cluster.log.now(),
                 SystemFailure.NO_PROGRESS,
-                (count() < MAX_ROUNDS && stepper.performed() >= budget ? StallKind.MESSAGE_LOOP : kind).signature(),
+                (loops() ? StallKind.MESSAGE_LOOP : kind).signature(),
                 nodes.stream().map(Node::name).toList(),
                 clause + " in " + Formats.count(count(), "heartbeat interval") + ", although every "
                         + (cluster.messages.cutLinks().isEmpty() ? "" : "other ") + "message was delivered",

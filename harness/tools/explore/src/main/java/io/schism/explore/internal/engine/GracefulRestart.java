@@ -23,6 +23,16 @@ final class GracefulRestart {
 
     /** Restarts a running node, and returns whether the step applied. */
     static boolean run(Stepper stepper, SteppedCluster cluster, SteppedNode node) throws IOException {
+        return run(stepper, cluster, node, false);
+    }
+
+    /** Restarts a leader, and requires a successor before any time passes. Its messages are delivered until then. */
+    static boolean runWithHandover(Stepper stepper, SteppedNode leader) throws IOException {
+        return run(stepper, stepper.cluster, leader, true);
+    }
+
+    private static boolean run(Stepper stepper, SteppedCluster cluster, SteppedNode node, boolean handsOver)
+            throws IOException {
         if (node.removalRequested
                 || node.holdsSyncs
                 || node.holdsStateSyncs()
@@ -30,11 +40,14 @@ final class GracefulRestart {
             return false;
         }
         if (node.process instanceof ControlledProcess.Native program) {
-            terminate(stepper, node, program.process());
+            terminate(stepper, node, program.process(), handsOver);
             return true;
         }
         Invocation shutdown = cluster.invoke(node, new Request.ShutDown(), Optional.empty());
         cluster.threads.release(node);
+        if (handsOver) {
+            requireSuccessor(stepper, node);
+        }
         for (int i = 0; i < MAX_TICKS && shutdown.response.isEmpty() && !node.impaired; i++) {
             if (!stepper.perform(ScheduleStep.of(StepKind.TICK, node.name()))) {
                 return true;
@@ -57,7 +70,8 @@ final class GracefulRestart {
         return true;
     }
 
-    private static void terminate(Stepper stepper, SteppedNode node, SteppedProcess process) throws IOException {
+    private static void terminate(Stepper stepper, SteppedNode node, SteppedProcess process, boolean handsOver)
+            throws IOException {
         SteppedCluster cluster = stepper.cluster;
         cluster.prompt(node, () -> {
             // Its coverage counters end with the process.
@@ -65,6 +79,9 @@ final class GracefulRestart {
             node.terminating = true;
             process.terminate();
         });
+        if (handsOver) {
+            requireSuccessor(stepper, node);
+        }
         for (int i = 0; i < MAX_TICKS && node.running() && !node.impaired; i++) {
             stepper.perform(ScheduleStep.of(stepper.time.longestTick(), node.name()));
         }
@@ -76,6 +93,18 @@ final class GracefulRestart {
             reportStall(cluster, node);
         } else {
             startAgain(cluster, node);
+        }
+    }
+
+    private static void requireSuccessor(Stepper stepper, SteppedNode leader) throws IOException {
+        stepper.drain();
+        if (!stepper.ended() && stepper.running().stream().noneMatch(peer -> peer.leads() && !peer.equals(leader))) {
+            stepper.cluster.failures.add(stepper.cluster.log.failure(
+                    SystemFailure.NO_PROGRESS,
+                    Incident.StallKind.REFUSED_TRANSFER.signature(),
+                    leader.name(),
+                    leader.name() + " did not transfer its leadership at the start of its shutdown",
+                    List.of()));
         }
     }
 

@@ -76,8 +76,10 @@ final class Runbook {
     private boolean attempt(Task task, List<Invocation> attempts) throws IOException {
         Optional<SteppedNode> target = targetOf(task);
         if (target.isPresent() && task.request() instanceof Request.ShutDown) {
-            return stepper.perform(
-                    ScheduleStep.of(StepKind.RESTART, target.get().name()));
+            return task.atLeader()
+                    ? GracefulRestart.runWithHandover(stepper, target.get())
+                    : stepper.perform(
+                            ScheduleStep.of(StepKind.RESTART, target.get().name()));
         }
         if (target.isPresent() && !isPending(attempts) && attempts.stream().noneMatch(Invocation::succeeded)) {
             attempts.add(stepper.call(stepOf(task.request(), target.get().name()), target.get()));

@@ -177,7 +177,7 @@ final class Settling {
             return;
         }
         if (stalls.isEmpty()
-                || rounds.count() - stableSince < STABLE_ROUNDS
+                || rounds.count() - stableSince < requiredStability(rounds)
                 || cluster.membership.lastVoterLacksQuorum()) {
             cluster.log.unsettled++;
         } else {
@@ -188,6 +188,11 @@ final class Settling {
                 rounds.reportStall(kind, List.of(stall.node()), stall.clause());
             }
         }
+    }
+
+    /** The nodes of a message loop retry without a delay, so half of its rounds show that their retries do not help. */
+    private static int requiredStability(FairRounds rounds) {
+        return rounds.loops() ? (rounds.count() + 1) / 2 : STABLE_ROUNDS;
     }
 
     /** The only node of a cluster sends no message that would show its role. */

@@ -2,7 +2,6 @@ package io.schism.explore.internal.engine;
 
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
-import io.schism.checkers.raft.RaftMessage;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.process.Preemption;
@@ -15,7 +14,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,13 +28,10 @@ import java.util.function.Function;
  */
 public final class Stepper {
     private static final int MAX_OPEN_REQUESTS = 8;
-    private static final int MAX_DRAINED = 500;
-
-    /** A leader may answer each heartbeat response with another heartbeat, until one of its timers fires. */
-    private static final int MAX_ECHOES = 8;
 
     final SteppedCluster cluster;
     final TimeSteps time;
+    private final FairDelivery delivery;
     private final OutageSteps outages;
     private final BackupSteps backups;
     private final ClusterShape shape;
@@ -81,6 +76,7 @@ public final class Stepper {
         this.proceed = proceed;
         this.cluster = cluster;
         this.shape = shape;
+        delivery = new FairDelivery(this, cluster.messages);
         outages = new OutageSteps(cluster, shape.disks());
         backups = new BackupSteps(cluster, shape.disks());
         time = new TimeSteps(cluster, servers, shape.kind().sharedClock());
@@ -137,25 +133,9 @@ public final class Stepper {
         }
     }
 
-    /** Delivers messages in the order in which they were sent, until none is left or they seem to have no end. */
+    /** See {@link FairDelivery#drain}. */
     void drain() throws IOException {
-        HeldMessages messages = cluster.messages;
-        Map<List<Node>, Integer> heartbeats = new HashMap<>();
-        for (int i = 0; i < MAX_DRAINED && !messages.all().isEmpty() && !ended(); i++) {
-            ScheduleStep next = messages.stepFor(messages.all().get(0));
-            boolean heartbeat = next.argument().equals("heartbeat")
-                    || messages.all()
-                            .get(0)
-                            .message()
-                            .raft()
-                            .filter(raft -> raft.type() == RaftMessage.MessageType.HEARTBEAT)
-                            .isPresent();
-            if (heartbeat && heartbeats.merge(next.nodes(), 1, Integer::sum) > MAX_ECHOES) {
-                var unused = messages.discard(next);
-            } else {
-                perform(next);
-            }
-        }
+        delivery.drain();
     }
 
     /** Returns the cluster that the episode started from. */

@@ -59,6 +59,7 @@ class SettlingTest {
         "mute-admin, administer remove, no-progress (refused membership change)",
         "lonely, administer remove; administer remove; administer add-learner, no-progress (refused membership change)",
         "untidy, check-invariants, broken-invariant (tidy)",
+        "resending, write n1; settle, no-progress (message loop)",
         "greedy, compact n1; settle, lost-member (voter)"
     })
     void detectsASeededBugThatTheControlLacks(String flaw, String steps, String anomaly) throws IOException {
@@ -95,6 +96,21 @@ class SettlingTest {
 
         assertThat(totals.waived()).isEqualTo(expected);
         assertThat(totals.unsettled()).isZero();
+    }
+
+    @Test
+    void aMessageLoopMayLastUntilATimerEndsIt() throws IOException {
+        Episode brief = run(new PrimaryBackup(), 3, "resending-briefly", "write n1; settle");
+
+        assertThat(failures("resending-briefly", "write n1; settle")).isEmpty();
+        assertThat(brief.counts().unsettled()).isZero();
+        assertThat(brief.counts().steps().get(StepKind.DELIVER)).isBetween(500L, 2_000L);
+    }
+
+    @Test
+    void onlyARunbookRequiresAHandoverAtAShutdown() throws IOException {
+        assertThat(failures("none", "runbook handover")).containsOnly("no-progress (refused transfer)");
+        assertThat(failures("none", "restart n1")).isEmpty();
     }
 
     @Test
@@ -285,7 +301,9 @@ class SettlingTest {
 
         @Override
         public Map<String, List<Task>> runbooks() {
-            return Map.of("vacuum", List.of(new Task(new Request.Maintain("vacuum"), false)));
+            return Map.of(
+                    "vacuum", List.of(new Task(new Request.Maintain("vacuum"), false)),
+                    "handover", List.of(new Task(new Request.ShutDown(), true)));
         }
 
         @Override
@@ -327,7 +345,12 @@ class SettlingTest {
         }
 
         private void heartbeat() {
-            if (!flaw.endsWith("late") || ++ticks % 5 != 0) {
+            if (++ticks == 1 && flaw.startsWith("resending") && !log.isEmpty()) {
+                context.send("n3", "again", "again", Optional.empty());
+            }
+            if (flaw.equals("resending") || (flaw.endsWith("briefly") && ticks < 20)) {
+                send(List.of());
+            } else if (!flaw.endsWith("late") || ticks % 5 != 0) {
                 send(flaw.equals("lazy") ? List.of() : log);
             }
         }
@@ -346,7 +369,12 @@ class SettlingTest {
 
         @Override
         public void receive(String from, Object message) {
-            if (message instanceof State state && !flaw.equals("refusing")) {
+            if (message.equals("again")) {
+                // Only n1 has a clock, which ends a brief loop.
+                if (!flaw.endsWith("briefly") || ticks < 20) {
+                    context.send(from, "again", message, Optional.empty());
+                }
+            } else if (message instanceof State state && !flaw.equals("refusing")) {
                 state.log().stream().skip(log.size()).forEach(this::apply);
                 members = state.members();
                 context.send(
@@ -366,6 +394,7 @@ class SettlingTest {
         @Override
         public CompletableFuture<byte[]> write(byte[] command) {
             byte[] response = apply(command);
+            ticks = flaw.startsWith("resending") ? 0 : ticks;
             send(log);
             if (flaw.equals("null-write")) {
                 return CompletableFuture.completedFuture(null);
