@@ -57,6 +57,7 @@ public final class InternalErrors {
         return CrashReport.in(log)
                         .filter(report -> report.severity() == CrashReport.Severity.FATAL)
                         .isPresent()
+                || !in(String.join("\n", log)).isEmpty()
                 || log.stream()
                         .anyMatch(line -> IO_ERROR.matcher(line).find()
                                 || bugsIn(line).findAny().isPresent());

@@ -44,4 +44,13 @@ class InternalErrorsTest {
     void tellsABugFromARejectedSetting(String line, boolean bug) {
         assertThat(InternalErrors.showsBug(List.of("starting", line))).isEqualTo(bug);
     }
+
+    @ParameterizedTest
+    @CsvSource({"org.example.Server, true", "io.schism.Adapter, false"})
+    void aFailedAssertionAtTheFirstStartIsABugUnlessTheAdapterRaisedIt(String type, boolean bug) {
+        List<String> log =
+                List.of("Caused by: java.lang.IllegalStateException: no role", "\tat " + type + ".start(A.java:1)");
+
+        assertThat(InternalErrors.showsBug(log)).isEqualTo(bug);
+    }
 }
