@@ -11,6 +11,8 @@ enum SystemCall {
     CLOCK_NANOSLEEP(230, 115),
     FSYNC(74, 82),
     FDATASYNC(75, 83),
+    FCNTL(72, 25),
+    FLOCK(73, 32),
     WAIT4(61, 260),
     FALLOCATE(285, 47),
     TGKILL(234, 131);

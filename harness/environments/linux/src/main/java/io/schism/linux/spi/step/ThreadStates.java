@@ -36,6 +36,8 @@ final class ThreadStates implements AutoCloseable {
     private static final Set<SystemCall> SLEEPS = EnumSet.of(SystemCall.NANOSLEEP, SystemCall.CLOCK_NANOSLEEP);
     private static final Set<SystemCall> LOCKS = EnumSet.of(SystemCall.FUTEX, SystemCall.RESTART_SYSCALL);
     private static final Set<SystemCall> SYNCS = EnumSet.of(SystemCall.FSYNC, SystemCall.FDATASYNC);
+    private static final Set<SystemCall> FILE_LOCKS = EnumSet.of(SystemCall.FCNTL, SystemCall.FLOCK);
+
     /** At least two seconds, far longer than a file operation takes. Unlike a clock, scans pause when the machine does. */
     private static final int SCANS_UNTIL_BLOCKED = 2_000;
 
@@ -44,6 +46,7 @@ final class ThreadStates implements AutoCloseable {
 
     private static final int NO_CALL = -2;
     private static final char RUNNABLE = 'R';
+    private static final char INTERRUPTIBLE = 'S';
     private static final char DEAD = 'X';
 
     private final Tracer tracer;
@@ -121,12 +124,15 @@ final class ThreadStates implements AutoCloseable {
     boolean idle(int heldSyncs) throws IOException {
         long before = tracer.cpuNanos();
         int syncs = 0;
+        int fileLocks = 0;
         int otherCalls = 0;
         for (int i = 0; i < threads.size(); i++) {
             Task thread = threads.get(i);
             thread.call = currentCall(thread);
             if (thread.isIn(SYNCS)) {
                 syncs++;
+            } else if (thread.isIn(FILE_LOCKS) && state(thread) == INTERRUPTIBLE) {
+                fileLocks++;
             } else if (!thread.waits() && heldSyncs > 0 && thread.call != NO_CALL) {
                 otherCalls++;
             } else if (!thread.waits()) {
@@ -142,7 +148,7 @@ final class ThreadStates implements AutoCloseable {
                 || tracer.cpuNanos() != before) {
             return false;
         }
-        boolean blocked = syncs + otherCalls > 0;
+        boolean blocked = syncs + fileLocks + otherCalls > 0;
         idleAt = blocked ? Long.MIN_VALUE : before;
         // A runtime with green threads notices a blocked system call only when its monitor thread wakes up.
         return !blocked || !interrupt(SLEEPS);

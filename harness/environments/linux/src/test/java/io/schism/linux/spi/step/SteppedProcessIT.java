@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +78,31 @@ class SteppedProcessIT {
             process.awaitIdle(() -> 0);
 
             assertThat(process.exitStatus()).hasValue(128 + 9);
+        }
+    }
+
+    @Test
+    void isIdleWhileItWaitsForAFileLock(@TempDir Path directory) throws IOException {
+        SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
+        Path file = Files.createFile(directory.resolve("lock"));
+        try (FileChannel holder = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            assertThat(holder.lock().isValid()).isTrue();
+            try (SteppedProcess process =
+                    SteppedProcess.start(java(Locker.class, file), directory, directory.resolve("log"), CLOCK_NANOS)) {
+                process.awaitIdle(() -> 0);
+
+                assertThat(process.threadStates())
+                        .anyMatch(thread -> thread.contains("system call " + SystemCall.FCNTL.number() + ","));
+            }
+        }
+    }
+
+    /** Waits for the lock of a file. */
+    static final class Locker {
+        public static void main(String[] arguments) throws IOException {
+            try (FileChannel file = FileChannel.open(Path.of(arguments[0]), StandardOpenOption.WRITE)) {
+                file.lock().release();
+            }
         }
     }
 
