@@ -280,6 +280,22 @@ class LockStepIT {
         run(0, "replay " + schedule + " --binary " + binary);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd", "3.7"})
+    void freesSpaceAndRestoresItsStreams(String binary) throws IOException {
+        NeedsEtcd.version("3.7");
+        Path schedule = schedule("voters=3", """
+                runbook space
+                write n1
+                break append n1>n2
+                check-invariants
+                add-voter n1 n4
+                check-invariants
+                """);
+
+        run(0, "replay " + schedule + " --binary " + binary);
+    }
+
     @Test
     void raisesAnAlarmForAMemberWhoseHashDiffers() throws IOException {
         NeedsEtcd.version("3.7");
@@ -291,6 +307,10 @@ class LockStepIT {
                         .get("reason")
                         .asText())
                 .contains("await-corruption-alarm");
+        assertThat(run(1, replay + " --set flag=--compact-hash-check-time=1h")
+                        .get("reason")
+                        .asText())
+                .contains("await-compaction-alarm");
     }
 
     @Test

@@ -197,7 +197,8 @@ final class SteppedEtcd implements LockStep.Servers {
                 LockStep.Guarantee.COMPLETES_ADMINISTRATION,
                 LockStep.Guarantee.FOLLOWERS_CAMPAIGN,
                 LockStep.Guarantee.FOLLOWERS_SERVE_READS,
-                LockStep.Guarantee.FOLLOWERS_SERVE_WRITES);
+                LockStep.Guarantee.FOLLOWERS_SERVE_WRITES,
+                LockStep.Guarantee.KEEPS_INVARIANTS);
         // A native flag can override the setting.
         if (EtcdFlags.ofSettings(release.version(), settings).stream()
                 .filter(flag -> flag.contains("-pre-vote"))

@@ -1,6 +1,5 @@
 package io.schism.etcd.internal.raft;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -33,10 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -47,7 +43,6 @@ import java.util.stream.Collectors;
  */
 public final class EtcdDriver implements LockStep.Driver {
 
-    private static final Pattern PEER_URL = Pattern.compile("unix://peer-([a-z0-9-]+):1");
     private static final String RESPONSE = "-response";
 
     /** The kinds of the requests that only a real peer can respond to, by their paths without IDs. */
@@ -64,17 +59,14 @@ public final class EtcdDriver implements LockStep.Driver {
     private final boolean serializable;
     private final List<Node> voters;
     private final LockStep.Host host;
-    private final RaftPb raft = new RaftPb(EtcdDriver::nodeIn);
+    private final RaftPb raft = new RaftPb(MemberLists::nodeIn);
     private final UnixSockets sockets = new UnixSockets();
     private final Set<Node> advertised = new HashSet<>();
 
     /** The members that each later member found when it joined. */
     private final Map<Node, Set<Node>> joined = new HashMap<>();
 
-    /** The streams of each link's receiver with its sender. */
-    private final Map<Link, PeerStreams> messageStreams = new HashMap<>();
-
-    private final Map<Link, PeerStreams> appendStreams = new HashMap<>();
+    private final PeerTransport transport = new PeerTransport();
     private final Map<Node, UnixGrpcClient> clients = new HashMap<>();
     private final RunbookClient runbooks = new RunbookClient();
     private final SteppedStore store;
@@ -139,11 +131,6 @@ public final class EtcdDriver implements LockStep.Driver {
         return host.directory().resolve(socketName(purpose, node));
     }
 
-    private static Optional<Node> nodeIn(String text) {
-        Matcher url = PEER_URL.matcher(text);
-        return url.find() ? Optional.of(new Node(url.group(1))) : Optional.empty();
-    }
-
     private void advertise(Node node) throws IOException {
         if (advertised.add(node)) {
             sockets.listen(
@@ -187,9 +174,9 @@ public final class EtcdDriver implements LockStep.Driver {
     private boolean prepareJoin(Node node, List<Node> running) throws IOException {
         for (Node member : running) {
             String list = memberList(member);
-            if (membersIn(list).contains(node)) {
+            if (MemberLists.membersIn(list).contains(node)) {
                 memberList = Optional.of(list);
-                joined.put(node, membersIn(list));
+                joined.put(node, MemberLists.membersIn(list));
                 return true;
             }
         }
@@ -198,7 +185,7 @@ public final class EtcdDriver implements LockStep.Driver {
 
     @Override
     public Set<Node> members(Node node) throws IOException {
-        return membersIn(memberList(node));
+        return MemberLists.membersIn(memberList(node));
     }
 
     @Override
@@ -208,21 +195,7 @@ public final class EtcdDriver implements LockStep.Driver {
                 .readTree(ask(node, "client", request))
                 .path("raftAppliedIndex")
                 .asLong();
-        return configured(time, node, applied, memberList(node));
-    }
-
-    /** Converts a member list, unless the node did not respond with both the list and its applied index. */
-    static Optional<RaftEvent.Configured> configured(long time, Node node, long applied, String list)
-            throws IOException {
-        List<String> names = new ArrayList<>();
-        for (JsonNode member : GatewayCall.JSON.readTree(list)) {
-            if (!member.path("isLearner").asBoolean()) {
-                nodeIn(member.path("peerURLs").toString()).ifPresent(voter -> names.add(voter.name()));
-            }
-        }
-        return applied == 0 || list.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new RaftEvent.Configured(time, node.name(), applied, 0, names, List.of()));
+        return MemberLists.configured(time, node, applied, memberList(node));
     }
 
     private String memberList(Node node) throws IOException {
@@ -239,14 +212,6 @@ public final class EtcdDriver implements LockStep.Driver {
                 HttpCodecs.responseReceiver((ok, body) -> response.append(ok ? body : "")));
         host.settle(node);
         return response.toString();
-    }
-
-    private static Set<Node> membersIn(String list) throws IOException {
-        Set<Node> members = new TreeSet<>();
-        for (JsonNode member : GatewayCall.JSON.readTree(list)) {
-            nodeIn(member.path("peerURLs").toString()).ifPresent(members::add);
-        }
-        return members;
     }
 
     /** Responds to a member's request to one of its peers. */
@@ -306,9 +271,10 @@ public final class EtcdDriver implements LockStep.Driver {
     }
 
     private Node identifySender(Node peer, Connection connection, HttpHeaders headers) throws IOException {
-        Node sender = nodeIn(headers.get("X-PeerURLs", ""))
+        Node sender = MemberLists.nodeIn(headers.get("X-PeerURLs", ""))
                 .orElseThrow(() -> new IOException("a request to " + peer + " names no known peer URL"));
         connection.openedBy(sender);
+        transport.checkRequest(sender, headers);
         clusterId = headers.get("X-Etcd-Cluster-ID", clusterId);
         raft.identify(sender, Long.parseUnsignedLong(headers.get("X-Server-From"), 16));
         if (headers.contains("X-Raft-To")) {
@@ -318,24 +284,24 @@ public final class EtcdDriver implements LockStep.Driver {
     }
 
     private void openStream(Link inbound, Connection connection, String path) throws IOException {
+        PeerStreams streams = transport.streams(inbound, path.startsWith("/raft/stream/msgapp/"));
+        if (streams.takeBreak()) {
+            // A peer that has restarted does not know its members at first.
+            connection.write(
+                    HttpCodecs.responseHead(HttpResponseStatus.NOT_FOUND, Map.of("X-Server-Version", version)));
+            connection.close();
+            return;
+        }
         connection.write(HttpCodecs.responseHead(HttpResponseStatus.OK, Map.of("X-Server-Version", version)));
         String opposite = path.substring(0, path.lastIndexOf('/') + 1) + hexId(inbound.from());
         byte[] request = HttpCodecs.request(HttpMethod.GET, opposite, headers(inbound), NO_BODY);
         Node member = inbound.to();
-        streams(inbound, path.startsWith("/raft/stream/msgapp/"))
-                .open(
-                        connection,
-                        receiver -> sockets.connect(member, socket("raft", member), request, receiver),
-                        message -> {
-                            byte[] payload = new byte[message.remaining()];
-                            message.get(payload);
-                            sent(new Link(member, inbound.from()), ByteBuffer.wrap(payload), payload);
-                        });
-    }
-
-    private PeerStreams streams(Link inbound, boolean appendsOnly) {
-        return (appendsOnly ? appendStreams : messageStreams)
-                .computeIfAbsent(inbound, first -> new PeerStreams(appendsOnly));
+        streams.open(
+                connection, receiver -> sockets.connect(member, socket("raft", member), request, receiver), message -> {
+                    byte[] payload = new byte[message.remaining()];
+                    message.get(payload);
+                    sent(new Link(member, inbound.from()), ByteBuffer.wrap(payload), payload);
+                });
     }
 
     private void sent(Link link, ByteBuffer message, byte[] payload) throws IOException {
@@ -372,7 +338,7 @@ public final class EtcdDriver implements LockStep.Driver {
         Link link = new Link(message.from(), message.to());
         byte[] payload = (byte[]) message.payload();
         boolean snapshot = message.kind().equals("snapshot");
-        PeerStreams stream = streams(link, message.kind().equals("append"));
+        PeerStreams stream = transport.streams(link, message.kind().equals("append"));
         if (!snapshot && stream.isReadable()) {
             stream.write(payload, whole);
             return Optional.empty();
@@ -383,7 +349,7 @@ public final class EtcdDriver implements LockStep.Driver {
                 link.to(),
                 socket("raft", link.to()),
                 Arrays.copyOf(request, request.length - (whole ? 0 : payload.length / 2)),
-                (connection, response) -> {});
+                transport.responseOf(link.to()));
     }
 
     /** The sender of a snapshot has had its response already, so it sees only its streams break. */
@@ -401,8 +367,7 @@ public final class EtcdDriver implements LockStep.Driver {
         }
         // A leader that has not yet taken over the leases forwards keep-alives to itself, without any stream.
         if (!peer.equals(end)) {
-            streams(new Link(peer, end), false).close();
-            streams(new Link(peer, end), true).close();
+            transport.close(new Link(peer, end));
         }
         for (Connection connection : broken) {
             connection.close();
@@ -455,14 +420,27 @@ public final class EtcdDriver implements LockStep.Driver {
             advertise(add.member());
         }
         Optional<EtcdRunbooks.Check> check = program.runbooks().checkOf(request);
-        sockets.connect(
-                node,
-                socket("client", node),
-                check.map(found -> runbooks.request(found, node, raft.id(node)))
-                        .orElseGet(() ->
-                                GatewayCall.of(request, serializable, raft::id).encode(Map.of())),
-                HttpCodecs.responseReceiver((ok, body) -> response.accept(
-                        check.isPresent() ? runbooks.verify(check.get(), body) : GatewayCall.response(ok, body))));
+        if (check.isPresent()) {
+            sockets.connect(
+                    node,
+                    socket(check.get().asPeer() ? "raft" : "client", node),
+                    runbooks.request(check.get(), node, raft.id(node), clusterId),
+                    runbooks.receiver(check.get(), response));
+        } else {
+            sockets.connect(
+                    node,
+                    socket("client", node),
+                    GatewayCall.of(request, serializable, raft::id).encode(Map.of()),
+                    HttpCodecs.responseReceiver((ok, body) -> response.accept(GatewayCall.response(ok, body))));
+        }
+    }
+
+    @Override
+    public Map<String, String> brokenInvariants(Node node) throws IOException {
+        Set<Node> members = members(node);
+        transport.redial(node, members);
+        host.settle(node);
+        return transport.brokenInvariants(node, members);
     }
 
     @Override

@@ -25,8 +25,15 @@ public final class EtcdRunbooks {
     private final Map<String, List<Task>> tasks = new HashMap<>();
     private final Map<Request, Check> checks = new HashMap<>();
 
-    /** A request to the JSON gateway. The YAML file describes the components, which are empty if it omits them. */
-    record Check(String path, String body, String token, String expected, String save, boolean wrongHash) {}
+    /** An HTTP request. The YAML file describes the components, which are empty if it omits them. */
+    record Check(
+            boolean asPeer,
+            String path,
+            String body,
+            Map<String, String> headers,
+            String expected,
+            String save,
+            String wrongHash) {}
 
     /**
      * Selects the runbooks of a version.
@@ -65,19 +72,28 @@ public final class EtcdRunbooks {
     }
 
     private Task taskOf(JsonNode task, EtcdVersion version) {
-        if (task.asText().equals("restart")) {
-            return new Task(new Request.ShutDown(), false);
+        if (task.isTextual()) {
+            return new Task(new Request.ShutDown(), task.asText().equals("restart-leader"));
         }
         Request request = new Request.Maintain(task.path("name").asText());
         // The parser returns every scalar as text, which the gateway accepts for numbers but not for booleans.
         String body = task.has("body") ? task.path("body").toString().replace("\"true\"", "true") : "{}";
+        Map<String, String> headers = new HashMap<>();
+        task.path("headers")
+                .properties()
+                .forEach(header ->
+                        headers.put(header.getKey(), expand(header.getValue().asText(), version)));
+        if (task.has("token")) {
+            headers.put("Authorization", task.path("token").asText());
+        }
         Check check = new Check(
-                task.path("post").asText(),
+                task.has("peer"),
+                task.path(task.has("peer") ? "peer" : "post").asText(),
                 expand(body, version),
-                task.path("token").asText(),
+                Map.copyOf(headers),
                 expand(task.path("expect").asText("\"header\""), version),
                 task.path("save").asText(),
-                task.has("wrong-hash"));
+                task.path("wrong-hash").asText());
         if (checks.put(request, check) != null) {
             throw new IllegalStateException("two tasks are named " + task.path("name"));
         }

@@ -21,6 +21,11 @@ final class PeerStreams {
 
     private Optional<Connection> outbox = Optional.empty();
 
+    private Optional<Opposite> opposite = Optional.empty();
+    private boolean broken;
+
+    private record Opposite(Dialer dialer, HttpCodecs.Stream messages) {}
+
     /** Requests a stream from the member. */
     interface Dialer {
         Optional<Connection> dial(Receiver receiver) throws IOException;
@@ -31,24 +36,30 @@ final class PeerStreams {
     }
 
     /**
-     * Takes the stream that the member has requested. It then knows the peer, and accepts the opposite stream too.
+     * Takes the stream that the member has requested, and requests the opposite one.
      *
      * @param messages receives each serialized {@code Message} that the member sends
      */
     void open(Connection requested, Dialer dialer, HttpCodecs.Stream messages) throws IOException {
         inbox = Optional.of(requested);
         encoder = new AppendStream();
-        if (outbox.filter(Connection::isOpen).isEmpty()) {
+        opposite = Optional.of(new Opposite(dialer, messages));
+        dial();
+    }
+
+    /** Requests the member's stream unless that is up. The member refuses it until it knows the peer. */
+    void dial() throws IOException {
+        if (opposite.isPresent() && outbox.filter(Connection::isOpen).isEmpty()) {
             HttpCodecs.Stream sink = message -> {
                 if (RaftPb.kind(message).isPresent()) {
-                    messages.add(message);
+                    opposite.orElseThrow().messages().add(message);
                 } else {
                     echoKeepAlive(message);
                 }
             };
             FrameBuffer frames =
                     appendsOnly ? new AppendStream().decoder(sink) : RaftHttpConnection.messageDecoder(sink);
-            outbox = dialer.dial(HttpCodecs.streamReceiver(frames::add));
+            outbox = opposite.get().dialer().dial(HttpCodecs.streamReceiver(frames::add));
         }
     }
 
@@ -62,6 +73,18 @@ final class PeerStreams {
     /** Returns whether the member reads from its stream. */
     boolean isReadable() {
         return inbox.filter(Connection::isOpen).isPresent();
+    }
+
+    /** Returns whether both streams are up. */
+    boolean isOpen() {
+        return isReadable() && outbox.filter(Connection::isOpen).isPresent();
+    }
+
+    /** Returns whether the streams have been broken since the last call. */
+    boolean takeBreak() {
+        boolean taken = broken;
+        broken = false;
+        return taken;
     }
 
     /** Sends the member a serialized {@code Message}, or only the first half of its frame. */
@@ -79,6 +102,7 @@ final class PeerStreams {
 
     /** Breaks both streams. The member then requests a new one. */
     void close() throws IOException {
+        broken = true;
         if (outbox.isPresent()) {
             outbox.get().close();
         }

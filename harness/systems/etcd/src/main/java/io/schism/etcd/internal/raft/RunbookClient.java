@@ -1,15 +1,18 @@
 package io.schism.etcd.internal.raft;
 
+import io.netty.handler.codec.http.HttpMethod;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.LockStep.Response;
 import io.schism.etcd.internal.raft.EtcdRunbooks.Check;
 import io.schism.nemesis.control.Node;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,23 +24,48 @@ final class RunbookClient {
     private static final Pattern VARIABLE = Pattern.compile("\\$([A-Z]+)");
     private static final Pattern LAST_DIGIT_OF_HASH = Pattern.compile("(\"hash\":\\d*)(\\d)");
 
+    private static final Pattern HASH_OF_LATEST = Pattern.compile("\"revision\":(\\d+)\\b.*\"hash_revision\":\\1\\b");
+
+    /** Several times the size of an empty database. */
+    private static final int LARGE_BYTES = 200_000;
+
     /** etcd limits the sum of the widths of nested transactions to 128. */
     private static final int WIDTH = 60;
 
-    private final Map<String, String> variables = new HashMap<>();
+    private final Map<String, String> variables =
+            new HashMap<>(Map.of("LARGE", GatewayCall.base64("x".repeat(LARGE_BYTES))));
 
     /** The member whose hashes reach its peers altered. */
     private Optional<Node> seemsCorrupt = Optional.empty();
 
-    /** Returns the HTTP request of a task for the member with the given name and ID. */
-    byte[] request(Check check, Node receiver, long id) {
+    /** Whether those are the hashes of compactions, or else those of the latest revision. */
+    private boolean altersCompacted;
+
+    /** Returns the HTTP request of a task for the member with the given name and ID, in the cluster with that ID. */
+    byte[] request(Check check, Node receiver, long id, String clusterId) {
         variables.put("ID", Long.toUnsignedString(id));
         variables.put("URL", EtcdDriver.peerUrl(receiver));
-        seemsCorrupt = check.wrongHash() ? seemsCorrupt.or(() -> Optional.of(receiver)) : Optional.empty();
+        seemsCorrupt = check.wrongHash().isEmpty() ? Optional.empty() : seemsCorrupt.or(() -> Optional.of(receiver));
+        altersCompacted = check.wrongHash().equals("compacted");
         seemsCorrupt.filter(receiver::equals).ifPresent(same -> variables.put("CORRUPT", Long.toUnsignedString(id)));
+        Map<String, String> headers = new HashMap<>();
+        check.headers().forEach((name, value) -> headers.put(name, expand(value)));
         String body = check.body().equals("\"bulk\"") ? bulkTransaction() : expand(check.body());
-        return new GatewayCall(check.path(), body)
-                .encode(check.token().isEmpty() ? Map.of() : Map.of("Authorization", expand(check.token())));
+        if (!check.asPeer()) {
+            return new GatewayCall(check.path(), body).encode(headers);
+        }
+        headers.putIfAbsent("X-Etcd-Cluster-ID", clusterId);
+        String[] methodAndPath = expand(check.path()).split(" ", 2);
+        return HttpCodecs.request(
+                HttpMethod.valueOf(methodAndPath[0]), methodAndPath[1], headers, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the receiver that {@linkplain #verify verifies} the response. That to a peer includes its head. */
+    UnixSockets.Receiver receiver(Check check, Consumer<Response> result) {
+        return check.asPeer()
+                ? HttpCodecs.rawResponseReceiver(whole -> result.accept(
+                        verify(check, StandardCharsets.UTF_8.decode(whole).toString())))
+                : HttpCodecs.responseReceiver((ok, body) -> result.accept(verify(check, body)));
     }
 
     private static String bulkTransaction() {
@@ -65,6 +93,9 @@ final class RunbookClient {
         }
         if (!check.save().isEmpty()) {
             variables.put(check.save(), found.group(1));
+            if (found.group(1).matches("\\d+")) {
+                variables.put("HEX" + check.save(), new BigInteger(found.group(1)).toString(16));
+            }
         }
         return new Response(Optional.empty(), List.of());
     }
@@ -76,11 +107,13 @@ final class RunbookClient {
 
     /** Returns a member's HTTP response as its peer gets it: with one bit of its hash flipped, if a task asks for that. */
     ByteBuffer relayed(Node sender, ByteBuffer response) {
-        if (!seemsCorrupt.equals(Optional.of(sender))) {
+        CharSequence text = StandardCharsets.ISO_8859_1.decode(response.duplicate());
+        if (!seemsCorrupt.equals(Optional.of(sender))
+                || HASH_OF_LATEST.matcher(text).find() == altersCompacted) {
             return response;
         }
         return StandardCharsets.ISO_8859_1.encode(LAST_DIGIT_OF_HASH
-                .matcher(StandardCharsets.ISO_8859_1.decode(response))
+                .matcher(text)
                 .replaceFirst(hash -> hash.group(1) + (Integer.parseInt(hash.group(2)) ^ 1)));
     }
 }

@@ -1,18 +1,22 @@
 # The procedures of the step `runbook`. `since-minor` leaves one out on older versions, and `not-with` if the members
 # have a flag that could change its responses.
 #
-# A task is `restart`, which restarts a follower gracefully, or a request:
+# A task is `restart`, which restarts a follower gracefully, `restart-leader`, or a request:
 #
 #   name    unique among all tasks and the operations of `maintain`
 #   at      `leader`; by default, a follower gets the request
 #   post    the path below /v3/
+#   peer    instead, the method and the path of a request to the peer port; `expect` then sees the HTTP head too
+#   headers further HTTP headers
 #   body    $ID and $URL are the member ID and the peer URL of the receiver
-#           `bulk` is a transaction that puts 3,600 keys
+#           `bulk` is a transaction that puts 3,600 keys, and $LARGE a value of 200 kB
 #   token   the authentication token
 #   expect  a regular expression that the response or the error must contain; by default, a response header
 #   save    the name of a variable for later tasks, which gets the first group of that expression
+#           with HEX before its name, a number is hexadecimal
 #
-# During a task with `wrong-hash`, the peers of its first receiver get altered hashes from it. $CORRUPT is its ID.
+# During a task with `wrong-hash`, the peers of its first receiver get altered hashes from it: those of the `latest`
+# revision, or of a `compacted` one. $CORRUPT is its ID.
 #
 # <text> stands for its Base64 form, and $CURRENT and $PREVIOUS for minor versions. A request is repeated until it gets
 # the expected response, so that must allow for an earlier attempt that took effect.
@@ -38,6 +42,35 @@
     - name: save-snapshot
       post: maintenance/snapshot
       expect: '(?s)^(?!.*"error").*"blob":"[\w+/]{43}="'
+    - restart-leader
+    - name: put-after-handover
+      post: kv/put
+      body: {key: <key>}
+
+- name: space
+  not-with: [max-request-bytes, quota-backend-bytes, auto-compaction-retention]
+  tasks:
+    - name: put-large
+      post: kv/put
+      body: {key: <large>, value: $LARGE}
+    - name: await-used-space
+      post: maintenance/status
+      expect: '"dbSize":"\d{6,}".*"dbSizeInUse":"\d{6,}"'
+    - name: replace-large
+      post: kv/put
+      body: {key: <large>}
+      expect: '"revision":"(\d+)"'
+      save: REPLACED
+    - name: compact-large
+      post: kv/compaction
+      body: {revision: $REPLACED, physical: true}
+      expect: '"header"|has been compacted'
+    - name: defragment-large
+      post: maintenance/defragment
+      expect: '^\{(}|"header")'
+    - name: await-freed-space
+      post: maintenance/status
+      expect: '"dbSize":"\d{1,5}"'
 
 - name: members
   not-with: [max-learners]
@@ -84,6 +117,37 @@
       post: cluster/member/remove
       body: {ID: $LEARNER}
       expect: '^(?!.*absent).*"members"|member not found'
+    - name: stream-as-removed-member
+      peer: GET /raft/stream/message/$HEXLEARNER
+      headers: {X-Server-Version: $CURRENT.0}
+      expect: '^HTTP/1.. 410'
+    - name: stream-as-stranger
+      peer: GET /raft/stream/message/1
+      headers: {X-Server-Version: $CURRENT.0}
+      expect: '(?is)^HTTP/1.. 404(?=.*X-Server-Version: $CURRENT).*X-Etcd-Cluster-ID'
+    - name: stream-from-other-cluster
+      peer: GET /raft/stream/message/1
+      headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: 1}
+      expect: '(?s)^HTTP/1.. 412.*cluster ID mismatch'
+    - name: send-from-other-cluster
+      peer: POST /raft
+      headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: 1}
+      expect: '(?s)^HTTP/1.. 412.*cluster ID mismatch'
+    - name: send-snapshot-from-other-cluster
+      peer: POST /raft/snapshot
+      headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: 1}
+      expect: '(?s)^HTTP/1.. 412.*cluster ID mismatch'
+    - name: send-from-old-version
+      peer: POST /raft
+      headers: {X-Server-Version: 2.3.0}
+      expect: '(?s)^HTTP/1.. 412.*incompatible version'
+    - name: send-from-future-version
+      peer: POST /raft
+      headers: {X-Server-Version: 9.0.0, X-Min-Cluster-Version: 9.0.0}
+      expect: '(?s)^HTTP/1.. 412.*incompatible version'
+    - name: report-version
+      peer: GET /version
+      expect: '"etcdserver":"$CURRENT.*"etcdcluster":"$CURRENT'
     - name: add-existing-url
       post: cluster/member/add
       body: {peerURLs: [$URL], isLearner: true}
@@ -114,6 +178,10 @@
       body: {targetID: $ID}
       expect: 'not leader'
     - restart
+    - name: stream-as-removed-member-after-restart
+      peer: GET /raft/stream/message/$HEXLEARNER
+      headers: {X-Server-Version: $CURRENT.0}
+      expect: '^HTTP/1.. 410'
     - name: list-published-members
       post: cluster/member/list
       expect: '"members":\[(\{"ID":"\d+","name":"n\d","peerURLs":\["[^"]+"],"clientURLs":\["[^"]+"][^}]*},?)+]'
@@ -138,6 +206,17 @@
       post: kv/txn
       body: {success: [request_txn: {success: [request_put: {key: <key>, value: <three>}]}]}
       expect: '"response_put"'
+    - name: branch-after-nested-transactions
+      post: kv/txn
+      body:
+        success:
+          - request_txn: {success: [request_txn: {success: [request_txn: {}]}]}
+          - request_txn: {compare: [{key: <key>, target: VERSION, version: 0}], failure: [request_range: {key: <key>}]}
+      expect: '"value":"<three>"'
+    - name: read-before-writing
+      post: kv/txn
+      body: {success: [request_range: {key: <key>}, request_put: {key: <key>, value: <three>}]}
+      expect: '"response_range":\{"header":\{"revision":("\d+")}.*"mod_revision":\1'
     - name: delete
       post: kv/deleterange
       body: {key: <key>}
@@ -181,6 +260,10 @@
     - name: read-compacted-in-transaction
       post: kv/txn
       body: {success: [request_range: {key: <key>, revision: 3}]}
+      expect: 'has been compacted'
+    - name: read-compacted-while-writing
+      post: kv/txn
+      body: {success: [request_put: {key: <key>}, request_range: {key: <key>, revision: 3}]}
       expect: 'has been compacted'
     - name: read-oldest
       post: kv/range
@@ -327,9 +410,25 @@
     - name: await-previous-storage
       post: maintenance/status
       expect: '"storageVersion":"$PREVIOUS'
+    - name: put-during-downgrade
+      post: kv/put
+      body: {key: <key>}
+    - name: delete-during-downgrade
+      post: kv/deleterange
+      body: {key: <key>}
+    - restart
+    - name: report-downgrade
+      peer: GET /downgrade/enabled
+      expect: '\btrue$'
+    - name: report-previous-version
+      peer: GET /version
+      expect: '"etcdcluster":"$PREVIOUS'
     - name: cancel-downgrade
       post: maintenance/downgrade
       body: {action: CANCEL}
+    - name: report-no-downgrade
+      peer: GET /downgrade/enabled
+      expect: '\bfalse$'
     - name: await-current-storage
       post: maintenance/status
       expect: '"storageVersion":"$CURRENT'
@@ -340,7 +439,7 @@
     - name: await-corruption-alarm
       post: maintenance/alarm
       expect: '"alarms":\[\{"memberID":"$CORRUPT","alarm":"CORRUPT"}]'
-      wrong-hash: true
+      wrong-hash: latest
     - name: disarm-corruption-alarm
       post: maintenance/alarm
       body: {action: DEACTIVATE, memberID: $CORRUPT, alarm: CORRUPT}
@@ -348,6 +447,24 @@
     - name: put-after-corruption
       post: kv/put
       body: {key: <key>}
+      expect: '"revision":"(\d+)"'
+      save: COMPACTED
+    - name: put-before-corrupt-compaction
+      post: kv/put
+      body: {key: <key>}
+    - name: compact-with-corruption
+      post: kv/compaction
+      body: {revision: $COMPACTED}
+      expect: '"header"|has been compacted|corrupt cluster'
+      wrong-hash: compacted
+    - name: await-compaction-alarm
+      post: maintenance/alarm
+      expect: '"alarms":\[\{"memberID":"$CORRUPT","alarm":"CORRUPT"}]'
+      wrong-hash: compacted
+    - name: disarm-compaction-alarm
+      post: maintenance/alarm
+      body: {action: DEACTIVATE, memberID: $CORRUPT, alarm: CORRUPT}
+      expect: '^\{(}|"header"|"alarms")'
 
 # etcd commits, restores and defragments in batches of 10,000 records.
 - name: bulk

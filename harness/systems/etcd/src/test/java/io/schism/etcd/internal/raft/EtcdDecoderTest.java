@@ -229,7 +229,8 @@ final class EtcdDecoderTest {
 
     @Test
     void convertsAMemberListWithoutVotersButNoMissingResponse() throws IOException {
-        assertThat(EtcdDriver.configured(0, N1, 5, "[]")).contains(new Configured(0, "n1", 5, 0, List.of(), List.of()));
-        assertThat(EtcdDriver.configured(0, N1, 5, "")).isEmpty();
+        assertThat(MemberLists.configured(0, N1, 5, "[]"))
+                .contains(new Configured(0, "n1", 5, 0, List.of(), List.of()));
+        assertThat(MemberLists.configured(0, N1, 5, "")).isEmpty();
     }
 }

@@ -69,7 +69,7 @@ class EtcdRunbooksTest {
         client.verify(task("authenticate-root"), "{\"token\":\"abc.12\"}");
         client.verify(task("hash-backend"), "{\"hash\":41}");
 
-        assertThat(client.request(task("disable-auth"), N2, 2))
+        assertThat(client.request(task("disable-auth"), N2, 2, "c1"))
                 .asString(StandardCharsets.UTF_8)
                 .contains("Authorization: abc.12");
         assertThat(client.verify(task("hash-changed-backend"), "{\"hash\":41}").error())
@@ -80,18 +80,40 @@ class EtcdRunbooksTest {
 
     @Test
     void altersTheHashOfOneMemberDuringOneTask() {
-        client.request(task("await-corruption-alarm"), N2, 2);
-        assertThat(relayedHashOf(N2)).isEqualTo("{\"hash\":40}");
-        assertThat(relayedHashOf(new Node("n3"))).isEqualTo("{\"hash\":41}");
+        client.request(task("await-corruption-alarm"), N2, 2, "c1");
+        assertThat(altersHash(N2, 12)).isTrue();
+        assertThat(altersHash(N2, 1)).isFalse();
+        assertThat(altersHash(new Node("n3"), 12)).isFalse();
 
-        client.request(task("disarm-corruption-alarm"), N2, 2);
-        assertThat(relayedHashOf(N2)).isEqualTo("{\"hash\":41}");
+        client.request(task("disarm-corruption-alarm"), N2, 2, "c1");
+        assertThat(altersHash(N2, 12)).isFalse();
     }
 
-    private String relayedHashOf(Node sender) {
+    @Test
+    void thePeriodicHashCheckCannotStandInForThatOfCompactions() {
+        client.request(task("await-compaction-alarm"), N2, 2, "c1");
+
+        assertThat(altersHash(N2, 1)).isTrue();
+        assertThat(altersHash(N2, 12)).isFalse();
+    }
+
+    @Test
+    void namesMembersToAPeerPortInHexadecimal() {
+        client.verify(task("list-absent-learner"), "{\"ID\":\"18446744073709551615\",\"isLearner\":true}");
+
+        assertThat(client.request(task("stream-as-removed-member"), N2, 2, "c1"))
+                .asString(StandardCharsets.UTF_8)
+                .startsWith("GET /raft/stream/message/ffffffffffffffff ")
+                .contains("X-Etcd-Cluster-ID: c1", "X-Server-Version: 3.7.0");
+    }
+
+    /** The latest revision is 12. */
+    private boolean altersHash(Node sender, int revision) {
+        String response = "{\"header\":{\"revision\":12},\"hash\":41,\"hash_revision\":" + revision + "}";
         return StandardCharsets.UTF_8
-                .decode(client.relayed(sender, StandardCharsets.UTF_8.encode("{\"hash\":41}")))
-                .toString();
+                .decode(client.relayed(sender, StandardCharsets.UTF_8.encode(response)))
+                .toString()
+                .contains("\"hash\":40");
     }
 
     private EtcdRunbooks.Check task(String name) {

@@ -1,0 +1,85 @@
+package io.schism.etcd.internal.raft;
+
+import io.netty.handler.codec.http.HttpHeaders;
+import io.schism.nemesis.control.Link;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The streams between the members and the driver, and what a real peer would require of a member's transport. The
+ * driver itself needs less, and falls back on single requests, so it would hide such a defect. Not thread-safe.
+ */
+final class PeerTransport {
+    /** The streams of each link's receiver with its sender. */
+    private final Map<Link, PeerStreams> messageStreams = new HashMap<>();
+
+    private final Map<Link, PeerStreams> appendStreams = new HashMap<>();
+
+    /** Each member's first departure from the protocol. */
+    private final Map<Node, String> violations = new HashMap<>();
+
+    PeerStreams streams(Link inbound, boolean appendsOnly) {
+        return (appendsOnly ? appendStreams : messageStreams)
+                .computeIfAbsent(inbound, first -> new PeerStreams(appendsOnly));
+    }
+
+    /** Breaks all streams of a link's receiver with its sender. */
+    void close(Link inbound) throws IOException {
+        streams(inbound, false).close();
+        streams(inbound, true).close();
+    }
+
+    /** Requests the streams of a node that are down, as its peers would. */
+    void redial(Node node, Set<Node> members) throws IOException {
+        for (Link inbound : linksTo(node, members)) {
+            streams(inbound, false).dial();
+            streams(inbound, true).dial();
+        }
+    }
+
+    /** Checks a request for a stream or with a message. Without these headers, a peer rejects it as incompatible. */
+    void checkRequest(Node sender, HttpHeaders headers) {
+        for (String required : List.of("X-Server-Version", "X-Etcd-Cluster-ID")) {
+            if (headers.get(required, "").isEmpty()) {
+                violations.putIfAbsent(sender, "a request to a peer lacked the header " + required);
+            }
+        }
+    }
+
+    /** Returns the receiver of a member's response to a message. A peer takes any status but 204 for a failure. */
+    UnixSockets.Receiver responseOf(Node member) {
+        return HttpCodecs.responseReceiver((hasStatus200, body) -> {
+            if (hasStatus200) {
+                violations.putIfAbsent(member, "the response to a message had status 200 instead of 204");
+            }
+        });
+    }
+
+    /** Returns a clause for each invariant that a node with these members breaks, by its name. */
+    Map<String, String> brokenInvariants(Node node, Set<Node> members) {
+        Map<String, String> broken = new HashMap<>();
+        if (violations.containsKey(node)) {
+            broken.put("peer-protocol", violations.get(node));
+        }
+        linksTo(node, members).stream()
+                .filter(inbound -> !isConnected(inbound))
+                .findFirst()
+                .ifPresent(down -> broken.put("peer-streams", "a stream to or from " + down.from() + " is down"));
+        return broken;
+    }
+
+    private static List<Link> linksTo(Node node, Set<Node> members) {
+        return members.stream()
+                .filter(peer -> !peer.equals(node))
+                .map(peer -> new Link(peer, node))
+                .toList();
+    }
+
+    private boolean isConnected(Link inbound) {
+        return streams(inbound, false).isOpen() && streams(inbound, true).isOpen();
+    }
+}

@@ -1,0 +1,35 @@
+package io.schism.etcd.internal.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class PeerTransportTest {
+    private static final Node N1 = new Node("n1");
+    private static final Node N2 = new Node("n2");
+
+    private final PeerTransport transport = new PeerTransport();
+
+    @Test
+    void reportsOnlyTheMemberThatOmitsAHeader() {
+        HttpHeaders headers = new DefaultHttpHeaders().add("X-Etcd-Cluster-ID", "c1");
+        transport.checkRequest(N1, headers);
+        transport.checkRequest(N2, headers.add("X-Server-Version", "3.7.5"));
+
+        assertThat(transport.brokenInvariants(N1, Set.of(N1))).containsOnlyKeys("peer-protocol");
+        assertThat(transport.brokenInvariants(N2, Set.of(N2))).isEmpty();
+    }
+
+    @Test
+    void reportsAMemberThatNeverDialsItsPeer() throws IOException {
+        transport.redial(N1, Set.of(N1, N2));
+
+        assertThat(transport.brokenInvariants(N1, Set.of(N1, N2)))
+                .containsEntry("peer-streams", "a stream to or from n2 is down");
+    }
+}
