@@ -108,6 +108,21 @@ class SeededRatisIT {
         assertThat(stallsIn(schedule, "")).isEmpty();
     }
 
+    @Test
+    void detectsAnAppliedIndexThatLags() throws IOException {
+        Path build =
+                buildWith("impl/RaftServerImpl$Info.class", "getLastAppliedIndex", Opcodes.LCONST_0, Opcodes.LRETURN);
+
+        assertThat(stallsIn("write n1\ncheck-invariants", " --binary " + build)).contains("broken-invariant (indexes)");
+    }
+
+    @Test
+    void detectsAMemberThatKnowsNoLeader() throws IOException {
+        Path build = buildWith("impl/RaftServerImpl$Info.class", "getLeaderId", Opcodes.ACONST_NULL, Opcodes.ARETURN);
+
+        assertThat(stallsIn("check-invariants", " --binary " + build)).contains("broken-invariant (role)");
+    }
+
     /** Leaves out one rule, because the reads of the release have a known bug. */
     private List<String> stallsIn(String step, String options) throws IOException {
         Path schedule = Files.writeString(directory.resolve("step.schedule"), """

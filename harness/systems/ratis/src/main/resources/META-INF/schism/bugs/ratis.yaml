@@ -269,6 +269,15 @@
       after: {fault: any, within: 5m, measured: {lostFiles: "*/sm/snapshot.*"}}
   workaround: give the group an empty member in place of that server
 
+- id: ratis-torn-tail
+  reason: A server does not start with a torn, unacknowledged entry at the end of its log
+  description: Ratis treats it like any other wrong checksum, whereas etcd truncates it.
+  versions: [3.3.0]
+  match:
+    - anomaly: failed-restart*ChecksumException*
+      after: {fault: power, within: 5m, measured: {lostFiles: "*/log_inprogress_*"}}
+  workaround: give the group an empty member in place of that server
+
 - id: ratis-log-worker-assertion
   reason: A follower closes itself after an assertion in its log worker fails
   description: The nodes do not work around it. See [the report](../found/ratis-stuck-after-snapshot.md).

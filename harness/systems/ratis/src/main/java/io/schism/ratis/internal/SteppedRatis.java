@@ -48,6 +48,7 @@ final class SteppedRatis implements EmbeddedServers {
             List.of(
                     WRITE,
                     atLeader("watch-commit"),
+                    atLeader("watch-pending-write"),
                     atLeader("exceed-watch-limit"),
                     atLeader("watch-future"),
                     atFollower("read-future"),
@@ -111,17 +112,20 @@ final class SteppedRatis implements EmbeddedServers {
         return RUNBOOKS;
     }
 
-    /** Keeps the state machine from failing on purpose, because a tour expects a healthy cluster. */
+    /** Enables the features that only add work for the server, and disables what fails on purpose or by a known bug. */
     @Override
     public Map<String, String> tourSettings() {
-        Map<String, String> reliable = new HashMap<>();
+        Map<String, String> changed = new HashMap<>(Map.of(LibraryUsage.DATA.name(), "on"));
+        if (settings.text(RatisSettings.SNAPSHOT_FILES).equals(RatisSettings.SNAPSHOT_FILES.defaultValue())) {
+            changed.put(RatisSettings.SNAPSHOT_FILES.name(), "large");
+        }
         if (settings.get(LibraryUsage.REJECTIONS)) {
-            reliable.put(LibraryUsage.REJECTIONS.name(), "off");
+            changed.put(LibraryUsage.REJECTIONS.name(), "off");
         }
-        if (settings.get(LibraryUsage.DATA) == LibraryUsage.Data.UNRELIABLE) {
-            reliable.put(LibraryUsage.DATA.name(), "on");
+        if (nodeSettings.containsKey(RaftServerConfigKeys.Log.ASYNC_FLUSH_ENABLED_KEY)) {
+            changed.put(RaftServerConfigKeys.Log.ASYNC_FLUSH_ENABLED_KEY, "false");
         }
-        return reliable;
+        return changed;
     }
 
     @Override

@@ -20,8 +20,8 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the callbacks that one run of a state machine receives, and checks them against the Javadoc of {@code
- * StateMachine}. The key-value store needs few of them, but an application may rely on any. Thread-safe.
+ * Records the callbacks that a state machine receives until its next restart, and checks them against the Javadoc of
+ * {@code StateMachine}. The key-value store needs few of them, but an application may rely on any. Thread-safe.
  */
 final class CallbackContract {
     private final Map<String, String> violations = new HashMap<>();
@@ -32,7 +32,7 @@ final class CallbackContract {
 
     private final Set<Long> configurations = new HashSet<>();
 
-    /** The last entry of an earlier run; null until the log has been opened. */
+    /** The last entry before the restart; null until the log has been opened. */
     private @Nullable TermIndex recovered;
 
     private @Nullable RaftPeerId leader;
@@ -98,8 +98,8 @@ final class CallbackContract {
 
     /** Takes an entry with state machine data that is being applied. */
     synchronized void dataNeeded(LogEntryProto entry) {
-        boolean ofThisRun = recovered != null && TermIndex.valueOf(entry).compareTo(recovered) > 0;
-        if (ofThisRun && !Objects.equals(written.get(entry.getIndex()), entry.getTerm())) {
+        boolean sinceRestart = recovered != null && TermIndex.valueOf(entry).compareTo(recovered) > 0;
+        if (sinceRestart && !Objects.equals(written.get(entry.getIndex()), entry.getTerm())) {
             violations.putIfAbsent("data-written", "index " + entry.getIndex() + " was applied without DataApi.write");
         }
     }

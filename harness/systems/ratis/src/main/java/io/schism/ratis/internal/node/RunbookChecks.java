@@ -42,7 +42,6 @@ import org.apache.ratis.protocol.exceptions.StaleReadException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
@@ -67,7 +66,7 @@ final class RunbookChecks {
     private final RaftServer.Division division;
     private final RaftServer server;
 
-    /** Differs between nodes and their runs, because the retry cache would take a reused call ID for a retry. */
+    /** Differs between nodes and their restarts, because the retry cache would take a reused call ID for a retry. */
     private final ClientId client;
 
     private final AtomicLong callIds = new AtomicLong();
@@ -81,6 +80,7 @@ final class RunbookChecks {
     void run(String operation) throws IOException {
         switch (operation) {
             case "watch-commit" -> watchCommit();
+            case "watch-pending-write" -> watchPendingWrite();
             case "watch-future" -> watchFuture();
             case "exceed-watch-limit" -> exceedWatchLimit();
             case "read-future" ->
@@ -111,8 +111,17 @@ final class RunbookChecks {
     }
 
     private void watchCommit() throws IOException {
-        for (CompletableFuture<RaftClientReply> watch : watchAllLevels(lastCommandIndex())) {
+        for (CompletableFuture<RaftClientReply> watch : watchAllLevels(announcedCommitIndex())) {
             expectSuccess(watch);
+        }
+    }
+
+    private void watchPendingWrite() throws IOException {
+        List<CompletableFuture<RaftClientReply>> requests =
+                watchAllLevels(division.getRaftLog().getNextIndex());
+        requests.add(submit(emptyWrite()));
+        for (CompletableFuture<RaftClientReply> request : requests) {
+            expectSuccess(request);
         }
     }
 
@@ -158,9 +167,9 @@ final class RunbookChecks {
         for (RaftPeer voter : voters()) {
             long commit = reported.getOrDefault(voter.getId().toString(), -1L);
             require(
-                    lastCommandIndex() <= commit
+                    announcedCommitIndex() <= commit
                             && commit < division.getRaftLog().getNextIndex(),
-                    "the last command has index " + lastCommandIndex() + ", but the commit indexes are " + reported);
+                    "index " + announcedCommitIndex() + " is committed, but the commit indexes are " + reported);
         }
     }
 
@@ -303,14 +312,15 @@ final class RunbookChecks {
                 .toList();
     }
 
-    /** With {@code REPLIED_INDEX}, a leader announces the commit of later entries only with the next command. */
-    private long lastCommandIndex() {
-        return ((StateMachineWrapper) division.getStateMachine()).lastCommandIndex();
+    /** Returns the commit index that every member of an idle cluster must know. */
+    private long announcedCommitIndex() {
+        return ServerInvariants.announcesCommitsLate(division)
+                ? ((StateMachineWrapper) division.getStateMachine()).lastCommandIndex()
+                : division.getRaftLog().getLastCommittedIndex();
     }
 
     private long snapshotIndex() {
-        SnapshotInfo latest = division.getStateMachine().getLatestSnapshot();
-        return latest == null ? -1 : latest.getIndex();
+        return SnapshotRules.latestIndex(division.getStateMachine());
     }
 
     private List<RaftPeer> voters() {

@@ -88,9 +88,14 @@ final class ServerInvariants {
     }
 
     /** With {@code REPLIED_INDEX}, a leader announces the commit of its own entries only with the next command. */
+    static boolean announcesCommitsLate(RaftServer.Division division) {
+        // Older releases lack the constant for this key.
+        return "REPLIED_INDEX".equals(division.getRaftServer().getProperties().get("raft.server.read.read-index.type"));
+    }
+
     private void requireCaughtUp(String name, long reached) throws IOException {
         String clause = "the " + name + " is " + reached + ", but the log ends at index " + lastIndex();
-        require(reached <= lastIndex(), clause);
+        require(reached == lastIndex() || (reached < lastIndex() && announcesCommitsLate(division)), clause);
         for (long index = reached + 1; index <= lastIndex(); index++) {
             LogEntryProto entry = log.get(index);
             require(entry != null && !entry.hasStateMachineLogEntry(), clause);
