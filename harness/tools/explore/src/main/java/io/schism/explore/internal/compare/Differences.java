@@ -204,7 +204,7 @@ public final class Differences implements SearchGuide {
     }
 
     @Override
-    public void observe(Episode episode) {}
+    public void observe(Episode episode, Optional<Proposal> origin) {}
 
     /** Gives each kind the same share, so that a rare difference is followed up as often as a frequent one. */
     @Override

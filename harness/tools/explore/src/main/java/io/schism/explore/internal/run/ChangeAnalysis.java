@@ -30,6 +30,9 @@ final class ChangeAnalysis {
     /** How many episodes a change needs to pass. A busy machine may complete only one or two within the time limit. */
     private static final int MIN_EPISODES = 10;
 
+    /** How many of those must follow the opening tours. */
+    private static final int MIN_AFTER_OPENING = 6;
+
     /** How many episodes are all compared. Most differences show in them, and a replay costs about one episode. */
     private static final int FIRST_EPISODES = 100;
 
@@ -47,6 +50,7 @@ final class ChangeAnalysis {
     private final Fixes fixes;
     private final CodeChange code;
     private final ChangeGuide guide;
+    private volatile int minEpisodes = MIN_EPISODES;
     private Optional<SideBySide> failure = Optional.empty();
     private Optional<RejectedDifference> rejected = Optional.empty();
 
@@ -77,6 +81,7 @@ final class ChangeAnalysis {
 
     /** Steers a search to differences and changed lines, and lets the reference replay its episodes as they end. */
     void attachTo(RandomSearch search) {
+        minEpisodes = Math.max(MIN_EPISODES, search.openingLength() + MIN_AFTER_OPENING);
         pool.measure(code);
         search.guideBy(differences);
         search.guideBy(guide);
@@ -90,7 +95,7 @@ final class ChangeAnalysis {
     private boolean isCompared(Episode episode, RandomSearch.Origin origin) {
         if (expectsSame || episode.result().verdict() == Verdict.INVALID) {
             return true;
-        } else if (origin.proposal().filter(SearchGuide.Proposal::tour).isPresent()) {
+        } else if (origin.proposal().flatMap(SearchGuide.Proposal::tour).isPresent()) {
             // Each step of a tour stands for hundreds of messages, whose order a harmless change can alter.
             return false;
         }
@@ -179,7 +184,7 @@ final class ChangeAnalysis {
 
     /** Returns whether the search has too few episodes for the change to pass. Thread-safe. */
     boolean needsEpisodes() {
-        return progress.totals().episodes() < MIN_EPISODES;
+        return progress.totals().episodes() < minEpisodes;
     }
 
     /** Returns why the change cannot pass, although it has no new failure. */
@@ -189,7 +194,7 @@ final class ChangeAnalysis {
         }
         if (needsEpisodes() && !progress.stopped()) {
             return Optional.of("the search completed "
-                    + Formats.count(progress.totals().episodes(), "episode") + ", and a change needs " + MIN_EPISODES
+                    + Formats.count(progress.totals().episodes(), "episode") + ", and a change needs " + minEpisodes
                     + " to pass; allow more time, or use a less busy machine");
         }
         if (!expectsSame) {

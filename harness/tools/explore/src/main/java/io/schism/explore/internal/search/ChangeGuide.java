@@ -60,7 +60,7 @@ public final class ChangeGuide implements SearchGuide {
     }
 
     @Override
-    public void observe(Episode episode) {
+    public void observe(Episode episode, Optional<Proposal> origin) {
         int firstViolation =
                 episode.violations().stream().mapToInt(Occurrence::step).min().orElse(Integer.MAX_VALUE);
         int end = episode.stuck().isPresent() ? episode.lines().size() : Integer.MAX_VALUE;

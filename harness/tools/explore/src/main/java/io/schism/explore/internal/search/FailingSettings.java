@@ -20,7 +20,7 @@ final class FailingSettings implements SearchGuide {
     private final Map<Map.Entry<String, String>, Trials> setups = new HashMap<>();
 
     @Override
-    public void observe(Episode episode) {
+    public void observe(Episode episode, Optional<Proposal> origin) {
         add(episode.shape().settings(), episode.failures().stream().anyMatch(failure -> episode.stepOf(failure) == 0));
     }
 

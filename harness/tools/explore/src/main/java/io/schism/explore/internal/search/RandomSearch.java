@@ -150,6 +150,11 @@ public final class RandomSearch {
         guides.add(guide);
     }
 
+    /** Returns how many directed episodes precede the first random one. */
+    public int openingLength() {
+        return guides.stream().mapToInt(SearchGuide::openingLength).sum();
+    }
+
     /** Sets the listener of {@link #explore}. */
     public void onCompletion(CompletionListener newListener) {
         listener = newListener;
@@ -175,7 +180,7 @@ public final class RandomSearch {
         return search(
                 random -> guided(unguided.apply(random), unguided, guidance.split()),
                 (episode, origin) -> {
-                    guides.forEach(guide -> guide.observe(episode));
+                    guides.forEach(guide -> guide.observe(episode, origin.proposal()));
                     return examiner.examine(episode, origin);
                 },
                 listener,
@@ -190,8 +195,9 @@ public final class RandomSearch {
                 List<ScheduleStep> prefix = proposal.get().prefix();
                 Stepper.Script script = cluster -> {
                     Stepper.Script.of(prefix).play(cluster);
-                    if (proposal.get().tour()) {
-                        new Tour(cluster, random).run(() -> checkLogs(cluster));
+                    if (proposal.get().tour().isPresent()) {
+                        proposal.get().tour().get().play(cluster, random);
+                        checkLogs(cluster);
                     } else {
                         play(
                                 cluster,

@@ -17,17 +17,22 @@ public interface SearchGuide {
      * The start of an episode, which continues at random. Immutable.
      *
      * @param prefix its first steps; if there are none, the episode has the usual length
-     * @param tour whether it continues as a {@link Tour}
+     * @param tour what it continues with instead, if anything
      */
-    record Proposal(ClusterShape shape, List<ScheduleStep> prefix, boolean tour) {
+    record Proposal(ClusterShape shape, List<ScheduleStep> prefix, Optional<Tour> tour) {
         /** Creates a proposal that continues with random steps. */
         public Proposal(ClusterShape shape, List<ScheduleStep> prefix) {
-            this(shape, prefix, false);
+            this(shape, prefix, Optional.empty());
         }
     }
 
-    /** Receives the next episode of the search. */
-    void observe(Episode episode);
+    /** Returns how many episodes it proposes at the start of a search, before any random one. */
+    default int openingLength() {
+        return 0;
+    }
+
+    /** Receives the next episode of the search, with the proposal of any guide that it came from. */
+    void observe(Episode episode, Optional<Proposal> origin);
 
     /**
      * Returns an episode to run instead of a random one, if any.

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.explore.ToyStore;
 import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.search.SearchGuide.Proposal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class TourGuideTest {
@@ -25,7 +28,43 @@ class TourGuideTest {
 
     @Test
     void opensWithToursAndThenLeavesMostEpisodesRandom() throws IOException {
-        assertThat(toursOf(new OperatedStore(), OptionalInt.empty())).containsExactly(0, 1, 2, 3, 4, 5, 13, 21);
+        assertThat(toursOf(new OperatedStore(), OptionalInt.empty()))
+                .containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 9, 11, 13, 15, 17, 19, 21, 23, 27, 32);
+    }
+
+    @Test
+    void repeatsFirstTheTourThatRanAChangedLine() throws IOException {
+        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
+            List<Proposal> opening = take(guide, guide.openingLength());
+            guide.add(Map.of(), Set.of(7), opening.get(3).tour());
+
+            assertThat(opening).extracting(Proposal::tour).doesNotHaveDuplicates();
+            assertThat(take(guide, 3))
+                    .extracting(Proposal::tour)
+                    .containsOnly(opening.get(3).tour());
+            assertThat(take(guide, 1).get(0).tour()).isEqualTo(opening.get(0).tour());
+        }
+    }
+
+    @Test
+    void adoptsTheSettingsThatRanALineWhichTheOpeningMissed() throws IOException {
+        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
+            take(guide, guide.openingLength()).forEach(tour -> guide.add(Map.of(), Set.of(1), tour.tour()));
+
+            guide.add(Map.of("flaw", "verbose"), Set.of(1), Optional.empty());
+            assertThat(take(guide, 1).get(0).shape().settings()).isEmpty();
+            guide.add(Map.of("flaw", "verbose"), Set.of(2), Optional.empty());
+            assertThat(take(guide, 1).get(0).shape().settings()).containsEntry("flaw", "verbose");
+        }
+    }
+
+    private static List<Proposal> take(TourGuide guide, int count) {
+        return Stream.generate(() -> guide.propose(DRAWN, () -> DRAWN, new SplittableRandom(1)))
+                .flatMap(Optional::stream)
+                .limit(count)
+                .toList();
     }
 
     @Test
@@ -38,7 +77,7 @@ class TourGuideTest {
         try (EpisodePool pool = new EpisodePool(system, Optional.empty(), 1)) {
             TourGuide guide = new TourGuide(pool, voters);
             List<Integer> indexes = new ArrayList<>();
-            for (int index = 0; index < 24; index++) {
+            for (int index = 0; index < 34; index++) {
                 if (guide.propose(DRAWN, () -> DRAWN, new SplittableRandom(1)).isPresent()) {
                     indexes.add(index);
                 }

@@ -1,0 +1,83 @@
+package io.schism.explore.internal.search;
+
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.util.random.RandomGenerator;
+
+/** The tours of membership changes. Single-use. */
+final class MembershipTours extends TourPolicy {
+    MembershipTours(Stepper cluster, RandomGenerator random) {
+        super(cluster, random);
+    }
+
+    /** A new member must campaign, lead and recover like the others. */
+    void replaceLeader() throws IOException {
+        Node newcomer = ClusterShape.node(cluster.nodeCount() + 1);
+        inOrder(() -> administer(StepKind.TRANSFER), () -> add(newcomer));
+        if (cluster.membership().stayingVoters().size() > cluster.shape().voters()) {
+            inOrder(
+                    () -> step(StepKind.HEAL, "campaign"),
+                    () -> transferTo(newcomer),
+                    () -> restartAll(StepKind.CRASH),
+                    () -> {
+                        apply(StepKind.REMOVE, leader(), leader());
+                        flow();
+                    });
+        }
+    }
+
+    private void add(Node newcomer) throws IOException {
+        // A leader may reject additions until its connections are some seconds old.
+        step(StepKind.CHECK_STABILITY, "");
+        apply(StepKind.ADD_VOTER, leader(), newcomer);
+        flow();
+    }
+
+    /** Adds a learner that needs a snapshot, and removes another without promoting it. */
+    void addLearners() throws IOException {
+        burst();
+        apply(StepKind.COMPACT, leader());
+        inOrder(() -> administer(StepKind.ADD_LEARNER));
+        Node learner = ClusterShape.node(cluster.nodeCount() + 1);
+        inOrder(
+                () -> {
+                    apply(StepKind.ADD_LEARNER, leader(), learner);
+                    flow();
+                },
+                () -> restartAll(StepKind.CRASH),
+                () -> {
+                    apply(StepKind.REMOVE, leader(), learner);
+                    flow();
+                });
+    }
+
+    /** A member must forget a change that was truncated from its log, even if it leads again. */
+    void loseChange() throws IOException {
+        step(StepKind.CHECK_STABILITY, "");
+        Node former = leader();
+        inOrder(() -> {
+            apply(StepKind.REMOVE, former, follower());
+            strand(former);
+        });
+        inOrder(() -> transferTo(former));
+    }
+
+    /** Elections, reads and membership changes all have a special case for a single voter. */
+    void shrinkAndGrow() throws IOException {
+        inOrder(() -> administer(StepKind.ADD_VOTER));
+        for (int voters = cluster.shape().voters(); voters > 1; voters--) {
+            inOrder(() -> administer(StepKind.REMOVE));
+        }
+        Node last = anyOf(cluster.membership().stayingVoters()).name();
+        apply(StepKind.STEP_DOWN, last);
+        serve(last);
+        administer(StepKind.ADD_VOTER);
+    }
+
+    private void administer(StepKind operation) throws IOException {
+        step(StepKind.ADMINISTER, operation.id());
+    }
+}

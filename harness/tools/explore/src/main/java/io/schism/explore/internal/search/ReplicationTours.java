@@ -1,0 +1,121 @@
+package io.schism.explore.internal.search;
+
+import io.schism.explore.internal.engine.HeldMessages.Held;
+import io.schism.explore.internal.engine.RetriedWrites.WriteState;
+import io.schism.explore.internal.engine.SteppedNode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.util.random.RandomGenerator;
+
+/** The tours of replication and leadership, and those of the runbooks. Single-use. */
+final class ReplicationTours extends TourPolicy {
+    ReplicationTours(Stepper cluster, RandomGenerator random) {
+        super(cluster, random);
+    }
+
+    void replicate() throws IOException {
+        inAnyOrder(
+                this::resendPipeline,
+                this::catchUpFromLog,
+                this::breakConnections,
+                this::retryAfterFailover,
+                this::catchUp,
+                () -> restartAll(StepKind.RESTART));
+    }
+
+    void changeLeaders() throws IOException {
+        inAnyOrder(
+                () -> step(StepKind.ADMINISTER, StepKind.TRANSFER.id()),
+                () -> step(StepKind.CHECK_FAILOVER, ""),
+                this::stepDownUnderLoad,
+                () -> step(StepKind.CHECK_STABILITY, ""));
+        prefer(follower());
+    }
+
+    void complete(String runbook) throws IOException {
+        inOrder(() -> step(StepKind.RUNBOOK, runbook));
+    }
+
+    /** Loses the responses to several appends, which the leader then sends again in other batches. */
+    private void resendPipeline() throws IOException {
+        Node leader = leader();
+        for (int i = 0; i < BURST_OF_WRITES; i++) {
+            apply(i == BURST_OF_WRITES / 2 ? StepKind.WRITE_LARGE : StepKind.WRITE, leader);
+        }
+        deliverPromptly(held -> held.message().from().equals(leader));
+        breakAll();
+        write();
+    }
+
+    /** Ends a term while requests are in each of their phases. All of them still need a response. */
+    private void stepDownUnderLoad() throws IOException {
+        Node leader = leader();
+        apply(StepKind.WRITE, leader);
+        deliverPromptly(held -> held.message().from().equals(leader));
+        apply(StepKind.WRITE, leader);
+        apply(StepKind.STEP_DOWN, leader);
+    }
+
+    /** Lets a follower miss entries of two terms, but too few for a snapshot. */
+    private void catchUpFromLog() throws IOException {
+        Node lagging = follower();
+        Node former = leader();
+        apply(StepKind.STOP, lagging);
+        write();
+        write();
+        apply(StepKind.TRANSFER, former, follower());
+        flow();
+        write();
+        write();
+        apply(StepKind.START, lagging);
+    }
+
+    private void breakConnections() throws IOException {
+        cluster.apply(newWrite(leader()));
+        breakAll();
+        write();
+    }
+
+    /** Breaks each busy connection in the middle of a message. */
+    private void breakAll() throws IOException {
+        for (ScheduleStep delivery :
+                network.deliverable().stream().map(cluster.messages()::stepFor).toList()) {
+            cluster.apply(delivery.as(StepKind.BREAK));
+        }
+    }
+
+    /** Leaves a write without its response, and has the next leader serve its retry. */
+    private void retryAfterFailover() throws IOException {
+        Node former = leader();
+        cluster.apply(cluster.retries().newWrite(former));
+        retry(anyNode(1, SteppedNode::leads), WriteState.PENDING);
+        deliverPromptly(held -> !held.message().to().equals(former));
+        apply(StepKind.CRASH, former);
+        step(StepKind.SETTLE, "");
+        serve(leader());
+    }
+
+    private void prefer(Node voter) throws IOException {
+        if (cluster.apply(ScheduleStep.of(StepKind.PREFER, leader(), voter)).isPresent()) {
+            flowUnderLoad();
+            step(StepKind.CHECK_STABILITY, "");
+            step(StepKind.CHECK_FAILOVER, "");
+            step(StepKind.CHECK_STABILITY, "");
+            apply(StepKind.PREFER, leader(), voter);
+            flow();
+        }
+    }
+
+    /** Sends a write to the receiver of each message, so that clients meet the intermediate states of an operation. */
+    private void flowUnderLoad() throws IOException {
+        for (int i = 0; i < BURST_OF_WRITES && !network.deliverable().isEmpty(); i++) {
+            Held next = network.deliverable().get(0);
+            cluster.apply(cluster.messages().stepFor(next));
+            apply(StepKind.WRITE, next.message().to());
+        }
+        flow();
+    }
+}

@@ -1,0 +1,147 @@
+package io.schism.explore.internal.search;
+
+import io.schism.explore.internal.engine.SteppedNode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/** The steps that all {@linkplain Tour tours} share. A subclass has one method for each of its tours. Single-use. */
+abstract sealed class TourPolicy extends Policy permits MembershipTours, RecoveryTours, ReplicationTours, StoreTours {
+    static final int BURST_OF_WRITES = 6;
+
+    private final List<Stage> stages = new ArrayList<>();
+
+    /** Applies some steps. */
+    interface Stage {
+        void run() throws IOException;
+    }
+
+    TourPolicy(Stepper cluster, RandomGenerator random) {
+        super(cluster, random, Set.of());
+    }
+
+    /** Runs stages in a random order, each after some requests, and settles after each. */
+    final void inAnyOrder(Stage... unordered) throws IOException {
+        stages.addAll(List.of(unordered));
+        while (!stages.isEmpty() && isHealthy()) {
+            next();
+        }
+    }
+
+    /** Like {@link #inAnyOrder}, in the given order. */
+    final void inOrder(Stage... ordered) throws IOException {
+        for (Stage stage : ordered) {
+            inAnyOrder(stage);
+        }
+    }
+
+    @Override
+    final void next() throws IOException {
+        beforeStage();
+        stages.remove(random.nextInt(stages.size())).run();
+        if (isHealthy()) {
+            settle();
+        }
+    }
+
+    void beforeStage() throws IOException {
+        write();
+    }
+
+    void burst() throws IOException {
+        for (int i = 0; i < BURST_OF_WRITES && isHealthy(); i++) {
+            write();
+        }
+    }
+
+    /** Lets a follower miss entries that the leader then compacts. Their link stays cut. */
+    final void leaveBehind(Node follower) throws IOException {
+        cluster.apply(ScheduleStep.of(StepKind.CUT, leader(), follower));
+        burst();
+        burst();
+        apply(StepKind.COMPACT, leader());
+    }
+
+    /** Has a follower install a snapshot, and restarts it from that. */
+    final void catchUp() throws IOException {
+        Node follower = follower();
+        leaveBehind(follower);
+        serve(follower);
+        step(StepKind.SETTLE, "");
+        act(StepKind.POWER, follower);
+    }
+
+    /** Leaves the leader with uncommitted entries in several files, which its successor is about to replace. */
+    final void strand(Node leader) throws IOException {
+        SteppedNode successor = anyNode(
+                1,
+                node -> !node.name().equals(leader)
+                        && cluster.membership().stayingVoters().contains(node));
+        network.isolate(Set.of(leader));
+        for (int i = 0; i < BURST_OF_WRITES; i++) {
+            apply(StepKind.WRITE, leader);
+        }
+        expireLeaderFor(successor);
+        apply(StepKind.TIMEOUT, successor.name());
+        flow();
+        apply(StepKind.WRITE, successor.name());
+        flow();
+        network.isolate(Set.of());
+    }
+
+    final void transferTo(Node voter) throws IOException {
+        apply(StepKind.TRANSFER, leader(), voter);
+        flow();
+        serve(voter);
+    }
+
+    final void serve(Node voter) throws IOException {
+        if (isHealthy()) {
+            cluster.apply(ScheduleStep.of(StepKind.SERVE, voter));
+        }
+    }
+
+    /** Once a cluster fails to settle, each further stage would use up its steps, and only the heal can decide. */
+    final boolean isHealthy() {
+        return !cluster.ended() && !cluster.failedToSettle();
+    }
+
+    final void write() throws IOException {
+        cluster.apply(newWrite(leader()));
+        flow();
+    }
+
+    final void restartAll(StepKind kind) throws IOException {
+        for (SteppedNode node : cluster.running()) {
+            apply(kind, node.name());
+        }
+    }
+
+    final void step(StepKind kind, String argument) throws IOException {
+        if (isHealthy()) {
+            cluster.apply(ScheduleStep.of(kind).with(argument));
+        }
+    }
+
+    final void flow() throws IOException {
+        deliverPromptly(held -> true);
+    }
+
+    final Node leader() {
+        return anyNode(1, SteppedNode::leads).name();
+    }
+
+    final Node follower() {
+        return anyNode(
+                        1,
+                        node -> !node.leads()
+                                && cluster.membership().stayingVoters().contains(node))
+                .name();
+    }
+}
