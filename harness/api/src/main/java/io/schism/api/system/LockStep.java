@@ -67,7 +67,7 @@ public interface LockStep extends VariedSettings {
         /**
          * Returns the procedures that a healthy cluster must complete, by their names in lowercase letters and dashes.
          * Each must leave the cluster healthy. None by default; a system that has any also gets tours, which are
-         * episodes that take every operation in turn.
+         * short episodes that each complete a few operations.
          */
         default Map<String, List<Task>> runbooks() {
             return Map.of();
@@ -87,7 +87,7 @@ public interface LockStep extends VariedSettings {
      *
      * @param request a {@link Request.Maintain}, whose operation fails unless the server responds as expected; a {@link
      *     Request.Append}, which Schism numbers itself; a {@link Request.StepDown}; or a {@link Request.ShutDown},
-     *     at which a leader must transfer its leadership
+     *     at which a leader must transfer its leadership without waiting for a timer
      * @param atLeader whether the leader gets it, or else a voter that follows the leader
      */
     record Task(Request request, boolean atLeader) {

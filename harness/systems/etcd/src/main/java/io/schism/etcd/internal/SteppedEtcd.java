@@ -91,6 +91,7 @@ final class SteppedEtcd implements LockStep.Servers {
                 release.version(),
                 EtcdFlags.ofSettings(release.version(), settings),
                 !hashInterval.isZero()
+                        && !explicit.containsKey("etcd.compact-hash-check-time")
                         && hashInterval.compareTo(system.electionTimeout().multipliedBy(TIMEOUTS_PER_HASH_CHECK)) <= 0);
     }
 

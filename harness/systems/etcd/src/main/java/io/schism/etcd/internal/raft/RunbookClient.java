@@ -26,14 +26,13 @@ final class RunbookClient {
 
     private static final Pattern HASH_OF_LATEST = Pattern.compile("\"revision\":(\\d+)\\b.*\"hash_revision\":\\1\\b");
 
-    /** Several times the size of an empty database. */
-    private static final int LARGE_BYTES = 200_000;
+    /** Exceeds an empty database, even with pages of 64 KiB. */
+    private static final String LARGE = GatewayCall.base64("x".repeat(1_200_000));
 
     /** etcd limits the sum of the widths of nested transactions to 128. */
     private static final int WIDTH = 60;
 
-    private final Map<String, String> variables =
-            new HashMap<>(Map.of("LARGE", GatewayCall.base64("x".repeat(LARGE_BYTES))));
+    private final Map<String, String> variables = new HashMap<>(Map.of("LARGE", LARGE));
 
     /** The member whose hashes reach its peers altered. */
     private Optional<Node> seemsCorrupt = Optional.empty();

@@ -9,7 +9,7 @@
 #   peer    instead, the method and the path of a request to the peer port; `expect` then sees the HTTP head too
 #   headers further HTTP headers
 #   body    $ID and $URL are the member ID and the peer URL of the receiver
-#           `bulk` is a transaction that puts 3,600 keys, and $LARGE a value of 200 kB
+#           `bulk` is a transaction that puts 3,600 keys, and $LARGE a value of 1.2 MB
 #   token   the authentication token
 #   expect  a regular expression that the response or the error must contain; by default, a response header
 #   save    the name of a variable for later tasks, which gets the first group of that expression
@@ -55,7 +55,7 @@
       body: {key: <large>, value: $LARGE}
     - name: await-used-space
       post: maintenance/status
-      expect: '"dbSize":"\d{6,}".*"dbSizeInUse":"\d{6,}"'
+      expect: '"dbSize":"\d{7,}".*"dbSizeInUse":"\d{7,}"'
     - name: replace-large
       post: kv/put
       body: {key: <large>}
@@ -70,7 +70,7 @@
       expect: '^\{(}|"header")'
     - name: await-freed-space
       post: maintenance/status
-      expect: '"dbSize":"\d{1,5}"'
+      expect: '"dbSize":"\d{1,6}"'
 
 - name: members
   not-with: [max-learners]
@@ -434,6 +434,7 @@
       expect: '"storageVersion":"$CURRENT'
 
 - name: corruption
+  not-with: ["feature-gates=CompactHashCheck=false"]
   since-minor: 6
   tasks:
     - name: await-corruption-alarm

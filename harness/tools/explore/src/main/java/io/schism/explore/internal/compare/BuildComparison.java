@@ -368,19 +368,27 @@ public final class BuildComparison {
     private void compareSchedule(
             Suspect suspect, Reference.ReferenceReplay replay, Duration shrinkLimit, ScheduleTrials.Shortcut shortcut)
             throws IOException {
-        boolean probablyOld = suspect.seenOnReference() && suspect.status(true) != Status.NEW;
-        long start = System.nanoTime();
-        ScheduleTrials trials = new ScheduleTrials(
-                tested,
-                reference,
-                catalog,
-                suspect.ordinal(),
-                limits.shrinking().within(probablyOld ? allowance.available() : shrinkLimit),
-                limits.running());
-        suspect.addSchedule(trials.compare(suspect.nextSchedule(), replay, shortcut));
-        if (probablyOld) {
-            allowance.charge(Duration.ofNanos(System.nanoTime() - start));
+        Hit hit = suspect.nextSchedule();
+        if (!suspect.seenOnReference() || suspect.status(true) == Status.NEW) {
+            suspect.addSchedule(trialsOf(suspect, shrinkLimit).compare(hit, replay, shortcut));
+            return;
         }
+        long start = System.nanoTime();
+        Duration allowed = allowance.available();
+        ScheduleTrials.Result result = trialsOf(suspect, allowed).compare(hit, replay, shortcut);
+        Duration used = Duration.ofNanos(System.nanoTime() - start);
+        if (result.sample().showsRise() && used.compareTo(allowed) >= 0) {
+            // A long schedule has too few variants to rule out a harmless change.
+            Hit shrunk = result.shrunk();
+            result = trialsOf(suspect, shrinkLimit).compare(shrunk, reference.replay(shrunk.episode()), shortcut);
+        }
+        allowance.charge(used);
+        suspect.addSchedule(result);
+    }
+
+    private ScheduleTrials trialsOf(Suspect suspect, Duration shrinkLimit) {
+        Deadline shrinking = limits.shrinking().within(shrinkLimit);
+        return new ScheduleTrials(tested, reference, catalog, suspect.ordinal(), shrinking, limits.running());
     }
 
     private boolean isOpen() {

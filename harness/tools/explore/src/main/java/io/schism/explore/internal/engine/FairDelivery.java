@@ -46,6 +46,11 @@ final class FairDelivery {
         batch = messages.all().isEmpty() ? Math.min(MAX_BATCH, 2 * batch) : THROTTLED_BATCH;
     }
 
+    /** Gives the next batch its full size. */
+    void unthrottle() {
+        batch = MAX_BATCH;
+    }
+
     /** A small batch must end an echo too, or that would pass for a message loop. */
     private int maxEchoes() {
         return batch < MAX_BATCH ? 1 : MAX_ECHOES;

@@ -26,10 +26,10 @@ final class FairRounds {
     /** At least 15 election timeouts. */
     private static final int MAX_ROUNDS = 150;
 
-    /** After this many rounds that have left messages waiting, their exchange counts as a loop. */
+    /** After this many rounds that have left messages waiting, throttling ends so that a long transfer can finish. */
     private static final int MAX_CONGESTED_ROUNDS = 30;
 
-    /** Ends a loop whose messages multiply. All rounds of a healthy cluster take fewer steps. */
+    /** Ends an exchange of messages that never would. All rounds of a healthy cluster take fewer steps. */
     private static final int MAX_STEPS = 10_000;
 
     /** After this many attempts, a node keeps its turn to time out for {@link #LONG_TURN} attempts. */
@@ -71,6 +71,9 @@ final class FairRounds {
         if (count() == MAX_ROUNDS || loops()) {
             return false;
         }
+        if (congestedRounds >= MAX_CONGESTED_ROUNDS) {
+            stepper.delivery.unthrottle();
+        }
         starts.add(cluster.log.now());
         for (SteppedNode node : stepper.running()) {
             stepper.perform(ScheduleStep.of(tick, node.name()));
@@ -82,7 +85,7 @@ final class FairRounds {
 
     /** Returns whether an endless exchange of messages has ended the rounds early. */
     boolean loops() {
-        return count() < MAX_ROUNDS && (congestedRounds >= MAX_CONGESTED_ROUNDS || stepper.performed() >= budget);
+        return count() < MAX_ROUNDS && stepper.performed() >= budget;
     }
 
     /** Returns the number of rounds so far. */

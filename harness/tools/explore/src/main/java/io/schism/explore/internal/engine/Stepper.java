@@ -31,7 +31,7 @@ public final class Stepper {
 
     final SteppedCluster cluster;
     final TimeSteps time;
-    private final FairDelivery delivery;
+    final FairDelivery delivery;
     private final OutageSteps outages;
     private final BackupSteps backups;
     private final ClusterShape shape;
@@ -208,11 +208,6 @@ public final class Stepper {
     /** Returns the arguments that a {@code maintain} step can have. */
     public List<String> maintenance() {
         return cluster.servers.maintenance();
-    }
-
-    /** Returns the arguments that a {@code runbook} step can have, sorted. */
-    public List<String> runbooks() {
-        return cluster.servers.runbooks().keySet().stream().sorted().toList();
     }
 
     /** Returns the messages that can be delivered. */
