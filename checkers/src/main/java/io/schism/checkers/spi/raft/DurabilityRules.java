@@ -180,6 +180,7 @@ final class DurabilityRules {
                             .cite(member.start)
                             .cite(sent)
                             .between(member, ack, sent)
+                            .fact("longerLog", request.index() > index)
                             .fact("onlySnapshot", member.logEndsAtSnapshot(sent)));
         }
     }

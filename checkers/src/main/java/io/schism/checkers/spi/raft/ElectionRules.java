@@ -239,6 +239,7 @@ final class ElectionRules {
                             .cite(vote)
                             .between(member, votedFirst ? vote : ack, votedFirst ? ack : vote)
                             .fact("votedFirst", votedFirst)
+                            .fact("longerLog", last.index() > index)
                             .fact("onlySnapshot", member.logEndsAtSnapshot(vote))
                             .fact("ownVote", voter.equals(last.from()))
                             .forgot(member.disk, content -> content.hasEntry(entryTerm, index)));

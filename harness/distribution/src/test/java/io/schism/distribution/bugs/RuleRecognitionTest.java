@@ -103,6 +103,23 @@ final class RuleRecognitionTest extends RecognitionFixture {
                 .containsExactlyInAnyOrder(bug, "");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "release, ack-survives-restart, longerLog restarted,         etcd-resurrected-entries",
+        "custom,  ack-survives-restart, longerLog restarted,         ''",
+        "release, ack-survives-restart, restarted,                   ''",
+        "release, election-restriction, longerLog ownVote restarted, etcd-resurrected-entries",
+        "release, election-restriction, longerLog ownVote restarted neverSynced, ''",
+        "release, election-restriction, longerLog restarted,         ''",
+        "release, election-restriction, longerLog ownVote,           ''"
+    })
+    void excusesEtcdOnlyIfItsOwnLogIsTooLongAfterARestart(String build, String rule, String facts, String bug) {
+        ApplicableBugs bugs =
+                ApplicableBugs.excusable(PLUGINS.system("etcd"), Map.of("build", build, "version", "3.7.5"));
+
+        assertThat(excuses(bugs, finding(rule, facts, 1))).containsExactly(bug);
+    }
+
     @Test
     void excusesEtcdOnlyForTheLossOfWhatItHadRecovered() {
         ApplicableBugs bugs =

@@ -148,6 +148,11 @@
   reason: Truncated log entries return after a restart
   issue: https://github.com/etcd-io/etcd/issues/22442
   versions: [3.4, 3.5, 3.6, 3.7]
+  match:
+    - anomaly: ack-survives-restart
+      evidence: {longerLog: true}
+    - anomaly: election-restriction
+      evidence: {longerLog: true, ownVote: true, restarted: true, neverSynced: absent, votedFirst: absent}
   workaround: write a key just before a planned restart, so that a snapshot is unlikely to end the log
   reproducer: etcd-resurrected-entries.schedule
 
