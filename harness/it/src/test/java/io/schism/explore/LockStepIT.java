@@ -9,6 +9,7 @@ import io.schism.cli.CommandRun;
 import io.schism.cli.Main;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.etcd.internal.raft.EtcdDriver;
+import io.schism.etcd.internal.release.EtcdReleases;
 import io.schism.linux.Requires;
 import io.schism.nemesis.Polling;
 import java.io.IOException;
@@ -300,17 +301,38 @@ class LockStepIT {
     void raisesAnAlarmForAMemberWhoseHashDiffers() throws IOException {
         NeedsEtcd.version("3.7");
         String replay =
-                "replay " + schedule("voters=3", "runbook corruption\nheal") + " --binary 3.7 --set corrupt-check=3s";
+                "replay " + schedule("voters=3", "runbook corruption\nheal") + " --set corrupt-check=3s --binary ";
 
-        run(0, replay);
-        assertThat(run(1, replay + " --set flag=--corrupt-check-time=1h")
+        run(0, replay + "3.7");
+        assertThat(run(1, replay + withHiddenFlag("--corrupt-check-time=1h"))
                         .get("reason")
                         .asText())
                 .contains("await-corruption-alarm");
-        assertThat(run(1, replay + " --set flag=--compact-hash-check-time=1h")
+        assertThat(run(1, replay + withHiddenFlag("--compact-hash-check-time=1h"))
                         .get("reason")
                         .asText())
                 .contains("await-compaction-alarm");
+        assertUsageError(replay + "3.7 --set flag=--compact-hash-check-time=1h", "needs a runbook");
+    }
+
+    /** Returns a script that starts etcd 3.7 with a flag of which Schism knows nothing. */
+    private Path withHiddenFlag(String flag) throws IOException {
+        Path wrapper = Files.writeString(
+                Files.createTempFile(directory, "etcd", ""),
+                "#!/bin/sh\nexec '" + EtcdReleases.ofThisMachine().program("3.7") + "' \"$@\" " + flag + "\n");
+        assertThat(wrapper.toFile().setExecutable(true)).isTrue();
+        return wrapper;
+    }
+
+    @Test
+    void requiresAHandoverFromALeaderThatShutsDown() throws IOException {
+        String steps = "settle\n%srestart n1 handover\nheal";
+
+        run(0, "replay " + schedule("voters=3", steps.formatted("")));
+        assertThat(run(1, "replay " + schedule("voters=3", steps.formatted("cut n1 n2\ncut n1 n3\n")))
+                        .get("reason")
+                        .asText())
+                .contains("n1 did not transfer its leadership");
     }
 
     @Test

@@ -87,11 +87,13 @@ final class SteppedEtcd implements LockStep.Servers {
         }
         system = new EtcdSystem(release, settings, false);
         Duration hashInterval = settings.get(EtcdSettings.CORRUPT_CHECK);
+        // Without this setting, only the flags that override it remain.
+        Map<String, String> others = new HashMap<>(explicit);
+        others.remove(EtcdSettings.CORRUPT_CHECK.name());
         runbooks = new EtcdRunbooks(
                 release.version(),
-                EtcdFlags.ofSettings(release.version(), settings),
+                EtcdFlags.ofSettings(release.version(), EtcdSettings.of(others)),
                 !hashInterval.isZero()
-                        && !explicit.containsKey("etcd.compact-hash-check-time")
                         && hashInterval.compareTo(system.electionTimeout().multipliedBy(TIMEOUTS_PER_HASH_CHECK)) <= 0);
     }
 

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,12 +34,19 @@ public final class EtcdRunbooks {
             Map<String, String> headers,
             String expected,
             String save,
-            String wrongHash) {}
+            WrongHash wrongHash) {}
+
+    /** Which of a member's hashes reach its peers altered. */
+    enum WrongHash {
+        NONE,
+        LATEST,
+        COMPACTED
+    }
 
     /**
      * Selects the runbooks of a version.
      *
-     * @param flags the command-line flags of the members
+     * @param flags the command-line flags of the members, apart from those that {@code corrupt-check} adds
      * @param comparesHashes whether a leader checks the hashes of its peers within the time for a task
      */
     public EtcdRunbooks(EtcdVersion version, List<String> flags, boolean comparesHashes) {
@@ -55,7 +63,7 @@ public final class EtcdRunbooks {
 
     private static boolean conflicts(JsonNode runbook, String flag) {
         for (JsonNode name : runbook.path("not-with")) {
-            if (flag.contains("-" + name.asText())) {
+            if (flag.contains(name.asText())) {
                 return true;
             }
         }
@@ -73,7 +81,11 @@ public final class EtcdRunbooks {
 
     private Task taskOf(JsonNode task, EtcdVersion version) {
         if (task.isTextual()) {
-            return new Task(new Request.ShutDown(), task.asText().equals("restart-leader"));
+            return switch (task.asText()) {
+                case "restart" -> new Task(new Request.ShutDown(), false);
+                case "restart-leader" -> new Task(new Request.ShutDown(), true);
+                default -> throw new IllegalStateException("unknown task " + task);
+            };
         }
         Request request = new Request.Maintain(task.path("name").asText());
         // The parser returns every scalar as text, which the gateway accepts for numbers but not for booleans.
@@ -93,7 +105,7 @@ public final class EtcdRunbooks {
                 Map.copyOf(headers),
                 expand(task.path("expect").asText("\"header\""), version),
                 task.path("save").asText(),
-                task.path("wrong-hash").asText());
+                WrongHash.valueOf(task.path("wrong-hash").asText("none").toUpperCase(Locale.ROOT)));
         if (checks.put(request, check) != null) {
             throw new IllegalStateException("two tasks are named " + task.path("name"));
         }

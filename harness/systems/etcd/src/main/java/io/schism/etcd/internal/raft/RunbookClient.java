@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.LockStep.Response;
 import io.schism.etcd.internal.raft.EtcdRunbooks.Check;
+import io.schism.etcd.internal.raft.EtcdRunbooks.WrongHash;
 import io.schism.nemesis.control.Node;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -27,25 +28,27 @@ final class RunbookClient {
     private static final Pattern HASH_OF_LATEST = Pattern.compile("\"revision\":(\\d+)\\b.*\"hash_revision\":\\1\\b");
 
     /** Exceeds an empty database, even with pages of 64 KiB. */
-    private static final String LARGE = GatewayCall.base64("x".repeat(1_200_000));
+    private static final int LARGE_BYTES = 1_200_000;
 
     /** etcd limits the sum of the widths of nested transactions to 128. */
     private static final int WIDTH = 60;
 
-    private final Map<String, String> variables = new HashMap<>(Map.of("LARGE", LARGE));
+    private final Map<String, String> variables = new HashMap<>();
 
     /** The member whose hashes reach its peers altered. */
     private Optional<Node> seemsCorrupt = Optional.empty();
 
-    /** Whether those are the hashes of compactions, or else those of the latest revision. */
-    private boolean altersCompacted;
+    private WrongHash altered = WrongHash.NONE;
 
     /** Returns the HTTP request of a task for the member with the given name and ID, in the cluster with that ID. */
     byte[] request(Check check, Node receiver, long id, String clusterId) {
         variables.put("ID", Long.toUnsignedString(id));
         variables.put("URL", EtcdDriver.peerUrl(receiver));
-        seemsCorrupt = check.wrongHash().isEmpty() ? Optional.empty() : seemsCorrupt.or(() -> Optional.of(receiver));
-        altersCompacted = check.wrongHash().equals("compacted");
+        if (check.body().contains("$LARGE")) {
+            variables.put("LARGE", GatewayCall.base64("x".repeat(LARGE_BYTES)));
+        }
+        altered = check.wrongHash();
+        seemsCorrupt = altered == WrongHash.NONE ? Optional.empty() : seemsCorrupt.or(() -> Optional.of(receiver));
         seemsCorrupt.filter(receiver::equals).ifPresent(same -> variables.put("CORRUPT", Long.toUnsignedString(id)));
         Map<String, String> headers = new HashMap<>();
         check.headers().forEach((name, value) -> headers.put(name, expand(value)));
@@ -59,7 +62,7 @@ final class RunbookClient {
                 HttpMethod.valueOf(methodAndPath[0]), methodAndPath[1], headers, body.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the receiver that {@linkplain #verify verifies} the response. That to a peer includes its head. */
+    /** Returns the receiver that {@linkplain #verify verifies} the response, with its HTTP head on the peer port. */
     UnixSockets.Receiver receiver(Check check, Consumer<Response> result) {
         return check.asPeer()
                 ? HttpCodecs.rawResponseReceiver(whole -> result.accept(
@@ -106,9 +109,12 @@ final class RunbookClient {
 
     /** Returns a member's HTTP response as its peer gets it: with one bit of its hash flipped, if a task asks for that. */
     ByteBuffer relayed(Node sender, ByteBuffer response) {
+        if (!seemsCorrupt.equals(Optional.of(sender))) {
+            return response;
+        }
         CharSequence text = StandardCharsets.ISO_8859_1.decode(response.duplicate());
-        if (!seemsCorrupt.equals(Optional.of(sender))
-                || HASH_OF_LATEST.matcher(text).find() == altersCompacted) {
+        WrongHash kind = HASH_OF_LATEST.matcher(text).find() ? WrongHash.LATEST : WrongHash.COMPACTED;
+        if (kind != altered) {
             return response;
         }
         return StandardCharsets.ISO_8859_1.encode(LAST_DIGIT_OF_HASH

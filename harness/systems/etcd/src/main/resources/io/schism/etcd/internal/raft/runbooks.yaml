@@ -434,7 +434,7 @@
       expect: '"storageVersion":"$CURRENT'
 
 - name: corruption
-  not-with: ["feature-gates=CompactHashCheck=false"]
+  not-with: [corrupt-check-time, compact-hash-check-time, CompactHashCheck=false]
   since-minor: 6
   tasks:
     - name: await-corruption-alarm

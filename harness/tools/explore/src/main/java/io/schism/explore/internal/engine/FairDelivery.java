@@ -46,7 +46,7 @@ final class FairDelivery {
         batch = messages.all().isEmpty() ? Math.min(MAX_BATCH, 2 * batch) : THROTTLED_BATCH;
     }
 
-    /** Gives the next batch its full size. */
+    /** Lifts the throttling for one batch, in case the exchange is a long transfer and not a loop. */
     void unthrottle() {
         batch = MAX_BATCH;
     }

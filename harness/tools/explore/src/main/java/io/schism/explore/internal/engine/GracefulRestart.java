@@ -21,19 +21,16 @@ final class GracefulRestart {
 
     private GracefulRestart() {}
 
-    /** Restarts a running node, and returns whether the step applied. */
-    static boolean run(Stepper stepper, SteppedCluster cluster, SteppedNode node) throws IOException {
-        return run(stepper, cluster, node, false);
-    }
-
-    /** Restarts a leader, and requires a successor before any time passes. Its messages are delivered until then. */
-    static boolean runWithHandover(Stepper stepper, SteppedNode leader) throws IOException {
-        return run(stepper, stepper.cluster, leader, true);
-    }
-
-    private static boolean run(Stepper stepper, SteppedCluster cluster, SteppedNode node, boolean handsOver)
-            throws IOException {
+    /**
+     * Restarts a running node, and returns whether the step applied.
+     *
+     * @param handsOver whether it is a leader that must have a successor before any time passes; all messages are
+     *     delivered until then
+     */
+    static boolean run(Stepper stepper, SteppedNode node, boolean handsOver) throws IOException {
+        SteppedCluster cluster = stepper.cluster;
         if (node.removalRequested
+                || (handsOver && !node.leads())
                 || node.holdsSyncs
                 || node.holdsStateSyncs()
                 || !cluster.supports(new Request.ShutDown())) {

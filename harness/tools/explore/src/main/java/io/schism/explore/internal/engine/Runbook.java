@@ -76,10 +76,8 @@ final class Runbook {
     private boolean attempt(Task task, List<Invocation> attempts) throws IOException {
         Optional<SteppedNode> target = targetOf(task);
         if (target.isPresent() && task.request() instanceof Request.ShutDown) {
-            return task.atLeader()
-                    ? GracefulRestart.runWithHandover(stepper, target.get())
-                    : stepper.perform(
-                            ScheduleStep.of(StepKind.RESTART, target.get().name()));
+            return stepper.perform(
+                    ScheduleStep.of(StepKind.RESTART, target.get().name()).with(task.atLeader() ? "handover" : ""));
         }
         if (target.isPresent() && !isPending(attempts) && attempts.stream().noneMatch(Invocation::succeeded)) {
             attempts.add(stepper.call(stepOf(task.request(), target.get().name()), target.get()));

@@ -385,7 +385,7 @@ public final class Stepper {
         return switch (step.kind()) {
             case TICK, WAIT, TIMEOUT, PAUSE -> time.apply(node, step.kind());
             case SERVE -> Settling.serve(this, node, step);
-            case RESTART -> GracefulRestart.run(this, cluster, node);
+            case RESTART -> GracefulRestart.run(this, node, step.argument().equals("handover"));
             case PARK, UNPARK -> cluster.threads.apply(node, step);
             case HOLD_SYNC, SYNC -> shape.disks() && outages.holdSyncs(node, step);
             case REQUEST, RETRY, PROGRESS, CANCEL -> store().orElseThrow().apply(node, step);

@@ -82,8 +82,8 @@ public enum StepKind {
     STEP_DOWN(1),
     /** Sends A an administrative request that must change neither the data nor the members. */
     MAINTAIN(1, "[a-z]+(-[a-z]+)*", "defragment"),
-    /** Shuts A down gracefully, and starts it again. */
-    RESTART(1),
+    /** Shuts A down gracefully, and starts it again. With {@code handover}, A must lead, and transfer its leadership first. */
+    RESTART(1, "(handover)?", "handover"),
     /** Starts A for the first time, once a member has applied its addition. */
     JOIN(1),
     /** Fails if a Java node has logged or responded with a failed assertion or a similar programming error. */
