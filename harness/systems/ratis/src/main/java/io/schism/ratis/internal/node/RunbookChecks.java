@@ -248,11 +248,13 @@ final class RunbookChecks {
                 .toList();
     }
 
-    /** A pending transfer rules out writes. */
+    /** A pending transfer rules out writes, and a second request for it shares its result. */
     private void writeDuringTransfer() throws IOException {
         CompletableFuture<RaftClientReply> transfer = transferTo(followers().get(0));
+        CompletableFuture<RaftClientReply> repeated = transferTo(followers().get(0));
         expectError(LeaderSteppingDownException.class, () -> submit(emptyWrite()));
         expectSuccess(transfer);
+        expectSuccess(repeated);
     }
 
     private void pauseAndResumeElections() throws IOException {
