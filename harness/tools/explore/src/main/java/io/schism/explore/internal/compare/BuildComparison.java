@@ -388,7 +388,9 @@ public final class BuildComparison {
 
     private ScheduleTrials trialsOf(Suspect suspect, Duration shrinkLimit) {
         Deadline shrinking = limits.shrinking().within(shrinkLimit);
-        return new ScheduleTrials(tested, reference, catalog, suspect.ordinal(), shrinking, limits.running());
+        Deadline polishing = shrinking.within(limits.perShrink().dividedBy(3));
+        return new ScheduleTrials(
+                tested, reference, catalog, suspect.ordinal(), shrinking, polishing, limits.running());
     }
 
     private boolean isOpen() {

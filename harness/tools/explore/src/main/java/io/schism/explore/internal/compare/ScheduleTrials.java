@@ -1,6 +1,7 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
@@ -31,11 +33,18 @@ final class ScheduleTrials {
 
     private static final int MAX_SEEDS = 24;
 
+    /** A schedule of this length is readable, and the reference can play all of its {@link Variants}. */
+    private static final int SHORT_SCHEDULE = 30;
+
+    private static final Set<SystemFailure> TIMED_OUT =
+            Set.of(SystemFailure.NO_PROGRESS, SystemFailure.BROKEN_INVARIANT);
+
     private final EpisodePool tested;
     private final Reference reference;
     private final Catalog catalog;
     private final int ordinal;
     private final BooleanSupplier shrinkTime;
+    private final BooleanSupplier polishTime;
     private final BooleanSupplier running;
 
     /** Set once a {@link Shortcut} has made these trials needless. */
@@ -54,18 +63,25 @@ final class ScheduleTrials {
      */
     record Result(Hit shrunk, boolean reproduced, Sample sample) {}
 
+    /**
+     * Creates the trials of one schedule.
+     *
+     * @param polishTime ends the shrinking of a short schedule whose trials have to wait out a stall or a broken invariant
+     */
     ScheduleTrials(
             EpisodePool tested,
             Reference reference,
             Catalog catalog,
             int ordinal,
             BooleanSupplier shrinkTime,
+            BooleanSupplier polishTime,
             BooleanSupplier running) {
         this.tested = tested;
         this.reference = reference;
         this.catalog = catalog;
         this.ordinal = ordinal;
         this.shrinkTime = () -> !superseded && shrinkTime.getAsBoolean();
+        this.polishTime = polishTime;
         this.running = () -> !superseded && running.getAsBoolean();
     }
 
@@ -80,7 +96,7 @@ final class ScheduleTrials {
         // Preserving only the symptom strips what made the builds drift apart, but can slip to an old bug of that kind.
         Result plain = catalog.symptomsIn(replay.episode()).containsKey(catalog.symptomOf(hit))
                 ? reproduced(hit)
-                : play(ScheduleShrinker.shrink(tested, hit, sameSymptomOr(shortcut, hit), shrinkTime));
+                : play(shrinkSymptom(hit, shortcut));
         if (plain.sample().showsRise() || !replay.followed(hit)) {
             return plain;
         }
@@ -89,10 +105,10 @@ final class ScheduleTrials {
         return differential.sample().showsRise() ? differential : plain;
     }
 
-    /** Preserves a symptom, and offers a shortcut the trials that lack it and have at most half of its steps. */
-    private ScheduleShrinker.Goal sameSymptomOr(Shortcut shortcut, Hit hit) {
+    /** Preserves a symptom. A trial without it goes to the shortcut if it is at most half as long as the best so far. */
+    private Hit shrinkSymptom(Hit hit, Shortcut shortcut) throws IOException {
         AtomicInteger shortest = new AtomicInteger(hit.step());
-        return trial -> {
+        ScheduleShrinker.Goal goal = trial -> {
             Optional<Hit> same = catalog.sameSymptomAs(hit).in(trial);
             if (same.isPresent()) {
                 shortest.set(same.get().step());
@@ -101,6 +117,11 @@ final class ScheduleTrials {
             }
             return same;
         };
+        boolean waits =
+                hit.failure().systemFailure().filter(TIMED_OUT::contains).isPresent();
+        BooleanSupplier goodEnough = () -> waits && shortest.get() <= SHORT_SCHEDULE && !polishTime.getAsBoolean();
+        return ScheduleShrinker.shrink(
+                tested, hit, goal, () -> shrinkTime.getAsBoolean() && !goodEnough.getAsBoolean());
     }
 
     /** Returns the first violation of an anomaly that the reference lacks although it took the same steps. */

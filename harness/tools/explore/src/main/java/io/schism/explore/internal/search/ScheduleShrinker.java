@@ -25,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Shrinks a failing schedule with {@link DeltaDebugging}, after trying whole classes of steps.
@@ -77,18 +78,14 @@ public final class ScheduleShrinker {
             before = current;
             var unused = indexOfFailing(withoutPrefix());
             removeParks();
-            int simplified;
-            do {
-                simplified = indexOfFailing(simplerClusters());
-            } while (simplified >= 0);
+            simplify(this::simplerClusters);
             removeClasses();
+            simplify(this::simplerSteps);
             DeltaDebugging.reduce(new RemovableSteps(item -> item.cause() == 0, ShrinkTrial::withoutEffectsOf));
             DeltaDebugging.reduce(new RemovableSteps(item -> item.cause() > 0, ShrinkTrial::withoutEffectsOf));
             DeltaDebugging.reduce(new RemovableSteps(item -> current.causesDelivery(item), ShrinkTrial::without), 1);
             simplifyRequests();
-            do {
-                simplified = indexOfFailing(simplerSettings());
-            } while (simplified >= 0);
+            simplify(this::simplerSettings);
         }
         // The best episode may have gone on after its failure. Trim it even if the trials have used up the time.
         if (!best.episode().steps().equals(current.steps())) {
@@ -158,19 +155,20 @@ public final class ScheduleShrinker {
         return trials;
     }
 
+    /** Repeats a kind of simplification until none of its trials fails. */
+    private void simplify(Supplier<List<ShrinkTrial>> trials) throws IOException {
+        int failing;
+        do {
+            failing = indexOfFailing(trials.get());
+        } while (failing >= 0);
+    }
+
     private List<ShrinkTrial> simplerClusters() {
         ClusterShape shape = current.shape();
         List<ShrinkTrial> trials = new ArrayList<>();
         if (shape.kind().workload() != EpisodeWorkload.APPEND) {
             trials.add(current.onOneNode());
-        } else {
-            trials.add(current.replacing(StepKind.WRITE, StepKind.WRITE)); // without call IDs
         }
-        trials.add(current.replacing(StepKind.WRITE_LARGE, StepKind.WRITE));
-        trials.add(current.replacing(StepKind.POWER, StepKind.POWER)); // without its options
-        trials.add(current.replacing(StepKind.CHECK_INVARIANTS, StepKind.SETTLE));
-        trials.add(current.replacing(StepKind.ADMINISTER, StepKind.SETTLE));
-        trials.add(current.replacing(StepKind.HEAL, StepKind.HEAL));
         trials.add(current.replacing(StepKind.POWER, StepKind.CRASH).on(shape.voters(), shape.learners(), false));
         trials.add(current.on(shape.voters(), 0, shape.disks()));
         if (shape.voters() > 3 && shape.learners() == 0) {
@@ -179,6 +177,20 @@ public final class ScheduleShrinker {
                 trials.add(current.swapping(ClusterShape.node(number), last).on(shape.voters() - 1, 0, shape.disks()));
             }
         }
+        return trials;
+    }
+
+    /** These mostly succeed without making later trials cheaper, so they wait until whole classes of steps are gone. */
+    private List<ShrinkTrial> simplerSteps() {
+        List<ShrinkTrial> trials = new ArrayList<>();
+        if (current.shape().kind().workload() == EpisodeWorkload.APPEND) {
+            trials.add(current.replacing(StepKind.WRITE, StepKind.WRITE)); // without call IDs
+        }
+        trials.add(current.replacing(StepKind.WRITE_LARGE, StepKind.WRITE));
+        trials.add(current.replacing(StepKind.POWER, StepKind.POWER)); // without its options
+        trials.add(current.replacing(StepKind.CHECK_INVARIANTS, StepKind.SETTLE));
+        trials.add(current.replacing(StepKind.ADMINISTER, StepKind.SETTLE));
+        trials.add(current.replacing(StepKind.HEAL, StepKind.HEAL));
         return trials;
     }
 
