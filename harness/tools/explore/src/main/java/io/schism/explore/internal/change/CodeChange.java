@@ -35,6 +35,9 @@ public sealed interface CodeChange permits JavaChange, GoChange, CodeChange.Unme
     /** Returns the number of lines; 0 if they are not known. */
     int size();
 
+    /** Returns the names of the changed functions, of their files and of those files' directories. */
+    Set<String> names();
+
     /** Returns the result of a search, given the ids of the lines that ran in it. */
     ChangeCoverage coverage(Set<Integer> reached);
 
@@ -43,6 +46,11 @@ public sealed interface CodeChange permits JavaChange, GoChange, CodeChange.Unme
         @Override
         public int size() {
             return 0;
+        }
+
+        @Override
+        public Set<String> names() {
+            return Set.of();
         }
 
         @Override

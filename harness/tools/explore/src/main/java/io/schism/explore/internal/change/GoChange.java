@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ public final class GoChange implements CodeChange {
     private final Set<ChangedLine> lines = new LinkedHashSet<>();
     private final Map<GoCounters.FunctionId, List<CountedLine>> byFunction = new HashMap<>();
     private final List<String> filesWithoutCounters = new ArrayList<>();
+    private final Set<String> names = new HashSet<>();
     private int outsideBlocks;
     private volatile boolean sampled;
     private volatile boolean lostCounters;
@@ -57,9 +59,12 @@ public final class GoChange implements CodeChange {
 
     private void add(GoMetadata.GoFile file, UnifiedDiff.Place place) {
         Optional<GoMetadata.Block> block = file.blockAt(place);
+        ChangedLine line = new ChangedLine(file.path(), place.line());
         if (block.isEmpty()) {
             outsideBlocks++;
-        } else if (lines.add(new ChangedLine(file.path(), place.line()))) {
+        } else if (lines.add(line)) {
+            names.add(line.shortPath());
+            names.add(block.get().functionName());
             byFunction
                     .computeIfAbsent(block.get().function(), first -> new ArrayList<>())
                     .add(new CountedLine(lines.size() - 1, block.get().counter()));
@@ -81,6 +86,11 @@ public final class GoChange implements CodeChange {
             }
         });
         return reached;
+    }
+
+    @Override
+    public Set<String> names() {
+        return Set.copyOf(names);
     }
 
     @Override

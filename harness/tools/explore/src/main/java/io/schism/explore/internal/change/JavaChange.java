@@ -28,6 +28,7 @@ public final class JavaChange implements CodeChange {
     private final Map<ChangedLine, Integer> ids = new LinkedHashMap<>();
     private final Set<String> withoutLines = new HashSet<>();
     private final Set<String> notes = new LinkedHashSet<>();
+    private final Set<String> names = new HashSet<>();
     private final LineProbes probes;
 
     private JavaChange(ClassIndex reference, ClassIndex tested) throws IOException {
@@ -54,9 +55,10 @@ public final class JavaChange implements CodeChange {
                 if (lacksLines) {
                     withoutLines.add(name);
                 } else if (position.line() > 0) { // an older javac gives no line to some code that it generates
-
-                    positions.put(
-                            position, ids.computeIfAbsent(new ChangedLine(file, position.line()), first -> ids.size()));
+                    ChangedLine line = new ChangedLine(file, position.line());
+                    positions.put(position, ids.computeIfAbsent(line, first -> ids.size()));
+                    names.add(line.shortPath());
+                    names.add(position.method().replaceFirst("\\(.*", ""));
                 }
             }
         }
@@ -95,6 +97,11 @@ public final class JavaChange implements CodeChange {
     /** Returns the probes for the class loaders of the tested build. */
     public LineProbes probes() {
         return probes;
+    }
+
+    @Override
+    public Set<String> names() {
+        return Set.copyOf(names);
     }
 
     @Override

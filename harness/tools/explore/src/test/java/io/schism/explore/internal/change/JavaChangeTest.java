@@ -66,6 +66,11 @@ class JavaChangeTest {
     }
 
     @Test
+    void namesOnlyTheChangedMethodsAndTheirFiles() throws IOException {
+        assertThat(compare("+use(term);", "-g", "-g").names()).containsExactlyInAnyOrder("lib/Server", "run");
+    }
+
+    @Test
     void ignoresAccessorsThatOnlyOneBuildNeeds() throws IOException {
         JavaChange change = compare("use(new Object() { int copy = index++; });", "-g --release=8", "-g --release=17");
 
