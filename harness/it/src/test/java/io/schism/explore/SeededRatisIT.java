@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.cli.CommandRun;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.RandomSearch;
+import io.schism.explore.internal.search.TourGuide;
+import io.schism.ratis.internal.RatisProvider;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -11,6 +16,10 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -121,6 +130,48 @@ class SeededRatisIT {
         Path build = buildWith("impl/RaftServerImpl$Info.class", "getLeaderId", Opcodes.ACONST_NULL, Opcodes.ARETURN);
 
         assertThat(stallsIn("check-invariants", " --binary " + build)).contains("broken-invariant (role)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"isTransitional, false, joint, commit-by-quorum", "isSingleMode, true, vote, elected-by-quorum"})
+    void aTourDetectsAWrongQuorum(String method, boolean result, String topic, String rule) throws IOException {
+        Path build = buildWith(
+                "impl/RaftConfigurationImpl.class",
+                method,
+                result ? Opcodes.ICONST_1 : Opcodes.ICONST_0,
+                Opcodes.IRETURN);
+
+        assertThat(anomaliesOfTour(topic, Optional.of(build.toString()))).contains(rule);
+        assertThat(anomaliesOfTour(topic, Optional.empty())).doesNotContain(rule);
+    }
+
+    @Test
+    void aTourDetectsASegmentThatIsNeverTruncated() throws IOException {
+        Path build = buildWith("raftlog/segmented/SegmentedRaftLogWorker$TruncateLog.class", "execute", Opcodes.RETURN);
+
+        assertThat(anomaliesOfTour("metadata", Optional.of(build.toString()))).isNotEmpty();
+        assertThat(anomaliesOfTour("metadata", Optional.empty())).isEmpty();
+    }
+
+    /** Plays the tour with which a search opens if a function of the given name has changed. */
+    private static List<String> anomaliesOfTour(String changed, Optional<String> build) throws IOException {
+        try (EpisodePool pool = new EpisodePool(new RatisProvider(), build, 1)) {
+            pool.open(Optional.of(pool.servers(pool.settingSpace().usual())));
+            RandomSearch search = new RandomSearch(pool, 1);
+            search.guideBy(new TourGuide(pool, OptionalInt.empty()));
+            search.aimAt(Set.of(changed));
+            List<Episode> played = new CopyOnWriteArrayList<>();
+            RandomSearch.Examiner recorder = (episode, origin) -> {
+                played.add(episode);
+                return Optional.empty();
+            };
+            search.explore(OptionalInt.empty(), pool.settingSpace(), recorder, played::isEmpty);
+            assertThat(played.get(0).stuck()).isEmpty();
+            return played.get(0).failures().stream()
+                    .map(failure -> failure.anomaly().toString())
+                    .filter(anomaly -> !anomaly.equals("read-index-confirmed"))
+                    .toList();
+        }
     }
 
     /** Leaves out one rule, because the reads of the release have a known bug. */

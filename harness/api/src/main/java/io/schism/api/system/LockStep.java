@@ -73,7 +73,10 @@ public interface LockStep extends VariedSettings {
             return Map.of();
         }
 
-        /** Returns the settings that a tour overrides, such as thresholds that it should exceed. None by default. */
+        /**
+         * Returns the settings that a tour overrides, such as thresholds that it should exceed. None by default. Some
+         * repeats of a tour override only the settings that they have drawn.
+         */
         default Map<String, String> tourSettings() {
             return Map.of();
         }

@@ -143,7 +143,7 @@ public final class SteppedNode {
     }
 
     /** Returns the running node that leads the latest term among some nodes. */
-    static Optional<SteppedNode> leaderAmong(List<SteppedNode> nodes) {
+    public static Optional<SteppedNode> leaderAmong(List<SteppedNode> nodes) {
         return nodes.stream()
                 .filter(node -> node.running() && node.leads())
                 .max(Comparator.comparingLong(node -> node.term));

@@ -31,7 +31,7 @@ final class ChangeAnalysis {
     private static final int MIN_EPISODES = 10;
 
     /** How many of those must follow the opening tours. */
-    private static final int MIN_AFTER_OPENING = 6;
+    private static final int MIN_AFTER_OPENING = 8;
 
     /** How many episodes are all compared. Most differences show in them, and a replay costs about one episode. */
     private static final int FIRST_EPISODES = 100;
@@ -83,6 +83,7 @@ final class ChangeAnalysis {
     void attachTo(RandomSearch search) {
         minEpisodes = Math.max(MIN_EPISODES, search.openingLength() + MIN_AFTER_OPENING);
         pool.measure(code);
+        search.aimAt(code.names());
         search.guideBy(differences);
         search.guideBy(guide);
         search.onCompletion((episode, origin, searching) -> {

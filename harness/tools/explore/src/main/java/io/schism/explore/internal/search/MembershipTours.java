@@ -5,6 +5,7 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** The tours of membership changes. Single-use. */
@@ -77,7 +78,16 @@ final class MembershipTours extends TourPolicy {
         administer(StepKind.ADD_VOTER);
     }
 
-    private void administer(StepKind operation) throws IOException {
-        step(StepKind.ADMINISTER, operation.id());
+    /** Neither majority suffices to commit or elect, even for a leader that belongs to only one of them. */
+    void interruptJointConsensus() throws IOException {
+        write();
+        Node former = leader();
+        Node newcomer = ClusterShape.node(cluster.nodeCount() + 1);
+        network.block((from, to) -> to.equals(former) && !from.equals(newcomer));
+        apply(StepKind.REPLACE, former, follower(), newcomer);
+        flow();
+        write();
+        network.isolate(Set.of(former));
+        campaign(anyNode(1, node -> node.name().equals(newcomer)), former);
     }
 }

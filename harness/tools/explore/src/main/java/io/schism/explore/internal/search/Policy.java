@@ -127,11 +127,15 @@ abstract sealed class Policy permits SingleSteps, Rounds, TourPolicy, WholeOpera
             StepKind operation = anyOf(List.of(StepKind.TRANSFER, StepKind.ADD_VOTER, StepKind.ADD_LEARNER));
             cluster.apply(ScheduleStep.of(StepKind.ADMINISTER).with(operation.id()));
         }
-        boolean campaigns = cluster.membership().mayOweCampaigns();
-        cluster.apply(ScheduleStep.of(StepKind.HEAL).with(campaigns ? "campaign" : ""));
+        heal();
         if (cluster.application().isPresent()) {
             queryAll();
         }
+    }
+
+    /** Heals the cluster, and also checks the election timers of a system that guarantees them. */
+    final void heal() throws IOException {
+        cluster.apply(ScheduleStep.of(StepKind.HEAL).with(cluster.membership().mayOweCampaigns() ? "campaign" : ""));
     }
 
     /** Sends every running node queries of the application, which show state that is not in its fields. */

@@ -150,6 +150,11 @@ public final class RandomSearch {
         guides.add(guide);
     }
 
+    /** See {@link SearchGuide#aimAt}. */
+    public void aimAt(Set<String> changedNames) {
+        guides.forEach(guide -> guide.aimAt(changedNames));
+    }
+
     /** Returns how many directed episodes precede the first random one. */
     public int openingLength() {
         return guides.stream().mapToInt(SearchGuide::openingLength).sum();

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.search;
 
 import io.schism.explore.internal.engine.FileSite;
+import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
@@ -11,11 +12,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /** The tours of recovery from disks. Single-use. */
 final class RecoveryTours extends TourPolicy {
-    private static final int CRASH_ROUNDS = 24;
+    private static final int MAX_ROUNDS = 24;
+    private static final int MAX_IDLE_ROUNDS = 8;
+    private static final int QUEUED_WRITES = 4;
 
     RecoveryTours(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
@@ -30,65 +35,119 @@ final class RecoveryTours extends TourPolicy {
     }
 
     void holdSyncs() throws IOException {
-        inAnyOrder(() -> holdSyncsOf(follower()), () -> holdSyncsOf(leader()));
+        inAnyOrder(() -> holdSyncsOf(node -> !node.leads()), () -> holdSyncsOf(SteppedNode::leads));
     }
 
-    /** Lets entries and a read queue up behind a sync. */
-    private void holdSyncsOf(Node node) throws IOException {
-        apply(StepKind.HOLD_SYNC, node);
-        burst();
-        apply(StepKind.READ, node);
-        flow();
-        apply(StepKind.SYNC, node);
-        flow();
-        write();
-    }
-
-    void tearWrites() throws IOException {
-        for (PowerCut.Kind kind : List.of(PowerCut.Kind.TEAR, PowerCut.Kind.ZEROS)) {
-            inOrder(() -> tearWrite(new PowerCut(kind, random.nextInt(10, 90))));
+    /** Lets entries, a heartbeat and a read queue up behind the syncs of some nodes. */
+    private void holdSyncsOf(Predicate<SteppedNode> selected) throws IOException {
+        List<Node> nodes = cluster.running().stream()
+                .filter(selected)
+                .map(SteppedNode::name)
+                .toList();
+        for (Node node : nodes) {
+            apply(StepKind.HOLD_SYNC, node);
         }
+        for (int i = 0; i < QUEUED_WRITES; i++) {
+            write();
+        }
+        apply(StepKind.TICK, leader());
+        for (Node node : nodes) {
+            apply(StepKind.READ, node);
+            flow();
+            apply(StepKind.SYNC, node);
+        }
+        flow();
     }
 
-    void crashWhileAppending() throws IOException {
-        crashAtEachSite(FileSite.Stage.FOLLOWING, () -> {
-            write();
+    /** Tears a large write near its end on one follower, and anywhere on the others. */
+    void tearWrites(PowerCut.Kind kind) throws IOException {
+        inOrder(() -> {
+            List<Node> followers = cluster.running().stream()
+                    .filter(node -> !node.leads())
+                    .map(SteppedNode::name)
+                    .toList();
+            for (Node follower : followers) {
+                apply(StepKind.HOLD_SYNC, follower);
+            }
+            apply(StepKind.WRITE_LARGE, leader());
+            flow();
+            for (Node follower : followers) {
+                PowerCut cut = new PowerCut(kind, follower.equals(followers.get(0)) ? 99 : random.nextInt(10, 90));
+                cluster.apply(ScheduleStep.of(StepKind.POWER, follower).with(cut.toString()));
+            }
+        });
+        // A wrong repair shows only when the entries after it are read.
+        inOrder(() -> restartAll(StepKind.CRASH));
+    }
+
+    void interruptAppending(StepKind fault) throws IOException {
+        injectAtEachSite(fault, during(FileSite.Stage.FOLLOWING), () -> {
+            apply(chance(0.25) ? StepKind.WRITE_LARGE : StepKind.WRITE, leader());
             if (chance(0.25)) {
                 apply(StepKind.COMPACT, follower());
             }
         });
     }
 
-    void crashWhileInstalling() throws IOException {
+    void interruptInstalling(StepKind fault) throws IOException {
         Node follower = follower();
         leaveBehind(follower);
         cluster.apply(ScheduleStep.of(StepKind.HEAL_LINK, leader(), follower));
-        crashAtEachSite(FileSite.Stage.REWRITE, () -> {});
+        injectAtEachSite(fault, during(FileSite.Stage.REWRITE), () -> {});
     }
 
-    /** Kills a node before the first file operation of each kind, so that every attempt gets one operation further. */
-    private void crashAtEachSite(FileSite.Stage stage, Stage load) throws IOException {
+    /** Also interrupts the recovery from each of those crashes. */
+    void interruptTruncating() throws IOException {
+        strand(leader());
+        injectAtEachSite(
+                StepKind.CRASH_AT, during(FileSite.Stage.REWRITE).or(during(FileSite.Stage.RECOVERY)), () -> {});
+    }
+
+    /** Interrupts the local work of maintenance requests. The entries that some of them append are like any others. */
+    void interruptMaintenance() throws IOException {
+        write();
+        Node follower = follower();
+        AtomicBoolean maintaining = new AtomicBoolean();
+        injectAtEachSite(StepKind.CRASH_AT, site -> maintaining.get(), () -> {
+            maintaining.set(true);
+            maintainAll(follower);
+            maintaining.set(false);
+        });
+    }
+
+    private static Predicate<FileSite> during(FileSite.Stage stage) {
+        return site -> site.stage() == stage;
+    }
+
+    /**
+     * Injects a crash or an I/O error at the first file operation of each kind, so that the next attempt gets
+     * further. It ends early once several rounds have met no new kind.
+     */
+    private void injectAtEachSite(StepKind fault, Predicate<FileSite> eligible, Stage load) throws IOException {
         Set<FileSite> visited = ConcurrentHashMap.newKeySet();
-        cluster.failWhere(
-                site -> site.stage() == stage && visited.add(site) ? Optional.of(StepKind.CRASH_AT) : Optional.empty());
-        for (int i = 0; i < CRASH_ROUNDS && isHealthy(); i++) {
+        cluster.failWhere(site -> eligible.test(site) && visited.add(site) ? Optional.of(fault) : Optional.empty());
+        int idleRounds = 0;
+        for (int i = 0; i < MAX_ROUNDS && idleRounds < MAX_IDLE_ROUNDS && isHealthy(); i++) {
+            int known = visited.size();
             load.run();
             apply(StepKind.TICK, leader());
             flow();
-            for (Node node : cluster.stopped()) {
-                apply(chance(0.5) ? StepKind.POWER : StepKind.START, node);
-            }
+            restartFailedNodes();
+            idleRounds = visited.size() > known ? 0 : idleRounds + 1;
         }
         cluster.failWhere(site -> Optional.empty());
         step(StepKind.SETTLE, "");
         inOrder(() -> restartAll(StepKind.POWER));
     }
 
-    private void tearWrite(PowerCut cut) throws IOException {
-        Node follower = follower();
-        apply(StepKind.HOLD_SYNC, follower);
-        apply(StepKind.WRITE_LARGE, leader());
-        flow();
-        cluster.apply(ScheduleStep.of(StepKind.POWER, follower).with(cut.toString()));
+    private void restartFailedNodes() throws IOException {
+        for (SteppedNode node : cluster.running()) {
+            if (node.impaired()) {
+                apply(StepKind.POWER, node.name());
+            }
+        }
+        for (Node node : cluster.stopped()) {
+            apply(chance(0.5) ? StepKind.POWER : StepKind.START, node);
+        }
     }
 }

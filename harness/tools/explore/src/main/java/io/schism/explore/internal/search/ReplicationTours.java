@@ -8,6 +8,8 @@ import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** The tours of replication and leadership, and those of the runbooks. Single-use. */
@@ -28,9 +30,11 @@ final class ReplicationTours extends TourPolicy {
 
     void changeLeaders() throws IOException {
         inAnyOrder(
-                () -> step(StepKind.ADMINISTER, StepKind.TRANSFER.id()),
+                () -> administer(StepKind.TRANSFER),
                 () -> step(StepKind.CHECK_FAILOVER, ""),
                 this::stepDownUnderLoad,
+                this::rejoinByHeartbeat,
+                this::campaignAlone,
                 () -> step(StepKind.CHECK_STABILITY, ""));
         prefer(follower());
     }
@@ -59,7 +63,32 @@ final class ReplicationTours extends TourPolicy {
         apply(StepKind.STEP_DOWN, leader);
     }
 
-    /** Lets a follower miss entries of two terms, but too few for a snapshot. */
+    private void campaignAlone() throws IOException {
+        SteppedNode candidate = anyNode(1, node -> !node.leads());
+        network.isolate(Set.of(candidate.name()));
+        campaign(candidate, leader());
+        network.isolate(Set.of());
+    }
+
+    /** Has a former leader with a diverged log hear from its successor while no other follower does. */
+    private void rejoinByHeartbeat() throws IOException {
+        Node former = leader();
+        Optional<Node> elected = strand(former);
+        if (elected.isEmpty()) {
+            return;
+        }
+        Node successor = elected.get();
+        cluster.apply(ScheduleStep.of(StepKind.CUT, successor, former));
+        cluster.apply(ScheduleStep.of(StepKind.HEAL_LINK, successor, former));
+        network.isolate(Set.of(former, successor));
+        apply(StepKind.WRITE, successor);
+        apply(StepKind.TICK, successor);
+        deliverPromptly(held -> !held.message().kind().equals("append"));
+        flow();
+        network.isolate(Set.of());
+    }
+
+    /** Lets a follower miss entries of two terms. With the lowest snapshot thresholds, it gets a snapshot instead. */
     private void catchUpFromLog() throws IOException {
         Node lagging = follower();
         Node former = leader();

@@ -5,6 +5,7 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -30,6 +31,9 @@ public interface SearchGuide {
     default int openingLength() {
         return 0;
     }
+
+    /** Receives the names of the changed functions and files, before the first episode of a comparison. */
+    default void aimAt(Set<String> changedNames) {}
 
     /** Receives the next episode of the search, with the proposal of any guide that it came from. */
     void observe(Episode episode, Optional<Proposal> origin);

@@ -37,7 +37,7 @@ final class StoreTours extends TourPolicy {
                 () -> restartAll(StepKind.CRASH),
                 () -> restartAll(StepKind.RESTART),
                 this::interruptCompaction,
-                this::maintainAll,
+                () -> maintainAll(leader()),
                 () -> step(StepKind.HEAL, ""),
                 this::burst);
         // Last, because many watches slow down every write.
@@ -95,11 +95,5 @@ final class StoreTours extends TourPolicy {
         fillStore();
         traffic.send(leader(), Family.COMPACTION);
         restartAll(StepKind.CRASH);
-    }
-
-    private void maintainAll() throws IOException {
-        for (String operation : cluster.maintenance()) {
-            cluster.apply(ScheduleStep.of(StepKind.MAINTAIN, leader()).with(operation));
-        }
     }
 }

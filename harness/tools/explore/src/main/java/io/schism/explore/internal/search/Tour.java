@@ -2,16 +2,19 @@ package io.schism.explore.internal.search;
 
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
+import io.schism.api.system.LockStep.Request;
 import io.schism.explore.internal.engine.Stepper;
-import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.StepKind;
+import io.schism.linux.spi.disk.PowerCut;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * A directed episode, which takes a healthy cluster through a few related operations and settles in between. Random
@@ -22,6 +25,10 @@ public final class Tour {
     private static final int MIN_VOTERS = 3;
 
     final Setup setup;
+
+    /** The terms that servers commonly use for what it exercises, separated by spaces; see {@link Relevance}. */
+    final String topics;
+
     private final Script script;
 
     /** The cluster that a tour needs. */
@@ -35,12 +42,24 @@ public final class Tour {
         void follow(P policy) throws IOException;
     }
 
-    private <P extends TourPolicy> Tour(Setup setup, BiFunction<Stepper, RandomGenerator, P> policy, Route<P> route) {
-        this.setup = setup;
-        script = (cluster, random) -> route.follow(policy.apply(cluster, random));
+    /** Creates the tours of one policy on one kind of cluster. */
+    private record Family<P extends TourPolicy>(Setup setup, BiFunction<Stepper, RandomGenerator, P> policies) {
+        Tour tour(Route<P> route, String topics) {
+            return new Tour(setup, topics, (cluster, random) -> {
+                P policy = policies.apply(cluster, random);
+                route.follow(policy);
+                policy.heal();
+            });
+        }
     }
 
-    /** Returns the tours of a system, those that cover the most code first. It has none unless it has runbooks. */
+    private Tour(Setup setup, String topics, Script script) {
+        this.setup = setup;
+        this.topics = topics;
+        this.script = script;
+    }
+
+    /** Returns the tours of a system, the broad ones first and the slow ones last. It has none unless it has runbooks. */
     static List<Tour> allOf(LockStep.Servers servers, OptionalInt chosenVoters, boolean hasDisks) {
         int voters = chosenVoters.orElse(MIN_VOTERS);
         List<Tour> tours = new ArrayList<>();
@@ -50,35 +69,69 @@ public final class Tour {
         // The store of an embedded library is Schism's own.
         if (servers.storeSupport().isPresent() && !(servers instanceof EmbeddedServers)) {
             if (chosenVoters.isEmpty()) {
-                tours.add(new Tour(new Setup(1, false, true), StoreTours::new, StoreTours::alone));
+                tours.add(new Family<>(new Setup(1, false, true), StoreTours::new)
+                        .tour(StoreTours::alone, "mvcc kvstore txn range delete revision watch compact backend"));
             }
-            tours.add(new Tour(new Setup(voters, false, true), StoreTours::new, StoreTours::replicated));
+            tours.add(new Family<>(new Setup(voters, false, true), StoreTours::new)
+                    .tour(StoreTours::replicated, "mvcc lease watch restore apply linearizable"));
         }
         Setup plain = new Setup(voters, false, false);
-        Setup onDisks = new Setup(voters, true, false);
-        tours.add(new Tour(onDisks, RecoveryTours::new, RecoveryTours::losePower));
-        for (String runbook : new TreeSet<>(servers.runbooks().keySet())) {
-            tours.add(new Tour(plain, ReplicationTours::new, policy -> policy.complete(runbook)));
-        }
+        var replication = new Family<>(plain, ReplicationTours::new);
+        var recovery = new Family<>(new Setup(voters, true, false), RecoveryTours::new);
+        tours.add(replication.tour(
+                ReplicationTours::replicate,
+                "append pipeline stream transport rafthttp grpc peer retry snapshot stop"));
+        tours.add(recovery.tour(RecoveryTours::losePower, "wal log segment storage snapshot truncate bootstrap"));
+        new TreeMap<>(servers.runbooks())
+                .forEach((name, tasks) ->
+                        tours.add(replication.tour(policy -> policy.complete(name), topicsOf(name, tasks))));
+        tours.add(replication.tour(ReplicationTours::changeLeaders, "leader election vote transfer priority read"));
         if (servers.guarantees().contains(LockStep.Guarantee.COMPLETES_ADMINISTRATION)) {
-            tours.add(new Tour(plain, MembershipTours::new, MembershipTours::addLearners));
-            tours.add(new Tour(plain, MembershipTours::new, MembershipTours::replaceLeader));
-            tours.add(new Tour(plain, MembershipTours::new, MembershipTours::shrinkAndGrow));
-            tours.add(new Tour(plain, MembershipTours::new, MembershipTours::loseChange));
+            tours.addAll(ofMembership(new Family<>(plain, MembershipTours::new), servers));
         }
-        tours.add(new Tour(plain, ReplicationTours::new, ReplicationTours::replicate));
-        tours.add(new Tour(plain, ReplicationTours::new, ReplicationTours::changeLeaders));
-        tours.add(new Tour(onDisks, RecoveryTours::new, RecoveryTours::tearWrites));
-        tours.add(new Tour(onDisks, RecoveryTours::new, RecoveryTours::holdSyncs));
-        tours.add(new Tour(onDisks, RecoveryTours::new, RecoveryTours::crashWhileAppending));
-        tours.add(new Tour(onDisks, RecoveryTours::new, RecoveryTours::crashWhileInstalling));
+        tours.addAll(ofFileFaults(recovery, servers));
         tours.removeIf(tour -> tour.setup.disks() && !hasDisks);
+        return tours;
+    }
+
+    private static String topicsOf(String runbook, List<LockStep.Task> tasks) {
+        return tasks.stream()
+                .map(task -> task.request() instanceof Request.Maintain maintain ? maintain.operation() : "")
+                .collect(Collectors.joining(" ", runbook + " ", ""));
+    }
+
+    private static List<Tour> ofMembership(Family<MembershipTours> family, LockStep.Servers servers) {
+        List<Tour> tours = new ArrayList<>(List.of(
+                family.tour(
+                        MembershipTours::addLearners, "member configuration cluster learner listener promote staging"),
+                family.tour(MembershipTours::replaceLeader, "member configuration cluster join bootstrap remove"),
+                family.tour(MembershipTours::shrinkAndGrow, "member configuration cluster single quorum remove"),
+                family.tour(MembershipTours::loseChange, "member configuration truncate pending")));
+        if (servers instanceof EmbeddedServers library
+                && library.supports(new Request.Replace(ClusterShape.node(1), ClusterShape.node(2)))) {
+            tours.add(family.tour(MembershipTours::interruptJointConsensus, "configuration joint majority commit"));
+        }
+        return tours;
+    }
+
+    private static List<Tour> ofFileFaults(Family<RecoveryTours> family, LockStep.Servers servers) {
+        List<Tour> tours = new ArrayList<>(List.of(
+                family.tour(policy -> policy.tearWrites(PowerCut.Kind.ZEROS), "wal log torn repair decode padding"),
+                family.tour(policy -> policy.tearWrites(PowerCut.Kind.TEAR), "wal log torn repair decode checksum"),
+                family.tour(RecoveryTours::holdSyncs, "sync flush queue append commit heartbeat"),
+                family.tour(policy -> policy.interruptAppending(StepKind.CRASH_AT), "wal segment cut roll purge load"),
+                family.tour(policy -> policy.interruptAppending(StepKind.FAIL_AT), "wal log save encode sync fail"),
+                family.tour(policy -> policy.interruptInstalling(StepKind.CRASH_AT), "snapshot install recover"),
+                family.tour(policy -> policy.interruptInstalling(StepKind.FAIL_AT), "snapshot install save fail"),
+                family.tour(RecoveryTours::interruptTruncating, "truncate recover metadata open")));
+        if (!servers.maintenance().isEmpty()) {
+            tours.add(family.tour(RecoveryTours::interruptMaintenance, String.join(" ", servers.maintenance())));
+        }
         return tours;
     }
 
     /** Applies its steps, and heals the cluster. */
     void play(Stepper cluster, RandomGenerator random) throws IOException {
         script.play(cluster, random);
-        cluster.apply(ScheduleStep.of(StepKind.HEAL).with(cluster.membership().mayOweCampaigns() ? "campaign" : ""));
     }
 }

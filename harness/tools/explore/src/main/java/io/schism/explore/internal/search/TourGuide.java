@@ -7,6 +7,8 @@ import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.EpisodeKind;
 import io.schism.explore.internal.schedule.EpisodeWorkload;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,31 +19,45 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Opens a search with every {@link Tour} under the usual settings, and repeats them at intervals with drawn ones. It
- * prefers the tours and the settings that run changed lines. Not thread-safe.
+ * Opens a search with {@linkplain Tour tours}, and adds more at intervals. Only a repeat has drawn settings. It
+ * prefers the tours and the settings that are {@linkplain Relevance named like} the change, or that run its lines. Not
+ * thread-safe.
  */
 public final class TourGuide implements SearchGuide {
-    /** The tours of a library are cheap, so its first ones alternate with random episodes for this many rounds. */
+    /** How many tours at most precede the first random episode. */
+    private static final int MAX_OPENING = 20;
+
+    /** The tours of a library are cheap, and it has many settings, so they dominate for this many rounds. */
     private static final int EARLY_ROUNDS = 2;
+
+    /** During those rounds, one in this many episodes is random. */
+    private static final int EARLY_INTERVAL = 4;
 
     /** Otherwise, one in this many episodes after the opening is a tour. */
     private static final int INTERVAL = 5;
 
-    /** How much more often a tour is repeated once it has run a changed line. */
+    /** How many tours and values of settings are preferred for their names. Weaker matches are mostly accidental. */
+    private static final int RELEVANT = 5;
+
+    /** The weight of a tour that has run a changed line, and of a value that is named like the change. */
     private static final int PREFERENCE = 4;
+
+    /** One in this many repeats leaves the settings that it has not drawn at their defaults. */
+    private static final int KEEPS_DEFAULTS = 3;
 
     private static final int CANDIDATES = 16;
 
     private final EpisodePool pool;
-    private final boolean embedded;
+    private final int earlyRounds;
     private final List<Progress> tours;
     private final Set<Integer> reachedLines = new HashSet<>();
-    private int proposed;
+    private final Set<Tour> observedTours = new HashSet<>();
+    private Relevance relevance = new Relevance(Set.of());
     private int episodes;
-    private int observed;
 
     private static final class Progress {
         final Tour tour;
@@ -67,15 +83,25 @@ public final class TourGuide implements SearchGuide {
     public TourGuide(EpisodePool pool, OptionalInt chosenVoters) {
         this.pool = pool;
         LockStep.Servers servers = pool.servers(forTour(pool.settingSpace().usual()));
-        embedded = servers instanceof EmbeddedServers;
+        earlyRounds = servers instanceof EmbeddedServers ? EARLY_ROUNDS : 0;
         tours = Tour.allOf(servers, chosenVoters, pool.disksUnsupportedReason().isEmpty()).stream()
                 .map(Progress::new)
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    @Override
+    public void aimAt(Set<String> changedNames) {
+        relevance = new Relevance(changedNames);
+        List<Progress> first = relevance.rank(tours, progress -> progress.tour.topics).stream()
+                .limit(RELEVANT)
                 .toList();
+        tours.removeAll(first);
+        tours.addAll(0, first);
     }
 
     @Override
     public int openingLength() {
-        return tours.size();
+        return Math.min(tours.size(), MAX_OPENING);
     }
 
     @Override
@@ -83,10 +109,10 @@ public final class TourGuide implements SearchGuide {
         add(episode.shape().settings(), episode.reached().firstSteps().keySet(), origin.flatMap(Proposal::tour));
     }
 
-    /** Counts an episode with the changed lines that it ran. If the opening missed one, it may need those settings. */
+    /** Counts an episode with the changed lines that it ran. A line that first runs under drawn settings may need them. */
     void add(Map<String, String> settings, Set<Integer> lines, Optional<Tour> played) {
-        boolean afterOpening = ++observed > tours.size();
-        boolean promising = reachedLines.addAll(lines) && afterOpening;
+        boolean firstPlay = played.filter(observedTours::add).isPresent();
+        boolean promising = reachedLines.addAll(lines) && !firstPlay;
         for (Progress progress : tours) {
             if (played.equals(Optional.of(progress.tour))) {
                 progress.reachesChange |= !lines.isEmpty();
@@ -98,8 +124,7 @@ public final class TourGuide implements SearchGuide {
 
     @Override
     public Optional<Proposal> propose(ClusterShape drawn, Supplier<ClusterShape> others, RandomGenerator random) {
-        int interval = embedded && proposed < EARLY_ROUNDS * tours.size() ? 2 : INTERVAL;
-        if (tours.isEmpty() || (proposed >= tours.size() && ++episodes % interval != 0)) {
+        if (tours.isEmpty() || !takesTurn()) {
             return Optional.empty();
         }
         Progress next = tours.stream()
@@ -109,10 +134,22 @@ public final class TourGuide implements SearchGuide {
                 ? pool.settingSpace().usual()
                 : next.nextSettings.orElseGet(() -> leastTried(next, others));
         next.triedValues.addAll(Map.copyOf(chosen).entrySet());
-        next.nextSettings = Optional.empty();
-        next.plays++;
-        proposed++;
-        return Optional.of(new Proposal(shapeOf(next.tour.setup, forTour(chosen)), List.of(), Optional.of(next.tour)));
+        next.nextSettings = next.nextSettings.filter(pending -> !pending.equals(chosen));
+        Map<String, String> settings = forTour(chosen);
+        if (next.plays++ > 0 && random.nextInt(KEEPS_DEFAULTS) == 0) {
+            settings.keySet().retainAll(chosen.keySet());
+        }
+        return Optional.of(new Proposal(shapeOf(next.tour.setup, settings), List.of(), Optional.of(next.tour)));
+    }
+
+    /** Counts an episode, and returns whether it is a tour. */
+    private boolean takesTurn() {
+        int played = tours.stream().mapToInt(progress -> progress.plays).sum();
+        if (played < openingLength()) {
+            return true;
+        }
+        episodes++;
+        return played < earlyRounds * tours.size() ? episodes % EARLY_INTERVAL != 0 : episodes % INTERVAL == 0;
     }
 
     private Map<String, String> forTour(Map<String, String> chosen) {
@@ -128,13 +165,29 @@ public final class TourGuide implements SearchGuide {
         return new ClusterShape(setup.voters(), 0, setup.disks(), settings, kind);
     }
 
-    /** Prefers the values that this tour has not had, and even more those that none has. */
+    /** Prefers the values that this tour has not had, especially if none has had them or they are named like the change. */
     private Map<String, String> leastTried(Progress next, Supplier<ClusterShape> draws) {
-        return Stream.generate(draws)
+        List<Map<String, String>> candidates = Stream.generate(draws)
                 .limit(CANDIDATES)
                 .map(ClusterShape::settings)
-                .max(Comparator.comparingLong(settings -> untried(settings, List.of(next)) + untried(settings, tours)))
-                .orElseThrow();
+                .toList();
+        List<Map.Entry<String, String>> values = candidates.stream()
+                .flatMap(settings -> settings.entrySet().stream())
+                .distinct()
+                .sorted(Comparator.comparing(Object::toString))
+                .toList();
+        List<Map.Entry<String, String>> relevant = relevance.rank(values, Object::toString).stream()
+                .limit(RELEVANT)
+                .filter(value -> !next.triedValues.contains(value))
+                .toList();
+        return Collections.max(
+                candidates,
+                Comparator.comparingLong(settings -> untried(settings, List.of(next))
+                        + untried(settings, tours)
+                        + PREFERENCE
+                                * relevant.stream()
+                                        .filter(settings.entrySet()::contains)
+                                        .count()));
     }
 
     private static long untried(Map<String, String> settings, List<Progress> among) {

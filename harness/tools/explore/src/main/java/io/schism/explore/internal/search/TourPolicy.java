@@ -8,12 +8,15 @@ import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** The steps that all {@linkplain Tour tours} share. A subclass has one method for each of its tours. Single-use. */
 abstract sealed class TourPolicy extends Policy permits MembershipTours, RecoveryTours, ReplicationTours, StoreTours {
     static final int BURST_OF_WRITES = 6;
+
+    private static final int MAX_CAMPAIGNS = 4;
 
     private final List<Stage> stages = new ArrayList<>();
 
@@ -77,9 +80,13 @@ abstract sealed class TourPolicy extends Policy permits MembershipTours, Recover
         act(StepKind.POWER, follower);
     }
 
-    /** Leaves the leader with uncommitted entries in several files, which its successor is about to replace. */
-    final void strand(Node leader) throws IOException {
-        SteppedNode successor = anyNode(
+    /**
+     * Leaves the leader with uncommitted entries in several files, which its successor is about to replace.
+     *
+     * @return the successor, if one was elected
+     */
+    final Optional<Node> strand(Node leader) throws IOException {
+        SteppedNode candidate = anyNode(
                 1,
                 node -> !node.name().equals(leader)
                         && cluster.membership().stayingVoters().contains(node));
@@ -87,18 +94,44 @@ abstract sealed class TourPolicy extends Policy permits MembershipTours, Recover
         for (int i = 0; i < BURST_OF_WRITES; i++) {
             apply(StepKind.WRITE, leader);
         }
-        expireLeaderFor(successor);
-        apply(StepKind.TIMEOUT, successor.name());
-        flow();
-        apply(StepKind.WRITE, successor.name());
-        flow();
+        Optional<Node> successor = campaign(candidate, leader);
+        // The former leader must not serve this read from its stale state, not even when it steps down.
+        apply(StepKind.READ, leader);
         network.isolate(Set.of());
+        return successor;
+    }
+
+    /** Lets a node campaign within the current partition until a leader has a successor, which then gets a write. */
+    final Optional<Node> campaign(SteppedNode candidate, Node leader) throws IOException {
+        expireLeaderFor(candidate);
+        for (int i = 0; i < MAX_CAMPAIGNS; i++) {
+            apply(StepKind.TIMEOUT, candidate.name());
+            flow();
+            for (SteppedNode node : cluster.running()) {
+                if (node.leads() && !node.name().equals(leader)) {
+                    apply(StepKind.WRITE, node.name());
+                    flow();
+                    return Optional.of(node.name());
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     final void transferTo(Node voter) throws IOException {
         apply(StepKind.TRANSFER, leader(), voter);
         flow();
         serve(voter);
+    }
+
+    final void administer(StepKind operation) throws IOException {
+        step(StepKind.ADMINISTER, operation.id());
+    }
+
+    final void maintainAll(Node node) throws IOException {
+        for (String operation : cluster.maintenance()) {
+            cluster.apply(ScheduleStep.of(StepKind.MAINTAIN, node).with(operation));
+        }
     }
 
     final void serve(Node voter) throws IOException {
@@ -134,7 +167,9 @@ abstract sealed class TourPolicy extends Policy permits MembershipTours, Recover
     }
 
     final Node leader() {
-        return anyNode(1, SteppedNode::leads).name();
+        return SteppedNode.leaderAmong(cluster.running())
+                .orElseGet(() -> anyOf(cluster.runningOrAll()))
+                .name();
     }
 
     final Node follower() {

@@ -7,6 +7,7 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.search.SearchGuide.Proposal;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,55 @@ class TourGuideTest {
     @Test
     void opensWithToursAndThenLeavesMostEpisodesRandom() throws IOException {
         assertThat(toursOf(new OperatedStore(), OptionalInt.empty()))
-                .containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 9, 11, 13, 15, 17, 19, 21, 23, 27, 32);
+                .startsWith(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 16, 17, 18, 20)
+                .endsWith(24, 25, 26, 31, 36);
+    }
+
+    @Test
+    void opensWithTheTourThatIsNamedLikeTheChange() throws IOException {
+        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
+            guide.aimAt(Set.of("startVacuuming"));
+            List<Proposal> opening = take(guide, guide.openingLength());
+
+            assertThat(opening.get(0).tour().orElseThrow().topics).startsWith("vacuum");
+            assertThat(opening).extracting(Proposal::tour).doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void repeatsATourWithTheSettingThatIsNamedLikeTheChange() throws IOException {
+        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
+            guide.aimAt(Set.of("isVerbose"));
+            take(guide, guide.openingLength());
+            Iterator<ClusterShape> draws = Stream.iterate(0, i -> i + 1)
+                    .map(i -> DRAWN.withSettings(Map.of("flaw", i == 5 ? "verbose" : "hesitant")))
+                    .iterator();
+
+            assertThat(guide.propose(DRAWN, draws::next, new SplittableRandom(1))
+                            .orElseThrow()
+                            .shape()
+                            .settings())
+                    .containsEntry("flaw", "verbose");
+        }
+    }
+
+    /** A broken build can leave a tour with any roles. Here it has neither a visible leader nor a follower. */
+    @Test
+    void everyTourCopesWithMissingRoles() throws IOException {
+        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
+            pool.open(Optional.of(pool.servers(Map.of())));
+            for (Tour tour : Tour.allOf(pool.servers(Map.of()), OptionalInt.empty(), true)) {
+                assertThat(pool.run(
+                                new ClusterShape(1, 0, true, Map.of()),
+                                cluster -> tour.play(cluster, new SplittableRandom(1)),
+                                () -> true))
+                        .as(tour.topics)
+                        .hasValueSatisfying(
+                                episode -> assertThat(episode.stuck()).isEmpty());
+            }
+        }
     }
 
     @Test
@@ -77,7 +126,7 @@ class TourGuideTest {
         try (EpisodePool pool = new EpisodePool(system, Optional.empty(), 1)) {
             TourGuide guide = new TourGuide(pool, voters);
             List<Integer> indexes = new ArrayList<>();
-            for (int index = 0; index < 34; index++) {
+            for (int index = 0; index < 40; index++) {
                 if (guide.propose(DRAWN, () -> DRAWN, new SplittableRandom(1)).isPresent()) {
                     indexes.add(index);
                 }
