@@ -94,7 +94,11 @@ record RandomReads(KnownState known, RandomGenerator random, WorkloadOptions opt
             case 3, 4 -> new Get(ALL, 0, limit, null, Part.ENTRIES, false);
             case 5 -> new Get(anyRange(key));
             case 6 -> new Get(ALL, 0, 1 + random.nextInt(KnownState.KEYS), order(), Part.ENTRIES, false);
-            default -> new Get(ALL, 0, limit, null, random.nextBoolean() ? Part.COUNT : Part.KEYS, false);
+            default -> {
+                boolean single = has(Feature.COMBINED_OPTIONS) && random.nextBoolean();
+                KeyRange keys = single ? KeyRange.one(KnownState.key(key)) : ALL;
+                yield new Get(keys, 0, limit, null, random.nextBoolean() ? Part.COUNT : Part.KEYS, false);
+            }
         };
     }
 

@@ -113,6 +113,10 @@
       post: cluster/member/update
       body: {ID: $LEARNER, peerURLs: [$URL]}
       expect: 'Peer URLs already exists'
+    - name: update-absent-learner
+      post: cluster/member/update
+      body: {ID: $LEARNER, peerURLs: ["unix://absent:2"]}
+      expect: '"unix://absent:2"'
     - name: remove-absent-learner
       post: cluster/member/remove
       body: {ID: $LEARNER}
@@ -202,6 +206,16 @@
       post: kv/txn
       body: {compare: [{key: <key>, target: VALUE, value: <two>}], success: [request_range: {key: <key>}]}
       expect: '"succeeded":true.*"value":"<two>"'
+    - name: compare-with-omitted-operands
+      post: kv/txn
+      body:
+        compare:
+          - {key: <key>, target: VERSION, result: GREATER}
+          - {key: <key>, target: CREATE, result: GREATER}
+          - {key: <key>, target: MOD, result: GREATER}
+          - {key: <key>, target: VALUE, result: GREATER}
+          - {key: <key>, target: LEASE}
+      expect: '"succeeded":true'
     - name: put-in-transaction
       post: kv/txn
       body: {success: [request_txn: {success: [request_put: {key: <key>, value: <three>}]}]}
