@@ -36,6 +36,10 @@ final class CallbackContract {
     private @Nullable TermIndex recovered;
 
     private @Nullable RaftPeerId leader;
+
+    /** Whether the same leader was announced again since the last check, which is legal only after a time without one. */
+    private boolean leaderRepeated;
+
     private boolean leading;
     private long snapshotIndex = RaftLog.INVALID_LOG_INDEX;
     private long deliveredIndex = RaftLog.INVALID_LOG_INDEX;
@@ -68,6 +72,7 @@ final class CallbackContract {
     }
 
     synchronized void leaderChanged(RaftPeerId newLeader) {
+        leaderRepeated |= newLeader.equals(leader);
         leader = newLeader;
     }
 
@@ -115,7 +120,10 @@ final class CallbackContract {
         Map<String, String> broken = new HashMap<>(violations);
         if (currentLeader != null && !currentLeader.equals(leader)) {
             broken.put("leader-notified", "notifyLeaderChanged last named " + leader + " instead of " + currentLeader);
+        } else if (leaderRepeated) {
+            broken.put("leader-notified", "notifyLeaderChanged keeps naming " + leader);
         }
+        leaderRepeated = false;
         if (leading != leads) {
             broken.put("role-notified", (leads ? "notifyLeaderReady" : "notifyNotLeader") + " is missing");
         }

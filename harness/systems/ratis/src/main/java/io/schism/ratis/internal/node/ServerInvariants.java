@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -107,6 +108,14 @@ final class ServerInvariants {
         require(
                 listed || !info.isListener(),
                 "the role is LISTENER, but the configuration is " + division.getRaftConf());
+        RaftPeer configured =
+                division.getRaftConf().getPeer(division.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
+        require(
+                configured == null
+                        || configured
+                                .getRaftPeerProto()
+                                .equals(division.getPeer().getRaftPeerProto()),
+                "its own address or priority differs from that in its configuration");
         require(info.getLeaderId() != null, "no leader is known");
         require(division.getRaftConf().getPreviousPeers().isEmpty(), "the configuration is still joint");
     }

@@ -48,6 +48,15 @@ class CallbackContractTest {
     }
 
     @Test
+    void aRepeatedLeaderBreaksOnlyTheNextCheck() {
+        contract.leaderChanged(RaftPeerId.valueOf("n1"));
+        contract.leaderChanged(RaftPeerId.valueOf("n1"));
+
+        assertThat(broken()).containsOnlyKeys("leader-notified");
+        assertThat(broken()).isEmpty();
+    }
+
+    @Test
     void everyTransactionEnds() {
         TransactionContext transaction = new BaseStateMachine().startTransaction(entry(1, 6), RaftPeerRole.LEADER);
         contract.started(transaction);
