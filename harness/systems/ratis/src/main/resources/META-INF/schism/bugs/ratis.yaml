@@ -267,6 +267,12 @@
     - anomaly: [crash*, failed-restart*]
       evidence: {errors: {text: "*java.io.EOFException*"}, log: "*ReplicatedStore.load(*"}
       after: {fault: any, within: 5m, measured: {lostFiles: "*/sm/snapshot.*"}}
+    # In lock-step, the error is part of the anomaly, and a snapshot can have further files.
+    - anomaly: failed-restart*EOFException*
+      evidence: {log: "*ReplicatedStore.load(*"}
+      after: {fault: power, within: 5m, measured: {lostFiles: "*/sm/snapshot.*"}}
+    - anomaly: failed-restart*the snapshot file * is damaged*
+      after: {fault: power, within: 5m, measured: {lostFiles: "*/sm/meta/*"}}
   workaround: give the group an empty member in place of that server
 
 - id: ratis-torn-tail
