@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.cli.CommandRun;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch;
+import io.schism.explore.internal.search.SearchGuide.Proposal;
 import io.schism.explore.internal.search.TourGuide;
 import io.schism.ratis.internal.RatisProvider;
 import java.io.File;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -151,6 +154,23 @@ class SeededRatisIT {
 
         assertThat(anomaliesOfTour("metadata", Optional.of(build.toString()))).isNotEmpty();
         assertThat(anomaliesOfTour("metadata", Optional.empty())).isEmpty();
+    }
+
+    @Test
+    void aRelevantTourIsPlayedWithAndWithoutItsOverrides() throws IOException {
+        try (EpisodePool pool = new EpisodePool(new RatisProvider(), Optional.empty(), 1)) {
+            ClusterShape usual =
+                    new ClusterShape(3, 0, false, pool.settingSpace().usual());
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
+            guide.aimAt(Set.of("majority"));
+            Proposal first =
+                    guide.propose(usual, () -> usual, new SplittableRandom(1)).orElseThrow();
+            Proposal second =
+                    guide.propose(usual, () -> usual, new SplittableRandom(1)).orElseThrow();
+
+            assertThat(second.tour()).isEqualTo(first.tour());
+            assertThat(second.shape()).isEqualTo(usual).isNotEqualTo(first.shape());
+        }
     }
 
     /** Plays the tour with which a search opens if a function of the given name has changed. */

@@ -81,9 +81,9 @@ final class ChangeAnalysis {
 
     /** Steers a search to differences and changed lines, and lets the reference replay its episodes as they end. */
     void attachTo(RandomSearch search) {
+        search.aimAt(code.names());
         minEpisodes = Math.max(MIN_EPISODES, search.openingLength() + MIN_AFTER_OPENING);
         pool.measure(code);
-        search.aimAt(code.names());
         search.guideBy(differences);
         search.guideBy(guide);
         search.onCompletion((episode, origin, searching) -> {

@@ -49,6 +49,9 @@ public final class TourGuide implements SearchGuide {
     /** One in this many repeats leaves the settings that it has not drawn at their defaults. */
     private static final int KEEPS_DEFAULTS = 3;
 
+    /** How many of the most relevant tours are also played that way in the opening. */
+    private static final int ALSO_WITH_DEFAULTS = 2;
+
     private static final int CANDIDATES = 16;
 
     private final EpisodePool pool;
@@ -61,12 +64,14 @@ public final class TourGuide implements SearchGuide {
 
     private static final class Progress {
         final Tour tour;
+        final boolean keepsDefaults;
         final Set<Map.Entry<String, String>> triedValues = new HashSet<>();
         Optional<Map<String, String>> nextSettings = Optional.empty();
         boolean reachesChange;
         int plays;
 
-        Progress(Tour tour) {
+        Progress(Tour tour, boolean keepsDefaults) {
+            this.keepsDefaults = keepsDefaults;
             this.tour = tour;
         }
 
@@ -85,7 +90,7 @@ public final class TourGuide implements SearchGuide {
         LockStep.Servers servers = pool.servers(forTour(pool.settingSpace().usual()));
         earlyRounds = servers instanceof EmbeddedServers ? EARLY_ROUNDS : 0;
         tours = Tour.allOf(servers, chosenVoters, pool.disksUnsupportedReason().isEmpty()).stream()
-                .map(Progress::new)
+                .map(tour -> new Progress(tour, false))
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
@@ -96,6 +101,15 @@ public final class TourGuide implements SearchGuide {
                 .limit(RELEVANT)
                 .toList();
         tours.removeAll(first);
+        // Frequent snapshots, for one, keep a restart from replaying the log.
+        if (!pool.servers(pool.settingSpace().usual()).tourSettings().isEmpty()) {
+            tours.addAll(
+                    0,
+                    first.stream()
+                            .limit(ALSO_WITH_DEFAULTS)
+                            .map(progress -> new Progress(progress.tour, true))
+                            .toList());
+        }
         tours.addAll(0, first);
     }
 
@@ -136,7 +150,8 @@ public final class TourGuide implements SearchGuide {
         next.triedValues.addAll(Map.copyOf(chosen).entrySet());
         next.nextSettings = next.nextSettings.filter(pending -> !pending.equals(chosen));
         Map<String, String> settings = forTour(chosen);
-        if (next.plays++ > 0 && random.nextInt(KEEPS_DEFAULTS) == 0) {
+        next.plays++;
+        if (next.keepsDefaults || (next.plays > 1 && random.nextInt(KEEPS_DEFAULTS) == 0)) {
             settings.keySet().retainAll(chosen.keySet());
         }
         return Optional.of(new Proposal(shapeOf(next.tour.setup, settings), List.of(), Optional.of(next.tour)));
