@@ -62,10 +62,10 @@ final class MessageFaultsIT {
                 "parameters":{"target":"follower","links":"peers-in","type":"append"}}
                 """;
 
-        assertThat(WholeRun.of(configuration("ratis", plan).settings(Map.of("read", "stale")))
-                        .result()
-                        .reason())
-                .contains("Stale read");
+        RunOutcome seeded = WholeRun.of(configuration("ratis", plan).settings(Map.of("read", "stale")));
+        assertThat(seeded.result().verdict()).isEqualTo(Verdict.INVALID);
+        // Values repeat, so the checker cannot always name the write that a wrong read has returned.
+        assertThat(seeded.result().reason()).containsAnyOf("Stale read", "Not linearizable: read");
         RunOutcome control = WholeRun.of(configuration("ratis", plan).settings(Map.of("read", "logged")));
         assertThat(control.result().verdict()).as(control.result().reason()).isEqualTo(Verdict.VALID);
     }
