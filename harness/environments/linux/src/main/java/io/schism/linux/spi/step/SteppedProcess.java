@@ -42,6 +42,16 @@ public final class SteppedProcess implements AutoCloseable {
     private static final Duration TIMER_SLACK = Duration.ofSeconds(1);
 
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The CPU time after which a process may be spinning. It is far more than a reaction takes. */
+    private static final Duration BUSY_TIME = Duration.ofSeconds(1);
+
+    /** Go preempts a goroutine only after 10 ms by its clock. */
+    private static final Duration TIME_SLICE = Duration.ofMillis(11);
+
+    /** How far the clocks of a busy process may get ahead of {@link #advanceTo}. They keep that lead. */
+    private static final Duration MAX_LEAD = TIME_SLICE.multipliedBy(8);
+
     private static final long FIRST_POLL_NANOS = 50_000;
     private static final long MAX_POLL_NANOS = 1_000_000;
     private static final Shell SHELL = Shell.ofThisMachine();
@@ -51,6 +61,7 @@ public final class SteppedProcess implements AutoCloseable {
     private final ThreadStates threads;
     private @Nullable FrozenClock clock;
     private long nanos;
+    private long leadNanos;
     private boolean clockMoved;
     private boolean pinDraws = true;
     private Map<Long, Long> variables = Map.of();
@@ -138,7 +149,8 @@ public final class SteppedProcess implements AutoCloseable {
     }
 
     /**
-     * Waits until the process has reacted to all input, or has ended.
+     * Waits until the process has reacted to all input, or has ended. After a second of CPU time, its clocks advance by
+     * up to 88 ms in total.
      *
      * @param heldSyncs returns how many of its syncs are being held, and so do not count as work
      * @throws IOException if it is still busy after 30 s, or its clocks cannot be frozen
@@ -146,6 +158,7 @@ public final class SteppedProcess implements AutoCloseable {
     public void awaitIdle(IntSupplier heldSyncs) throws IOException {
         long start = System.nanoTime();
         long pause = FIRST_POLL_NANOS;
+        long sliceEnd = tracer.cpuNanos() + BUSY_TIME.toNanos();
         if (clockMoved && threads.unchanged()) {
             threads.interruptPolls();
             clockMoved = false;
@@ -160,6 +173,9 @@ public final class SteppedProcess implements AutoCloseable {
                     // Only now is it certain which threads poll, and that none is about to with the old reading.
                     threads.interruptPolls();
                     clockMoved = false;
+                } else if (pause == MAX_POLL_NANOS && tracer.cpuNanos() > sliceEnd) {
+                    endTimeSlice();
+                    sliceEnd = tracer.cpuNanos() + TIME_SLICE.toNanos();
                 }
                 if (System.nanoTime() - start > IDLE_TIMEOUT.toNanos()) {
                     throw new IOException("it was not idle after " + IDLE_TIMEOUT.toSeconds() + " s"
@@ -170,6 +186,16 @@ public final class SteppedProcess implements AutoCloseable {
                 LockSupport.parkNanos(pause);
                 pause = Math.min(pause + pause / 2, MAX_POLL_NANOS);
             }
+        }
+    }
+
+    /** Lets the runtime preempt a retry loop, which would otherwise starve the very thread that it waits for. */
+    private void endTimeSlice() throws IOException {
+        if (clock != null && leadNanos < MAX_LEAD.toNanos()) {
+            leadNanos += TIME_SLICE.toNanos();
+            clock.set(nanos + leadNanos);
+            clockMoved = true;
+            threads.interruptSleeps();
         }
     }
 
@@ -219,7 +245,7 @@ public final class SteppedProcess implements AutoCloseable {
     public void advanceTo(long newNanos) throws IOException {
         nanos = newNanos;
         if (clock != null && exitStatus.isEmpty()) {
-            clock.set(nanos);
+            clock.set(nanos + leadNanos);
             clockMoved = true;
         }
     }

@@ -252,6 +252,13 @@ final class ThreadStates implements AutoCloseable {
         var unused = interrupt(POLLS);
     }
 
+    /** Wakes the threads that sleep, such as a runtime's monitor, even if the last scan ended at a busy one. */
+    void interruptSleeps() throws IOException {
+        var unusedNew = findThreads();
+        threads.forEach(thread -> thread.call = currentCall(thread));
+        var unused = interrupt(SLEEPS);
+    }
+
     private boolean interrupt(Set<SystemCall> calls) {
         List<Task> waiting =
                 threads.stream().filter(thread -> thread.isIn(calls)).toList();

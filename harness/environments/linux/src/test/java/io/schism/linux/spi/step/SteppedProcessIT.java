@@ -97,6 +97,28 @@ class SteppedProcessIT {
         }
     }
 
+    @Test
+    void letsTimePassForAProcessThatSpins(@TempDir Path directory) throws IOException {
+        SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
+        Path done = directory.resolve("done");
+        try (SteppedProcess process =
+                SteppedProcess.start(java(Spinner.class, done), directory, directory.resolve("log"), CLOCK_NANOS)) {
+            process.awaitIdle(() -> 0);
+
+            assertThat(done).exists();
+        }
+    }
+
+    /** Computes until its clock has left its first reading, and then creates a file. */
+    static final class Spinner {
+        public static void main(String[] arguments) throws IOException {
+            while (System.currentTimeMillis() <= Duration.ofNanos(CLOCK_NANOS).toMillis()) {
+                Thread.onSpinWait();
+            }
+            Files.createFile(Path.of(arguments[0]));
+        }
+    }
+
     /** Waits for the lock of a file. */
     static final class Locker {
         public static void main(String[] arguments) throws IOException {
