@@ -31,8 +31,7 @@ final class FileFaults {
 
     /** Returns whether the step applied. */
     boolean arm(SteppedNode node, ScheduleStep step) throws IOException {
-        // The checks of an application take every exception of its state machine for a violation.
-        if (!supported || (step.kind() == StepKind.FAIL_AT && cluster.application.isPresent())) {
+        if (!supported || !isAllowed(step.kind())) {
             return false;
         }
         node.trigger.arm(step);
@@ -40,12 +39,18 @@ final class FileFaults {
         return true;
     }
 
+    /** The checks of an application take every exception of its state machine for a violation, even an I/O error. */
+    private boolean isAllowed(StepKind fault) {
+        return fault != StepKind.FAIL_AT || cluster.application.isEmpty();
+    }
+
     void beginStep() throws IOException {
         Function<FileSite, Optional<StepKind>> current = chooser;
         for (SteppedNode node : cluster.nodes()) {
             if (supported && current != null && node.restartable()) {
                 workspace.disks().watch(node);
-                node.trigger.beginStep(operations -> current.apply(FileSite.of(node.stage(), operations)));
+                node.trigger.beginStep(operations ->
+                        current.apply(FileSite.of(node.stage(), operations)).filter(this::isAllowed));
             } else {
                 node.trigger.beginStep(null);
             }
