@@ -35,18 +35,12 @@ final class RecoveryTours extends TourPolicy {
     }
 
     void holdSyncs() throws IOException {
-        inAnyOrder(() -> holdSyncsOf(node -> !node.leads()), () -> holdSyncsOf(SteppedNode::leads));
+        inAnyOrder(() -> queueBehindSyncsOf(node -> !node.leads()), () -> queueBehindSyncsOf(SteppedNode::leads));
     }
 
     /** Lets entries, a heartbeat and a read queue up behind the syncs of some nodes. */
-    private void holdSyncsOf(Predicate<SteppedNode> selected) throws IOException {
-        List<Node> nodes = cluster.running().stream()
-                .filter(selected)
-                .map(SteppedNode::name)
-                .toList();
-        for (Node node : nodes) {
-            apply(StepKind.HOLD_SYNC, node);
-        }
+    private void queueBehindSyncsOf(Predicate<SteppedNode> selected) throws IOException {
+        List<Node> nodes = holdSyncsOf(selected);
         for (int i = 0; i < QUEUED_WRITES; i++) {
             write();
         }
@@ -59,16 +53,21 @@ final class RecoveryTours extends TourPolicy {
         flow();
     }
 
+    private List<Node> holdSyncsOf(Predicate<SteppedNode> selected) throws IOException {
+        List<Node> nodes = cluster.running().stream()
+                .filter(selected)
+                .map(SteppedNode::name)
+                .toList();
+        for (Node node : nodes) {
+            apply(StepKind.HOLD_SYNC, node);
+        }
+        return nodes;
+    }
+
     /** Tears a large write near its end on one follower, and anywhere on the others. */
     void tearWrites(PowerCut.Kind kind) throws IOException {
         inOrder(() -> {
-            List<Node> followers = cluster.running().stream()
-                    .filter(node -> !node.leads())
-                    .map(SteppedNode::name)
-                    .toList();
-            for (Node follower : followers) {
-                apply(StepKind.HOLD_SYNC, follower);
-            }
+            List<Node> followers = holdSyncsOf(node -> !node.leads());
             apply(StepKind.WRITE_LARGE, leader());
             flow();
             for (Node follower : followers) {

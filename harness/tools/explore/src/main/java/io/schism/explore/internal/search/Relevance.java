@@ -34,8 +34,11 @@ final class Relevance {
                 .toList();
     }
 
-    /** Returns the candidates whose text shares a word with the change, best first. A word that all have does not count. */
+    /** Returns the candidates that match the change, best first. A word that occurs in every candidate has no weight. */
     <T> List<T> rank(List<T> candidates, Function<T, String> text) {
+        if (query.isEmpty()) {
+            return List.of();
+        }
         List<List<String>> documents =
                 candidates.stream().map(text).map(each -> stems(each).toList()).toList();
         double[] scores = new double[documents.size()];

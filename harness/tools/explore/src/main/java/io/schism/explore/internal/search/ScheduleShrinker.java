@@ -155,7 +155,7 @@ public final class ScheduleShrinker {
         return trials;
     }
 
-    /** Repeats a kind of simplification until none of its trials fails. */
+    /** Repeats a kind of simplification for as long as one of its trials reproduces the failure. */
     private void simplify(Supplier<List<ShrinkTrial>> trials) throws IOException {
         int failing;
         do {
