@@ -151,6 +151,8 @@ public sealed interface Incident {
         RUNBOOK("runbook"),
         /** A majority serves no write while its former leader is isolated. */
         NO_FAILOVER("no failover"),
+        /** A candidate does not lead although a majority keeps voting for it. */
+        IGNORED_MAJORITY("ignored majority"),
         /** An isolated leader does not step down, or leaves a request without a response. */
         ISOLATED_LEADER("isolated leader"),
         /** Followers keep starting elections although they can hear their leader, or depose it with a pre-vote. */

@@ -8,6 +8,7 @@ import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,18 +90,54 @@ public interface LockStep extends VariedSettings {
      * A request of a {@linkplain Servers#runbooks runbook}. It is repeated until it succeeds, so it must be idempotent.
      *
      * @param request a {@link Request.Maintain}, whose operation fails unless the server responds as expected; a {@link
-     *     Request.Append}, which Schism numbers itself; a {@link Request.StepDown}; or a {@link Request.ShutDown},
+     *     Request.Append}, which Schism numbers itself; or a {@link Request.ShutDown},
      *     at which a leader must transfer its leadership without waiting for a timer
      * @param atLeader whether the leader gets it, or else a voter that follows the leader
+     * @param delay how far the receiver's clock jumps before the first attempt, to fire timers with long periods
      */
-    record Task(Request request, boolean atLeader) {
+    record Task(Request request, boolean atLeader, Set<Option> options, Duration delay) {
+        /** Changes how a task runs. */
+        public enum Option {
+            /** The first attempt must succeed. For an operation that does not depend on the state of the cluster. */
+            ONCE,
+            /**
+             * One follower is partitioned from its peers, and gets the request unless the leader does. The partition
+             * lasts until a task without this option. The runbook then needs exactly three voters, and an election
+             * timeout of at most ten ticks.
+             */
+            PARTITIONED,
+            /**
+             * For a {@link Request.ShutDown}: the node is killed, and must exit with status 0 or 1 during its next
+             * start, for a reason that an earlier task has set up. The start after that must succeed.
+             */
+            REFUSES_TO_START
+        }
+
+        /** Creates a task without options or a delay. */
+        public Task(Request request, boolean atLeader) {
+            this(request, atLeader, Set.of(), Duration.ZERO);
+        }
+
         public Task {
+            options = Set.copyOf(options);
+            if (delay.isNegative()) {
+                throw new IllegalArgumentException("the delay (" + delay + ") of a task must not be negative");
+            }
+            if (options.contains(Option.REFUSES_TO_START) && !(request instanceof Request.ShutDown)) {
+                throw new IllegalArgumentException("REFUSES_TO_START needs a shutdown, not " + request);
+            }
             if (!(request instanceof Request.Maintain
                     || request instanceof Request.Append
-                    || request instanceof Request.StepDown
                     || request instanceof Request.ShutDown)) {
                 throw new IllegalArgumentException("a runbook cannot contain " + request);
             }
+        }
+
+        /** Returns a copy with another option. */
+        public Task with(Option option) {
+            Set<Option> all = EnumSet.of(option);
+            all.addAll(options);
+            return new Task(request, atLeader, all, delay);
         }
     }
 
@@ -196,6 +233,12 @@ public interface LockStep extends VariedSettings {
          * receiver, which may get a part of the message, and then for the sender. By default, the message is only lost.
          */
         default void disconnect(Node end, Message message) throws IOException {}
+
+        /**
+         * Begins or ends a {@linkplain Task.Option#PARTITIONED partition} of one node. Schism discards the messages
+         * itself, so this is needed only if the nodes also watch their connections. Does nothing by default.
+         */
+        default void setPartitioned(Node node, boolean partitioned) throws IOException {}
 
         /**
          * Returns whether the system has such a request. A step whose request is not supported does not apply. By

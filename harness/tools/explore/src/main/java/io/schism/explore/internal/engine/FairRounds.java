@@ -29,7 +29,7 @@ final class FairRounds {
     /** After this many rounds that have left messages waiting, throttling ends so that a long transfer can finish. */
     private static final int MAX_CONGESTED_ROUNDS = 30;
 
-    /** Ends an exchange of messages that never would. All rounds of a healthy cluster take fewer steps. */
+    /** The number of steps after which an exchange is a message loop. A healthy cluster takes fewer in all rounds. */
     private static final int MAX_STEPS = 10_000;
 
     /** After this many attempts, a node keeps its turn to time out for {@link #LONG_TURN} attempts. */
@@ -48,16 +48,27 @@ final class FairRounds {
 
     /** Drops the waiting messages, and ends all faults. */
     FairRounds(Stepper stepper, SteppedCluster cluster) throws IOException {
+        this(stepper, cluster, true);
+    }
+
+    private FairRounds(Stepper stepper, SteppedCluster cluster, boolean heals) throws IOException {
         this.stepper = stepper;
         this.cluster = cluster;
-        cluster.log.milestone("the network healed");
-        cluster.messages.clear();
-        stepper.endFaults();
+        if (heals) {
+            cluster.log.milestone("the network healed");
+            cluster.messages.clear();
+            stepper.endFaults();
+        }
         cluster.nodes().forEach(node -> logOffsets.put(node.name(), cluster.outputSize(node)));
         for (SteppedNode node : stepper.running()) {
             stepper.perform(ScheduleStep.of(StepKind.SYNC, node.name()));
         }
         budget = stepper.performed() + MAX_STEPS;
+    }
+
+    /** Returns rounds in which the links stay cut. */
+    static FairRounds duringPartition(Stepper stepper) throws IOException {
+        return new FairRounds(stepper, stepper.cluster, false);
     }
 
     /** Runs another round, and returns false if none is left or the episode has ended. */

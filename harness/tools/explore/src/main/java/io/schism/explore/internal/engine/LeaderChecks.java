@@ -53,7 +53,7 @@ final class LeaderChecks {
         int campaigns = isolated.campaigns;
         FairRounds rounds = new FairRounds(stepper, cluster);
         cluster.log.milestone(isolated.name() + " was isolated");
-        applyToLinks(StepKind.CUT, isolated.name());
+        stepper.applyToLinks(StepKind.CUT, isolated.name());
         List<Invocation> pending =
                 List.of(stepper.call(StepKind.WRITE, isolated), stepper.call(StepKind.READ, isolated));
 
@@ -85,7 +85,7 @@ final class LeaderChecks {
                     List.of(isolated.name()),
                     "the leader " + isolated.name() + " was isolated, and did not " + omission.get());
         }
-        applyToLinks(StepKind.HEAL_LINK, isolated.name());
+        stepper.applyToLinks(StepKind.HEAL_LINK, isolated.name());
     }
 
     /** Returns what an isolated leader has yet to do. Only a new campaign proves that it has stepped down. */
@@ -106,15 +106,6 @@ final class LeaderChecks {
             SteppedNode first = voters.get(rounds.count() / period % voters.size());
             stepper.perform(ScheduleStep.of(StepKind.TIMEOUT, first.name()));
             stepper.drain();
-        }
-    }
-
-    private void applyToLinks(StepKind kind, Node node) throws IOException {
-        for (Node peer : names(stepper.running())) {
-            if (!peer.equals(node)) {
-                stepper.perform(ScheduleStep.of(kind, node, peer));
-                stepper.perform(ScheduleStep.of(kind, peer, node));
-            }
         }
     }
 

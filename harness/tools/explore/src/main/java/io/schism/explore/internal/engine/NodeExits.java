@@ -34,7 +34,7 @@ final class NodeExits {
         if (status == SteppedCluster.KILLED || EXHAUSTED.matcher(message).find()) {
             throw machineFailure(message);
         }
-        if (node.impaired) {
+        if (node.impaired || (node.mustRefuse && status <= 1)) {
             recordStop(log, node);
         } else if (node.terminating && (status == 0 || status == TERMINATED)) {
             node.stopped = true;
@@ -104,9 +104,9 @@ final class NodeExits {
         return new IOException(message + ", which the machine may have caused; check its memory and /dev/shm");
     }
 
-    /** Exiting is a correct reaction to an I/O error. */
+    /** Exiting is a correct reaction to an I/O error, and to a start that must be refused. */
     private static void recordStop(EpisodeLog log, SteppedNode node) {
         node.stopped = true;
-        log.milestone(node.name() + " exited after its I/O error");
+        log.milestone(node.name() + (node.impaired ? " exited after its I/O error" : " refused to start, as required"));
     }
 }

@@ -1,7 +1,10 @@
 package io.schism.explore.internal.engine;
 
+import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Task;
+import io.schism.api.system.LockStep.Task.Option;
+import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
@@ -17,14 +20,21 @@ import java.util.Optional;
  * The step {@code runbook}. Elsewhere, an error leaves a request indeterminate, so a feature that always fails would go
  * unnoticed. Single-use.
  */
-final class Runbook {
+public final class Runbook {
     /** Outlasts the background work for which a task may wait, such as a change of the storage version. */
     private static final int MAX_ATTEMPTS = 30;
+
+    /** With three voters, a partition leaves exactly a quorum, which determines the responses. */
+    private static final int VOTERS_OF_PARTITION = 3;
+
+    /** How many ticks a node gets to query its peers and exit. */
+    private static final int TICKS_TO_REFUSE = 30;
 
     private final Stepper stepper;
     private final SteppedCluster cluster;
     private final String name;
     private List<SteppedNode> voters = List.of();
+    private Optional<SteppedNode> partitioned = Optional.empty();
 
     Runbook(Stepper stepper, String name) {
         this.stepper = stepper;
@@ -34,10 +44,47 @@ final class Runbook {
 
     void run() throws IOException {
         voters = new Settling(stepper, cluster).awaitHealthyVoters(2);
-        for (Task task : Objects.requireNonNull(cluster.servers.runbooks().get(name))) {
-            if (!voters.isEmpty() && !stepper.ended()) {
+        List<Task> tasks = Objects.requireNonNull(cluster.servers.runbooks().get(name));
+        if (voters.isEmpty()) {
+            return;
+        } else if (!canRun(tasks, cluster.servers, voters.size())) {
+            cluster.log.waived++;
+            return;
+        }
+        for (Task task : tasks) {
+            if (!needsPartition(task)) {
+                endPartition();
+            }
+            if (!stepper.ended()) {
                 complete(task);
             }
+        }
+        endPartition();
+    }
+
+    /** Returns whether a cluster suits a runbook. A partitioned member must time out within the rounds of a task. */
+    public static boolean canRun(List<Task> tasks, LockStep.Servers servers, int voters) {
+        long electionTicks = servers.electionTimeout().dividedBy(servers.tick());
+        return tasks.stream().noneMatch(Runbook::needsPartition)
+                || (voters == VOTERS_OF_PARTITION && electionTicks <= LeaderChecks.MAX_ELECTION_TICKS);
+    }
+
+    private static boolean needsPartition(Task task) {
+        return task.options().contains(Option.PARTITIONED);
+    }
+
+    private void partition(SteppedNode follower) throws IOException {
+        partitioned = Optional.of(follower);
+        cluster.log.milestone(follower.name() + " was isolated");
+        cluster.driver.setPartitioned(follower.name(), true);
+        stepper.applyToLinks(StepKind.CUT, follower.name());
+    }
+
+    private void endPartition() throws IOException {
+        if (partitioned.isPresent()) {
+            cluster.driver.setPartitioned(partitioned.get().name(), false);
+            stepper.applyToLinks(StepKind.HEAL_LINK, partitioned.get().name());
+            partitioned = Optional.empty();
         }
     }
 
@@ -47,9 +94,10 @@ final class Runbook {
         if (attempt(task, attempts)) {
             return;
         }
-        cluster.log.repeated++;
-        FairRounds rounds = new FairRounds(stepper, cluster);
-        while ((attempts.size() < MAX_ATTEMPTS || isPending(attempts)) && rounds.next()) {
+        cluster.log.repeated += maxAttempts(task) > 1 ? 1 : 0;
+        FairRounds rounds =
+                partitioned.isPresent() ? FairRounds.duringPartition(stepper) : new FairRounds(stepper, cluster);
+        while ((attempts.size() < maxAttempts(task) || isPending(attempts)) && rounds.next()) {
             if (rounds.attempts()) {
                 rounds.elect();
                 if (attempt(task, attempts)) {
@@ -72,14 +120,27 @@ final class Runbook {
         }
     }
 
+    private static int maxAttempts(Task task) {
+        return task.options().contains(Option.ONCE) ? 1 : MAX_ATTEMPTS;
+    }
+
     /** Sends the request unless an attempt is pending or has succeeded, and returns whether the task is complete. */
     private boolean attempt(Task task, List<Invocation> attempts) throws IOException {
-        Optional<SteppedNode> target = targetOf(task);
-        if (target.isPresent() && task.request() instanceof Request.ShutDown) {
-            return stepper.perform(
-                    ScheduleStep.of(StepKind.RESTART, target.get().name()).with(task.atLeader() ? "handover" : ""));
+        Optional<SteppedNode> follower = follower();
+        if (needsPartition(task) && partitioned.isEmpty() && follower.isPresent()) {
+            partition(follower.get());
         }
-        if (target.isPresent() && !isPending(attempts) && attempts.stream().noneMatch(Invocation::succeeded)) {
+        Optional<SteppedNode> target = task.atLeader() ? SteppedNode.leaderAmong(voters) : follower;
+        if (target.isPresent() && attempts.isEmpty() && !task.delay().isZero()) {
+            cluster.advance(target.get(), task.delay());
+        }
+        if (target.isPresent() && task.request() instanceof Request.ShutDown) {
+            return restart(target.get(), task);
+        }
+        if (target.isPresent()
+                && attempts.size() < maxAttempts(task)
+                && !isPending(attempts)
+                && attempts.stream().noneMatch(Invocation::succeeded)) {
             attempts.add(stepper.call(stepOf(task.request(), target.get().name()), target.get()));
         }
         boolean succeeded = attempts.stream().anyMatch(Invocation::succeeded);
@@ -90,20 +151,46 @@ final class Runbook {
     private static ScheduleStep stepOf(Request request, Node node) {
         if (request instanceof Request.Maintain maintain) {
             return ScheduleStep.of(StepKind.MAINTAIN, node).with(maintain.operation());
-        } else if (request instanceof Request.Append append) {
-            return ScheduleStep.of(append.large() ? StepKind.WRITE_LARGE : StepKind.WRITE, node);
         }
-        return ScheduleStep.of(StepKind.STEP_DOWN, node);
+        return ScheduleStep.of(((Request.Append) request).large() ? StepKind.WRITE_LARGE : StepKind.WRITE, node);
     }
 
     private static boolean isPending(List<Invocation> attempts) {
         return attempts.stream().anyMatch(call -> call.response.isEmpty());
     }
 
-    private Optional<SteppedNode> targetOf(Task task) {
-        return SteppedNode.leaderAmong(voters)
+    private Optional<SteppedNode> follower() {
+        return partitioned.or(() -> SteppedNode.leaderAmong(voters)
                 .flatMap(leader -> voters.stream()
-                        .filter(voter -> voter.running() && voter.equals(leader) == task.atLeader())
-                        .findFirst());
+                        .filter(voter -> voter.running() && !voter.equals(leader))
+                        .findFirst()));
+    }
+
+    private boolean restart(SteppedNode node, Task task) throws IOException {
+        if (task.options().contains(Option.REFUSES_TO_START)) {
+            requireRefusal(node);
+            return true;
+        }
+        return stepper.perform(ScheduleStep.of(StepKind.RESTART, node.name()).with(task.atLeader() ? "handover" : ""));
+    }
+
+    private void requireRefusal(SteppedNode node) throws IOException {
+        String cause = SteppedClients.name(cluster.invocations.get(cluster.invocations.size() - 1).request);
+        node.mustRefuse = true;
+        stepper.perform(ScheduleStep.of(StepKind.CRASH, node.name()));
+        for (int i = 0; i < TICKS_TO_REFUSE && node.running(); i++) {
+            stepper.drain();
+            stepper.perform(ScheduleStep.of(stepper.time.longestTick(), node.name()));
+        }
+        node.mustRefuse = false;
+        if (node.running() && !stepper.ended()) {
+            cluster.failures.add(cluster.log.failure(
+                    SystemFailure.IMPOSSIBLE_RESPONSE,
+                    "unsafe start",
+                    node.name(),
+                    node.name() + " did not refuse to start after " + cause + " in the runbook " + name,
+                    List.of()));
+        }
+        stepper.perform(ScheduleStep.of(StepKind.START, node.name()));
     }
 }

@@ -60,6 +60,9 @@ public final class SteppedNode {
     /** Whether it has been sent {@code SIGTERM} since its latest start. */
     boolean terminating;
 
+    /** Whether a runbook requires it to exit during its current start. */
+    boolean mustRefuse;
+
     boolean holdsSyncs;
     boolean removalRequested;
     boolean followsLeader;

@@ -291,7 +291,8 @@ public final class Stepper {
             counts.merge(step.kind(), 1L, Long::sum);
             cluster.transitions.applied(step, request);
         }
-        if (applied && !step.kind().adapts()) {
+        // No other steps can express the tasks of a runbook.
+        if (applied && (!step.kind().adapts() || step.kind() == StepKind.RUNBOOK)) {
             unrolled.subList(before, unrolled.size()).clear();
             unrolled.add(step);
         }
@@ -308,6 +309,16 @@ public final class Stepper {
         Invocation call = cluster.invoke(node, cluster.clients.request(step), ApplicationClients.callOf(step));
         drain();
         return call;
+    }
+
+    /** Cuts or heals all links between a node and its running peers, as a part of the current step. */
+    void applyToLinks(StepKind kind, Node node) throws IOException {
+        for (SteppedNode peer : running()) {
+            if (!peer.name().equals(node)) {
+                perform(ScheduleStep.of(kind, node, peer.name()));
+                perform(ScheduleStep.of(kind, peer.name(), node));
+            }
+        }
     }
 
     /** Ends the outages and resumes all threads, as a part of the current step. */
@@ -368,6 +379,7 @@ public final class Stepper {
             case RUNBOOK -> new Runbook(this, step.argument()).run();
             case CHECK_FAILOVER -> new LeaderChecks(this).checkFailover();
             case CHECK_STABILITY -> new LeaderChecks(this).checkStability();
+            case CHECK_ELECTION -> new ElectionCheck(this).run();
             case CHECK_LOGS -> cluster.internalErrors.check();
             case CHECK_SETUP -> {} // no step follows a failed setup
             default -> throw new IllegalArgumentException(step + " needs a node");

@@ -95,6 +95,7 @@ public final class StoreLimits {
                 && (step.kind().needsStore()
                         || step.kind() == StepKind.WRITE_LARGE
                         || step.kind() == StepKind.CHECK_FAILOVER
+                        || step.kind() == StepKind.CHECK_ELECTION
                         || step.kind() == StepKind.CHECK_INVARIANTS
                         || step.kind() == StepKind.RESTORE)) {
             return Optional.of("Schism's own state machine; remove it");
@@ -107,7 +108,9 @@ public final class StoreLimits {
             return unless(
                     servers.guarantees().contains(LockStep.Guarantee.KEEPS_INVARIANTS),
                     "the guarantee KEEPS_INVARIANTS, which this system lacks; use settle");
-        } else if (step.kind() == StepKind.CHECK_FAILOVER || step.kind() == StepKind.CHECK_STABILITY) {
+        } else if (step.kind() == StepKind.CHECK_FAILOVER
+                || step.kind() == StepKind.CHECK_STABILITY
+                || step.kind() == StepKind.CHECK_ELECTION) {
             return unless(
                             servers.guarantees().contains(LockStep.Guarantee.FAILS_OVER),
                             "the guarantee FAILS_OVER, which this system lacks with these settings; remove it")

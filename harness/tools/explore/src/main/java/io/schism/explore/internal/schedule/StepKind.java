@@ -106,6 +106,8 @@ public enum StepKind {
     CHECK_FAILOVER(0),
     /** Like {@link #SETTLE}, after which a leader must stay in office, even if one follower times out. */
     CHECK_STABILITY(0),
+    /** Like {@link #SETTLE}, after which a follower must win an election in which only the leader rejects it. */
+    CHECK_ELECTION(0),
     /** Like {@link #SETTLE}, after which every member must satisfy the invariants of its system. */
     CHECK_INVARIANTS(0),
     /**
@@ -177,7 +179,15 @@ public enum StepKind {
     /** Returns whether a step of this kind ends all faults, and then takes other steps that adapt to the cluster. */
     public boolean adapts() {
         return switch (this) {
-            case SETTLE, SERVE, ADMINISTER, RUNBOOK, CHECK_FAILOVER, CHECK_STABILITY, CHECK_INVARIANTS, HEAL -> true;
+            case SETTLE,
+                    SERVE,
+                    ADMINISTER,
+                    RUNBOOK,
+                    CHECK_FAILOVER,
+                    CHECK_STABILITY,
+                    CHECK_ELECTION,
+                    CHECK_INVARIANTS,
+                    HEAL -> true;
             default -> false;
         };
     }

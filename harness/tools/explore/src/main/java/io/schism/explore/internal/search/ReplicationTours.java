@@ -32,6 +32,7 @@ final class ReplicationTours extends TourPolicy {
         inAnyOrder(
                 () -> administer(StepKind.TRANSFER),
                 () -> step(StepKind.CHECK_FAILOVER, ""),
+                () -> step(StepKind.CHECK_ELECTION, ""),
                 this::stepDownUnderLoad,
                 this::rejoinByHeartbeat,
                 this::campaignAlone,
@@ -78,6 +79,7 @@ final class ReplicationTours extends TourPolicy {
             return;
         }
         Node successor = elected.get();
+        // Discard the waiting appends, so that a heartbeat arrives first.
         cluster.apply(ScheduleStep.of(StepKind.CUT, successor, former));
         cluster.apply(ScheduleStep.of(StepKind.HEAL_LINK, successor, former));
         network.isolate(Set.of(former, successor));

@@ -3,6 +3,7 @@ package io.schism.explore.internal.search;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
+import io.schism.explore.internal.engine.Runbook;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.StepKind;
@@ -26,7 +27,7 @@ public final class Tour {
 
     final Setup setup;
 
-    /** The terms that servers commonly use for what it exercises, separated by spaces; see {@link Relevance}. */
+    /** Keywords, separated by spaces, that {@link Relevance} matches against the names of changed code. */
     final String topics;
 
     private final Script script;
@@ -82,13 +83,16 @@ public final class Tour {
                 ReplicationTours::replicate,
                 "append pipeline stream transport rafthttp grpc peer retry snapshot stop"));
         tours.add(recovery.tour(RecoveryTours::losePower, "wal log segment storage snapshot truncate bootstrap"));
-        new TreeMap<>(servers.runbooks())
-                .forEach((name, tasks) ->
-                        tours.add(replication.tour(policy -> policy.complete(name), topicsOf(name, tasks))));
-        tours.add(replication.tour(ReplicationTours::changeLeaders, "leader election vote transfer priority read"));
+        tours.add(replication.tour(
+                ReplicationTours::changeLeaders, "leader election vote reject transfer priority read"));
         if (servers.guarantees().contains(LockStep.Guarantee.COMPLETES_ADMINISTRATION)) {
             tours.addAll(ofMembership(new Family<>(plain, MembershipTours::new), servers));
         }
+        new TreeMap<>(servers.runbooks()).forEach((name, tasks) -> {
+            if (Runbook.canRun(tasks, servers, voters)) {
+                tours.add(replication.tour(policy -> policy.complete(name), topicsOf(name, tasks)));
+            }
+        });
         tours.addAll(ofFileFaults(recovery, servers));
         tours.removeIf(tour -> tour.setup.disks() && !hasDisks);
         return tours;

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 public final class TourGuide implements SearchGuide {
     /** How many tours at most precede the first random episode. */
-    private static final int MAX_OPENING = 20;
+    private static final int MAX_OPENING = 26;
 
     /** The tours of a library are cheap, and it has many settings, so they dominate for this many rounds. */
     private static final int EARLY_ROUNDS = 2;
@@ -37,7 +37,10 @@ public final class TourGuide implements SearchGuide {
     /** During those rounds, one in this many episodes is random. */
     private static final int EARLY_INTERVAL = 4;
 
-    /** Otherwise, one in this many episodes after the opening is a tour. */
+    /** Otherwise, one in this many episodes after the opening is a tour, until each has been played. */
+    private static final int FIRST_ROUND_INTERVAL = 2;
+
+    /** From then on, one in this many episodes is a tour. */
     private static final int INTERVAL = 5;
 
     /** How many tours and values of settings are preferred for their names. Weaker matches are mostly accidental. */
@@ -164,7 +167,10 @@ public final class TourGuide implements SearchGuide {
             return true;
         }
         episodes++;
-        return played < earlyRounds * tours.size() ? episodes % EARLY_INTERVAL != 0 : episodes % INTERVAL == 0;
+        if (played < earlyRounds * tours.size()) {
+            return episodes % EARLY_INTERVAL != 0;
+        }
+        return episodes % (played < tours.size() ? FIRST_ROUND_INTERVAL : INTERVAL) == 0;
     }
 
     private Map<String, String> forTour(Map<String, String> chosen) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.LockStep.Task.Option;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.ToyStore;
@@ -56,6 +57,8 @@ class SettlingTest {
         "mute-admin, administer add-voter, no-progress (refused membership change)",
         "failing-admin, runbook vacuum, no-progress (runbook)",
         "mute-admin, runbook vacuum, no-progress (runbook)",
+        "hesitant-admin, runbook at-once, no-progress (runbook)",
+        "careless, runbook damage; heal, impossible-response (unsafe start)",
         "mute-admin, administer remove, no-progress (refused membership change)",
         "lonely, administer remove; administer remove; administer add-learner, no-progress (refused membership change)",
         "untidy, check-invariants, broken-invariant (tidy)",
@@ -84,6 +87,9 @@ class SettlingTest {
         "none, add-learner n1 n4; check-failover, 1",
         "none, remove n1 n3; check-stability, 1",
         "none, check-stability, 0",
+        "none, check-election, 1",
+        "none, runbook partition, 0",
+        "none, remove n1 n3; runbook partition, 1",
         "none, prefer n1 n3; prefer n1 n2; administer add-learner, 1",
         "none, prefer n1 n3; prefer n1 n3; administer add-learner, 0",
         "none, administer remove; administer remove; administer remove, 1",
@@ -105,6 +111,24 @@ class SettlingTest {
         assertThat(failures("resending-briefly", "write n1; settle")).isEmpty();
         assertThat(brief.counts().unsettled()).isZero();
         assertThat(brief.counts().steps().get(StepKind.DELIVER)).isBetween(500L, 2_000L);
+    }
+
+    @Test
+    void aPartitionLastsThroughRepeatedTasksAndEndsWithThem() throws IOException {
+        assertThat(failures("hesitant-admin", "runbook partition")).isEmpty();
+        assertThat(failures("hesitant-admin", "runbook no-partition")).containsOnly("no-progress (runbook)");
+    }
+
+    @Test
+    void excusesOnlyTheStartThatMustBeRefused() throws IOException {
+        assertThat(failures("unforgiving", "runbook damage"))
+                .singleElement()
+                .asString()
+                .startsWith("failed-restart");
+        assertThat(failures("panicking", "runbook damage"))
+                .singleElement()
+                .asString()
+                .startsWith("failed-restart");
     }
 
     @Test
@@ -301,9 +325,29 @@ class SettlingTest {
 
         @Override
         public Map<String, List<Task>> runbooks() {
+            Task write = new Task(new Request.Append(0, false), true);
             return Map.of(
-                    "vacuum", List.of(new Task(new Request.Maintain("vacuum"), false)),
-                    "handover", List.of(new Task(new Request.ShutDown(), true)));
+                    "at-once",
+                    List.of(atFollower("vacuum").with(Option.ONCE)),
+                    "damage",
+                    List.of(
+                            atFollower("damage"),
+                            new Task(new Request.ShutDown(), false).with(Option.REFUSES_TO_START)),
+                    "partition",
+                    List.of(
+                            write.with(Option.PARTITIONED),
+                            atFollower("lag").with(Option.PARTITIONED),
+                            atFollower("catch-up")),
+                    "no-partition",
+                    List.of(write, atFollower("lag")),
+                    "vacuum",
+                    List.of(atFollower("vacuum")),
+                    "handover",
+                    List.of(new Task(new Request.ShutDown(), true)));
+        }
+
+        private static Task atFollower(String operation) {
+            return new Task(new Request.Maintain(operation), false);
         }
 
         @Override
@@ -322,6 +366,7 @@ class SettlingTest {
         private long term = 1;
         private int ticks;
         private int inspections;
+        private int requests;
 
         private record State(List<byte[]> log, Set<String> members) {}
 
@@ -330,6 +375,7 @@ class SettlingTest {
             context = newContext;
             flaw = context.setting("flaw");
             members = new TreeSet<>(context.voters());
+            refuseIfDamaged();
             Path marker = context.data().resolve("started");
             boolean abdicates = flaw.endsWith("silent") || (flaw.equals("abdicating") && Files.exists(marker));
             Files.writeString(marker, "");
@@ -341,6 +387,14 @@ class SettlingTest {
             if (context.name().equals("n1") && !abdicates) {
                 var unused = Executors.newSingleThreadScheduledExecutor()
                         .scheduleAtFixedRate(this::heartbeat, 1, 1, TimeUnit.SECONDS);
+            }
+        }
+
+        private void refuseIfDamaged() throws IOException {
+            Path damage = context.data().resolve("damage");
+            boolean damaged = flaw.equals("unforgiving") ? Files.exists(damage) : Files.deleteIfExists(damage);
+            if (damaged && !flaw.equals("careless")) {
+                Runtime.getRuntime().halt(flaw.equals("panicking") ? 2 : 1);
             }
         }
 
@@ -420,8 +474,14 @@ class SettlingTest {
         }
 
         @Override
-        public CompletableFuture<?> administer(Request request) {
-            if (flaw.equals("idle-admin")) {
+        public CompletableFuture<?> administer(Request request) throws IOException {
+            if (flaw.equals("hesitant-admin") && ++requests < 3) {
+                throw new IllegalStateException("not yet");
+            } else if (request.equals(new Request.Maintain(log.isEmpty() ? "catch-up" : "lag"))) {
+                throw new IllegalStateException("the log has " + log.size() + " entries");
+            } else if (request.equals(new Request.Maintain("damage"))) {
+                Files.createFile(context.data().resolve("damage"));
+            } else if (flaw.equals("idle-admin")) {
                 return CompletableFuture.completedFuture(true);
             } else if (flaw.equals("reelected")) {
                 term++;
