@@ -266,7 +266,8 @@ class LockStepIT {
     @ValueSource(strings = {"etcd", "3.7"})
     void completesItsRunbooksAndFailsOver(String binary) throws IOException {
         NeedsEtcd.version("3.7");
-        Path schedule = schedule("voters=3", """
+        Path schedule = schedule(
+                "voters=3", """
                 runbook alarms
                 runbook bulk
                 runbook keys
@@ -276,7 +277,8 @@ class LockStepIT {
                 crash n3
                 check-failover
                 check-stability
-                """ + (binary.equals("3.7") ? "runbook downgrade\nrunbook auth" : ""));
+                check-election
+                """ + (binary.equals("3.7") ? "runbook revisions\nrunbook downgrade\nrunbook auth" : ""));
 
         run(0, "replay " + schedule + " --binary " + binary);
     }
@@ -313,6 +315,24 @@ class LockStepIT {
                         .asText())
                 .contains("await-compaction-alarm");
         assertUsageError(replay + "3.7 --set flag=--compact-hash-check-time=1h", "needs a runbook");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "outage, --strict-reconfig-check=false, remove-member-of-active-quorum",
+        "startup, --feature-gates=InitialCorruptCheck=false, did not refuse to start",
+        "recovery, --feature-gates=LeaseCheckpoint=false, keep-remaining-ttl",
+        "recovery, --quota-backend-bytes=0, exceed-quota",
+        "recovery, --max-snapshots=0, purge-snapshot-files"
+    })
+    void aRunbookDetectsAFlagThatHasNoEffect(String runbook, String override, String reason) throws IOException {
+        NeedsEtcd.version("3.7");
+        String replay = "replay " + schedule("voters=3", "runbook " + runbook + "\ncheck-invariants\nheal")
+                + " --set etcd.strict-reconfig-check=true --binary ";
+
+        run(0, replay + "3.7");
+        assertThat(run(1, replay + withHiddenFlag(override)).get("reason").asText())
+                .contains(reason);
     }
 
     /** Returns a script that starts etcd 3.7 with a flag of which Schism knows nothing. */

@@ -14,6 +14,7 @@ import io.schism.api.system.RaftProtocol;
 import io.schism.api.system.SteppedStore;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.etcd.internal.client.SteppedEtcdStore;
+import io.schism.etcd.internal.raft.EtcdRunbooks.Target;
 import io.schism.etcd.internal.raft.UnixSockets.Connection;
 import io.schism.etcd.internal.settings.EtcdIssue;
 import io.schism.nemesis.control.Link;
@@ -68,7 +69,8 @@ public final class EtcdDriver implements LockStep.Driver {
 
     private final PeerTransport transport = new PeerTransport();
     private final Map<Node, UnixGrpcClient> clients = new HashMap<>();
-    private final RunbookClient runbooks = new RunbookClient();
+    private final RunbookClient runbooks;
+    private final PeerFaults faults;
     private final SteppedStore store;
 
     private String clusterId = "";
@@ -106,6 +108,8 @@ public final class EtcdDriver implements LockStep.Driver {
         this.version = version;
         this.voters = voters;
         this.host = host;
+        faults = new PeerFaults(version);
+        runbooks = new RunbookClient(host.directory().resolve("scratch"));
         store = new SteppedEtcdStore(
                 (node, method, receiver) -> client(node).call(method, receiver), serializable, checkedIssues);
         for (Node voter : voters) {
@@ -167,6 +171,12 @@ public final class EtcdDriver implements LockStep.Driver {
                                 .collect(Collectors.joining(",")),
                 "--initial-cluster-state=" + (initial ? "new" : "existing"),
                 "--initial-election-tick-advance=false"));
+        AlteredStart start = runbooks.takeStart(node);
+        if (start.data() == AlteredStart.Data.EMPTY) {
+            memberList = Optional.of(memberList(running.get(0)));
+        }
+        faults.setRemoved(node, start.peers() == AlteredStart.Peers.REJECTING);
+        arguments.addAll(start.prepare(host.dataDirectory(node), runbooks.scratch()));
         host.launch(node, new LaunchSpec(arguments, program.launch().environment()), program.variables());
         return true;
     }
@@ -217,7 +227,9 @@ public final class EtcdDriver implements LockStep.Driver {
     /** Responds to a member's request to one of its peers. */
     private void serve(Node peer, Connection connection, FullHttpRequest request) throws IOException {
         String path = request.uri();
-        if (path.startsWith("/raft/stream/")) {
+        if (faults.fail(host.reacting(), peer, path, connection)) {
+            return;
+        } else if (path.startsWith("/raft/stream/")) {
             Node member = identifySender(peer, connection, request.headers());
             if (hexId(peer).equals(request.headers().get("X-Raft-To"))) {
                 openStream(new Link(peer, member), connection, path);
@@ -246,7 +258,10 @@ public final class EtcdDriver implements LockStep.Driver {
         }
         HttpResponseStatus status = HttpResponseStatus.OK;
         String body = "";
-        if (path.equals("/raft") || path.equals("/raft/snapshot")) {
+        if (path.equals("/raft") && peer.equals(host.reacting())) {
+            // The message is for a rejected member that has the sender's own URL.
+            status = HttpResponseStatus.NO_CONTENT;
+        } else if (path.equals("/raft") || path.equals("/raft/snapshot")) {
             Link link = new Link(identifySender(peer, connection, request.headers()), peer);
             byte[] payload = ByteBufUtil.getBytes(request.content());
             ByteBuffer message = ByteBuffer.wrap(payload);
@@ -374,6 +389,15 @@ public final class EtcdDriver implements LockStep.Driver {
         }
     }
 
+    @Override
+    public void setPartitioned(Node node, boolean partitioned) throws IOException {
+        faults.setPartitioned(node, partitioned);
+        for (Link inbound : partitioned ? transport.connectedLinksOf(node) : List.<Link>of()) {
+            transport.close(inbound);
+            host.settle(inbound.to());
+        }
+    }
+
     private void relay(Message message, Forwarded forwarded) throws IOException {
         byte[] bytes = new byte[forwarded.bytes().remaining()];
         forwarded.bytes().get(0, bytes);
@@ -388,7 +412,7 @@ public final class EtcdDriver implements LockStep.Driver {
                             message.to(),
                             message.from(),
                             Optional.empty(),
-                            new Forwarded(caller, runbooks.relayed(message.to(), response))))));
+                            new Forwarded(caller, runbooks.relayed(message.to(), message.from(), response))))));
         } else if (caller.isOpen()) {
             caller.write(bytes);
             caller.close();
@@ -420,10 +444,16 @@ public final class EtcdDriver implements LockStep.Driver {
             advertise(add.member());
         }
         Optional<EtcdRunbooks.Check> check = program.runbooks().checkOf(request);
-        if (check.isPresent()) {
+        Optional<AlteredStart> start = program.runbooks().startAfter(request);
+        if (start.isPresent()) {
+            runbooks.alterNextStart(start.get());
+            response.accept(new Response(Optional.empty(), List.of()));
+        } else if (check.isPresent() && check.get().target() == Target.LIST) {
+            response.accept(runbooks.list(check.get()));
+        } else if (check.isPresent()) {
             sockets.connect(
                     node,
-                    socket(check.get().asPeer() ? "raft" : "client", node),
+                    socket(check.get().target() == Target.PEER ? "raft" : "client", node),
                     runbooks.request(check.get(), node, raft.id(node), clusterId),
                     runbooks.receiver(check.get(), response));
         } else {

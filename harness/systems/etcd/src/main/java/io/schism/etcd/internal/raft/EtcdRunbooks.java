@@ -3,12 +3,14 @@ package io.schism.etcd.internal.raft;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Task;
+import io.schism.api.system.LockStep.Task.Option;
 import io.schism.etcd.internal.release.EtcdVersion;
 import io.schism.nemesis.input.InputValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,25 +18,41 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The runbooks in {@code runbooks.yaml} that one version of etcd supports. Immutable. */
 public final class EtcdRunbooks {
     private static final JsonNode DEFINITIONS = load();
+    private static final Task RESTART = new Task(new Request.ShutDown(), false);
     private static final Pattern BYTES = Pattern.compile("<([a-z0-9]+)>");
 
     private final Map<String, List<Task>> tasks = new HashMap<>();
     private final Map<Request, Check> checks = new HashMap<>();
+    private final Map<Request, AlteredStart> starts = new HashMap<>();
 
-    /** An HTTP request. The YAML file describes the components, which are empty if it omits them. */
+    /** A request with its expected response. The YAML file describes the components, which are empty if it omits them. */
     record Check(
-            boolean asPeer,
+            Target target,
             String path,
             String body,
             Map<String, String> headers,
             String expected,
             String save,
             WrongHash wrongHash) {}
+
+    /** What a check queries. In lowercase, these are its keys in the YAML file. */
+    enum Target {
+        POST,
+        PEER,
+        WATCH,
+        LIST;
+
+        String key() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     /** Which of a member's hashes reach its peers altered. */
     enum WrongHash {
@@ -53,21 +71,23 @@ public final class EtcdRunbooks {
         for (JsonNode runbook : DEFINITIONS) {
             if (version.atLeast(3, runbook.path("since-minor").asInt())
                     && flags.stream().noneMatch(flag -> conflicts(runbook, flag))
-                    && (comparesHashes || runbook.findValue("wrong-hash") == null)) {
+                    && flags.containsAll(textsOf(runbook.path("only-with")))
+                    && (comparesHashes || !runbook.path("needs-hash-checks").asBoolean())) {
                 List<Task> steps = new ArrayList<>();
-                runbook.path("tasks").forEach(task -> steps.add(taskOf(task, version)));
+                runbook.path("tasks").forEach(task -> steps.addAll(tasksOf(task, version)));
                 tasks.put(runbook.path("name").asText(), List.copyOf(steps));
             }
         }
     }
 
     private static boolean conflicts(JsonNode runbook, String flag) {
-        for (JsonNode name : runbook.path("not-with")) {
-            if (flag.contains(name.asText())) {
-                return true;
-            }
-        }
-        return false;
+        return textsOf(runbook.path("not-with")).stream().anyMatch(flag::contains);
+    }
+
+    private static List<String> textsOf(JsonNode array) {
+        List<String> texts = new ArrayList<>();
+        array.forEach(element -> texts.add(element.asText()));
+        return texts;
     }
 
     private static JsonNode load() {
@@ -79,17 +99,46 @@ public final class EtcdRunbooks {
         }
     }
 
-    private Task taskOf(JsonNode task, EtcdVersion version) {
+    private List<Task> tasksOf(JsonNode task, EtcdVersion version) {
         if (task.isTextual()) {
             return switch (task.asText()) {
-                case "restart" -> new Task(new Request.ShutDown(), false);
-                case "restart-leader" -> new Task(new Request.ShutDown(), true);
+                case "restart" -> List.of(RESTART);
+                case "restart-leader" -> List.of(new Task(new Request.ShutDown(), true));
                 default -> throw new IllegalStateException("unknown task " + task);
             };
+        } else if (task.has("partitioned")) {
+            List<Task> inner = new ArrayList<>();
+            task.path("partitioned").forEach(each -> inner.addAll(tasksOf(each, version)));
+            return inner.stream().map(each -> each.with(Option.PARTITIONED)).toList();
         }
         Request request = new Request.Maintain(task.path("name").asText());
+        if (checks.containsKey(request) || starts.containsKey(request)) {
+            throw new IllegalStateException("two tasks are named " + task.path("name"));
+        } else if (task.has("start")) {
+            starts.put(request, parseStart(task));
+            return List.of(
+                    new Task(request, false),
+                    task.path("refused").asBoolean() ? RESTART.with(Option.REFUSES_TO_START) : RESTART);
+        }
+        checks.put(request, parseCheck(task, version));
+        return List.of(new Task(
+                request,
+                task.path("at").asText().equals("leader"),
+                task.path("once").asBoolean() ? Set.of(Option.ONCE) : Set.of(),
+                Duration.ofSeconds(task.path("after-seconds").asLong())));
+    }
+
+    private static AlteredStart parseStart(JsonNode task) {
+        return new AlteredStart(
+                AlteredStart.Data.valueOf(task.path("start").asText().toUpperCase(Locale.ROOT)),
+                textsOf(task.path("flags")),
+                task.path("corrupt").asText(),
+                AlteredStart.Peers.valueOf(task.path("peers").asText("healthy").toUpperCase(Locale.ROOT)));
+    }
+
+    private static Check parseCheck(JsonNode task, EtcdVersion version) {
         // The parser returns every scalar as text, which the gateway accepts for numbers but not for booleans.
-        String body = task.has("body") ? task.path("body").toString().replace("\"true\"", "true") : "{}";
+        String body = bodyOf(task).replace("\"true\"", "true");
         Map<String, String> headers = new HashMap<>();
         task.path("headers")
                 .properties()
@@ -98,18 +147,28 @@ public final class EtcdRunbooks {
         if (task.has("token")) {
             headers.put("Authorization", task.path("token").asText());
         }
-        Check check = new Check(
-                task.has("peer"),
-                task.path(task.has("peer") ? "peer" : "post").asText(),
+        Target target = Stream.of(Target.values())
+                .filter(each -> task.has(each.key()))
+                .findFirst()
+                .orElseThrow();
+        return new Check(
+                target,
+                target == Target.WATCH ? target.key() : task.path(target.key()).asText(),
                 expand(body, version),
                 Map.copyOf(headers),
                 expand(task.path("expect").asText("\"header\""), version),
                 task.path("save").asText(),
                 WrongHash.valueOf(task.path("wrong-hash").asText("none").toUpperCase(Locale.ROOT)));
-        if (checks.put(request, check) != null) {
-            throw new IllegalStateException("two tasks are named " + task.path("name"));
+    }
+
+    /** The gateway reads the requests of a stream one after the other from its body. */
+    private static String bodyOf(JsonNode task) {
+        if (task.has("watch")) {
+            StringBuilder requests = new StringBuilder();
+            task.path("watch").forEach(requests::append);
+            return requests.toString();
         }
-        return new Task(request, task.path("at").asText().equals("leader"));
+        return task.has("body") ? task.path("body").toString() : "{}";
     }
 
     private static String expand(String text, EtcdVersion version) {
@@ -122,6 +181,10 @@ public final class EtcdRunbooks {
     /** Returns the tasks of each runbook, by its name. */
     public Map<String, List<Task>> tasks() {
         return Map.copyOf(tasks);
+    }
+
+    Optional<AlteredStart> startAfter(Request request) {
+        return Optional.ofNullable(starts.get(request));
     }
 
     Optional<Check> checkOf(Request request) {

@@ -4,16 +4,22 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The streams between the members and the driver, and what a real peer would require of a member's transport. The
  * driver itself needs less, and falls back on single requests, so it would hide such a defect. Not thread-safe.
  */
 final class PeerTransport {
+    private static final Pattern WRONG_STATUS = Pattern.compile("HTTP/\\S+ (200|400|404|405)");
+
     /** The streams of each link's receiver with its sender. */
     private final Map<Link, PeerStreams> messageStreams = new HashMap<>();
 
@@ -33,6 +39,16 @@ final class PeerTransport {
         streams(inbound, true).close();
     }
 
+    /** Returns the links from and to a node whose receiver reads a stream, in a fixed order. */
+    List<Link> connectedLinksOf(Node node) {
+        return messageStreams.keySet().stream()
+                .filter(link -> link.from().equals(node) || link.to().equals(node))
+                .filter(link ->
+                        streams(link, false).isReadable() || streams(link, true).isReadable())
+                .sorted(Comparator.comparing(Link::to).thenComparing(Link::from))
+                .toList();
+    }
+
     /** Requests the streams of a node that are down, as its peers would. */
     void redial(Node node, Set<Node> members) throws IOException {
         for (Link inbound : linksTo(node, members)) {
@@ -50,13 +66,19 @@ final class PeerTransport {
         }
     }
 
-    /** Returns the receiver of a member's response to a message. A peer takes any status but 204 for a failure. */
+    /** Returns the receiver of a member's response to a message. */
     UnixSockets.Receiver responseOf(Node member) {
-        return HttpCodecs.responseReceiver((hasStatus200, body) -> {
-            if (hasStatus200) {
-                violations.putIfAbsent(member, "the response to a message had status 200 instead of 204");
-            }
-        });
+        return HttpCodecs.rawResponseReceiver(
+                response -> checkResponse(member, StandardCharsets.ISO_8859_1.decode(response)));
+    }
+
+    /** A peer takes any status but 204 for a failure. A valid message can fail, but never as a bad request. */
+    void checkResponse(Node member, CharSequence response) {
+        Matcher status = WRONG_STATUS.matcher(response);
+        if (status.lookingAt()) {
+            violations.putIfAbsent(
+                    member, "the response to a message had status " + status.group(1) + " instead of 204");
+        }
     }
 
     /** Returns a clause for each invariant that a node with these members breaks, by its name. */

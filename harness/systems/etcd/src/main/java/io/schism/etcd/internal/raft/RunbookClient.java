@@ -4,11 +4,15 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.LockStep.Response;
 import io.schism.etcd.internal.raft.EtcdRunbooks.Check;
+import io.schism.etcd.internal.raft.EtcdRunbooks.Target;
 import io.schism.etcd.internal.raft.EtcdRunbooks.WrongHash;
 import io.schism.nemesis.control.Node;
+import io.schism.results.spi.file.DirectoryTree;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +37,48 @@ final class RunbookClient {
     /** etcd limits the sum of the widths of nested transactions to 128. */
     private static final int WIDTH = 60;
 
+    private final Path scratch;
     private final Map<String, String> variables = new HashMap<>();
 
     /** The member whose hashes reach its peers altered. */
     private Optional<Node> seemsCorrupt = Optional.empty();
 
     private WrongHash altered = WrongHash.NONE;
+
+    /** The member that gets altered hashes from all of its peers. */
+    private Optional<Node> seemsDiverged = Optional.empty();
+
+    private AlteredStart nextStart = AlteredStart.NONE;
+
+    /** Creates a client whose {@linkplain AlteredStart altered starts} use a directory that does not exist yet. */
+    RunbookClient(Path scratch) {
+        this.scratch = scratch;
+    }
+
+    Path scratch() {
+        return scratch;
+    }
+
+    void alterNextStart(AlteredStart start) {
+        nextStart = start;
+    }
+
+    /** Returns how a member is about to start. Later starts are usual ones again. */
+    AlteredStart takeStart(Node member) {
+        AlteredStart start = nextStart;
+        nextStart = AlteredStart.NONE;
+        seemsDiverged = start.peers() == AlteredStart.Peers.DIVERGED ? Optional.of(member) : Optional.empty();
+        return start;
+    }
+
+    /** Verifies the sorted names of the files in a part of the scratch directory. */
+    Response list(Check check) throws IOException {
+        return verify(
+                check,
+                DirectoryTree.entries(scratch.resolve(check.path())).stream()
+                        .map(file -> file.getFileName().toString())
+                        .collect(Collectors.joining(" ")));
+    }
 
     /** Returns the HTTP request of a task for the member with the given name and ID, in the cluster with that ID. */
     byte[] request(Check check, Node receiver, long id, String clusterId) {
@@ -53,7 +93,7 @@ final class RunbookClient {
         Map<String, String> headers = new HashMap<>();
         check.headers().forEach((name, value) -> headers.put(name, expand(value)));
         String body = check.body().equals("\"bulk\"") ? bulkTransaction() : expand(check.body());
-        if (!check.asPeer()) {
+        if (check.target() != Target.PEER) {
             return new GatewayCall(check.path(), body).encode(headers);
         }
         headers.putIfAbsent("X-Etcd-Cluster-ID", clusterId);
@@ -64,10 +104,35 @@ final class RunbookClient {
 
     /** Returns the receiver that {@linkplain #verify verifies} the response, with its HTTP head on the peer port. */
     UnixSockets.Receiver receiver(Check check, Consumer<Response> result) {
-        return check.asPeer()
+        if (check.target() == Target.WATCH) {
+            return watchReceiver(check, result);
+        }
+        return check.target() == Target.PEER
                 ? HttpCodecs.rawResponseReceiver(whole -> result.accept(
                         verify(check, StandardCharsets.UTF_8.decode(whole).toString())))
                 : HttpCodecs.responseReceiver((ok, body) -> result.accept(verify(check, body)));
+    }
+
+    /** A watch never ends, so one that lacks the expected responses gets no result. */
+    private UnixSockets.Receiver watchReceiver(Check check, Consumer<Response> result) {
+        StringBuilder responses = new StringBuilder();
+        UnixSockets.Receiver decoder =
+                HttpCodecs.streamReceiver(piece -> responses.append(StandardCharsets.UTF_8.decode(piece)));
+        return new UnixSockets.Receiver() {
+            @Override
+            public void received(UnixSockets.Connection connection, ByteBuffer bytes) throws IOException {
+                decoder.received(connection, bytes);
+                if (verify(check, responses.toString()).error().isEmpty()) {
+                    connection.close();
+                    ended();
+                }
+            }
+
+            @Override
+            public void ended() {
+                result.accept(verify(check, responses.toString()));
+            }
+        };
     }
 
     private static String bulkTransaction() {
@@ -108,13 +173,14 @@ final class RunbookClient {
     }
 
     /** Returns a member's HTTP response as its peer gets it: with one bit of its hash flipped, if a task asks for that. */
-    ByteBuffer relayed(Node sender, ByteBuffer response) {
-        if (!seemsCorrupt.equals(Optional.of(sender))) {
+    ByteBuffer relayed(Node sender, Node receiver, ByteBuffer response) {
+        boolean diverged = seemsDiverged.equals(Optional.of(receiver));
+        if (!diverged && !seemsCorrupt.equals(Optional.of(sender))) {
             return response;
         }
         CharSequence text = StandardCharsets.ISO_8859_1.decode(response.duplicate());
         WrongHash kind = HASH_OF_LATEST.matcher(text).find() ? WrongHash.LATEST : WrongHash.COMPACTED;
-        if (kind != altered) {
+        if (!diverged && kind != altered) {
             return response;
         }
         return StandardCharsets.ISO_8859_1.encode(LAST_DIGIT_OF_HASH

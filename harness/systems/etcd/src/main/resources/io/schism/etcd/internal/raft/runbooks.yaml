@@ -1,5 +1,6 @@
 # The procedures of the step `runbook`. `since-minor` leaves one out on older versions, and `not-with` if the members
-# have a flag that could change its responses.
+# have a flag that could change its responses. `only-with` lists the flags that it needs, and `needs-hash-checks` asks
+# for a short `corrupt-check`.
 #
 # A task is `restart`, which restarts a follower gracefully, `restart-leader`, or a request:
 #
@@ -7,6 +8,11 @@
 #   at      `leader`; by default, a follower gets the request
 #   post    the path below /v3/
 #   peer    instead, the method and the path of a request to the peer port; `expect` then sees the HTTP head too
+#   watch   instead, the requests of a watch stream, which is closed once its responses contain `expect`
+#   list    instead, a part of the scratch directory, whose file names are the response
+#   once    the first response must be the expected one
+#   after-seconds
+#           how far the clock of the receiver jumps first
 #   headers further HTTP headers
 #   body    $ID and $URL are the member ID and the peer URL of the receiver
 #           `bulk` is a transaction that puts 3,600 keys, and $LARGE a value of 1.2 MB
@@ -14,6 +20,16 @@
 #   expect  a regular expression that the response or the error must contain; by default, a response header
 #   save    the name of a variable for later tasks, which gets the first group of that expression
 #           with HEX before its name, a number is hexadecimal
+#
+# A task with `start` restarts a follower in another way, until its next restart:
+#
+#   start   its `own` data directory, or the scratch directory: as a `copy` of that, `empty`, or unchanged (`scratch`)
+#   flags   further command-line flags
+#   corrupt a text in the WAL of the scratch directory, in which one bit is flipped
+#   peers   `diverged` peers report other hashes, and `rejecting` ones say that it has been removed
+#   refused it must exit, and then starts as usual
+#
+# During the tasks below `partitioned`, one follower is cut off from its peers, and gets the requests for a follower.
 #
 # During a task with `wrong-hash`, the peers of its first receiver get altered hashes from it: those of the `latest`
 # revision, or of a `compacted` one. $CORRUPT is its ID.
@@ -35,7 +51,14 @@
       body: {key: <hashed>}
     - name: hash-changed-backend
       post: maintenance/hash
-      expect: '"hash":(?!$HASH\b)\d'
+      expect: '"hash":(?!$HASH\b)(\d+)'
+      save: CHANGED
+    - name: apply-without-change
+      post: kv/deleterange
+      body: {key: <absent>}
+    - name: hash-ignoring-metadata
+      post: maintenance/hash
+      expect: '"hash":$CHANGED\b'
     - name: defragment-follower
       post: maintenance/defragment
       expect: '^\{(}|"header")'
@@ -283,6 +306,67 @@
       post: kv/range
       body: {key: <key>, revision: 4}
 
+- name: revisions
+  not-with: [auto-compaction-retention]
+  since-minor: 6
+  tasks:
+    - name: put-first-revision
+      post: kv/put
+      body: {key: <watched>, value: <one>}
+      expect: '"revision":"(\d+)"'
+      save: FIRST
+    - name: put-second-revision
+      post: kv/put
+      body: {key: <watched>, value: <two>}
+      expect: '"revision":"(\d+)"'
+      save: SECOND
+    - name: watch-with-duplicate-id
+      watch:
+        - create_request: {key: <watched>, watch_id: 5}
+        - create_request: {key: <watched>, watch_id: 5}
+      expect: 'duplicate watch ID'
+    - name: watch-empty-range
+      watch: [create_request: {key: <z>, range_end: <a>}]
+      expect: 'range is empty'
+    - name: assign-free-watch-ids
+      watch:
+        - create_request: {key: <watched>, watch_id: 1}
+        - create_request: {key: <a>, range_end: <z>}
+        - create_request: {key: <a>, range_end: <z>}
+      expect: '"watch_id":"2","created"'
+    - name: cancel-watcher-of-group
+      watch:
+        - create_request: {key: <watched>, watch_id: 1}
+        - create_request: {key: <watched>, watch_id: 2, start_revision: $FIRST}
+        - cancel_request: {watch_id: 1}
+      expect: '(?s)"watch_id":"1","canceled"'
+    - name: close-stream-after-events
+      watch: [create_request: {key: <watched>, start_revision: $FIRST}]
+      expect: '(?s)"<one>".*"<two>"'
+    - name: notify-after-closed-streams
+      post: kv/txn
+      body: {success: [request_delete_range: {key: <watched>}, request_delete_range: {key: <w>, range_end: <x>}]}
+    - name: compact-first-revision
+      post: kv/compaction
+      body: {revision: $SECOND, physical: true}
+      expect: '"header"|has been compacted'
+    - restart
+    - name: watch-compacted
+      watch: [create_request: {key: <watched>, start_revision: $FIRST}]
+      expect: '"compact_revision":"$SECOND"'
+    - name: hash-compacted-revision
+      post: maintenance/hashkv
+      body: {revision: $FIRST}
+      expect: 'has been compacted'
+    - name: hash-oldest-revision
+      post: maintenance/hashkv
+      body: {revision: $SECOND}
+      expect: '"compact_revision":"$SECOND"'
+    - name: hash-future-revision
+      post: maintenance/hashkv
+      body: {revision: 1000000}
+      expect: 'future revision'
+
 - name: leases
   tasks:
     - name: grant
@@ -449,6 +533,7 @@
 
 - name: corruption
   not-with: [corrupt-check-time, compact-hash-check-time, CompactHashCheck=false]
+  needs-hash-checks: true
   since-minor: 6
   tasks:
     - name: await-corruption-alarm
@@ -480,6 +565,246 @@
       post: maintenance/alarm
       body: {action: DEACTIVATE, memberID: $CORRUPT, alarm: CORRUPT}
       expect: '^\{(}|"header"|"alarms")'
+
+- name: outage
+  only-with: [--strict-reconfig-check=true]
+  not-with: [max-learners, strict-reconfig-check=false]
+  since-minor: 6
+  tasks:
+    - name: add-spare-learner
+      post: cluster/member/add
+      body: {peerURLs: ["unix://spare:1"], isLearner: true}
+      expect: '"isLearner":true|Peer URLs already exists'
+    - name: list-spare-learner
+      post: cluster/member/list
+      expect: '"ID":"(\d+)"[^}]*"isLearner":true'
+      save: SPARE
+    - name: add-surplus-learner
+      post: cluster/member/add
+      body: {peerURLs: ["unix://surplus:1"], isLearner: true}
+      expect: 'too many learner'
+    - name: grant-before-outage
+      post: lease/grant
+      body: {ID: 13, TTL: 9999}
+      expect: '"header"|already exists'
+    - partitioned:
+        - name: propose-without-connected-peers
+          post: kv/put
+          body: {key: <lost>}
+          expect: 'timed out|no leader|deadline exceeded|dropped'
+        - name: read-index-without-leader
+          post: kv/range
+          body: {key: <lost>}
+          expect: 'timed out|no leader|deadline exceeded'
+        - name: require-leader
+          post: kv/range
+          headers: {Grpc-Metadata-hasleader: true}
+          body: {key: <lost>, serializable: true}
+          expect: 'no leader'
+        - name: renew-without-leader
+          post: lease/keepalive
+          body: {ID: 13}
+          expect: 'timed out|no leader|deadline exceeded'
+        - name: time-to-live-without-leader
+          post: lease/timetolive
+          body: {ID: 13}
+          expect: 'timed out|no leader|deadline exceeded'
+        - name: read-serializable-without-leader
+          post: kv/range
+          body: {key: <lost>, serializable: true}
+          once: true
+        - name: remove-member-of-active-quorum
+          at: leader
+          post: cluster/member/remove
+          body: {ID: $ID}
+          expect: 'unhealthy cluster'
+          once: true
+        - name: add-voter-beside-inactive-member
+          at: leader
+          post: cluster/member/add
+          body: {peerURLs: ["unix://surplus:1"]}
+          expect: 'unhealthy cluster'
+          once: true
+        - name: remove-learner-beside-inactive-member
+          at: leader
+          post: cluster/member/remove
+          body: {ID: $SPARE}
+          expect: '^(?!.*spare).*"members"|member not found'
+        - name: put-while-streams-redial
+          at: leader
+          post: kv/put
+          body: {key: <missed>}
+        - name: put-while-pipeline-fails
+          at: leader
+          post: kv/put
+          body: {key: <missed>}
+        - name: revoke-during-outage
+          at: leader
+          post: lease/revoke
+          body: {ID: 13}
+          expect: '"header"|lease not found'
+        - name: put-before-snapshot-is-sent
+          at: leader
+          post: kv/put
+          body: {key: <missed>, value: <last>}
+    - name: read-after-outage
+      post: kv/range
+      body: {key: <missed>}
+      expect: '"<last>"'
+
+- name: startup
+  not-with: [wal-dir]
+  since-minor: 6
+  tasks:
+    - name: bootstrap-member-again
+      start: empty
+      refused: true
+    - name: join-existing-cluster-with-wrong-urls
+      start: empty
+      flags:
+        - --initial-cluster=n1=unix://peer-n1:1,n2=unix://peer-n2:1,n3=unix://stranger:1
+        - --initial-cluster-state=existing
+      refused: true
+    - name: dial-as-removed-member
+      start: own
+      peers: rejecting
+      refused: true
+    - name: put-before-initial-check
+      post: kv/put
+      body: {key: <key>}
+    - name: fail-initial-corruption-check
+      start: own
+      flags: [--feature-gates=InitialCorruptCheck=true]
+      peers: diverged
+      refused: true
+    - name: pass-initial-corruption-check
+      start: own
+      flags: [--feature-gates=InitialCorruptCheck=true, --initial-election-tick-advance=true]
+    - name: put-after-initial-check
+      post: kv/put
+      body: {key: <key>}
+
+# A copy of one member's data becomes a cluster of its own, so these tasks change nothing in the real one.
+- name: recovery
+  not-with: [wal-dir, max-request-bytes, quota-backend-bytes, auto-compaction-retention]
+  since-minor: 6
+  tasks:
+    - name: put-before-disaster
+      post: kv/put
+      body: {key: <kept>, value: <one>}
+    - partitioned:
+        - name: force-new-cluster-from-wal-entries
+          start: copy
+          flags:
+            - --force-new-cluster
+            - --feature-gates=LeaseCheckpoint=true
+            - --snapshot-count=1000
+        - name: read-recovered
+          post: kv/range
+          body: {key: <kept>}
+          expect: '"<one>"'
+        - name: grant-for-checkpoint
+          post: lease/grant
+          body: {ID: 15, TTL: 1000}
+          expect: '"header"|already exists'
+        - name: grant-for-renewal
+          post: lease/grant
+          body: {ID: 16, TTL: 1000}
+          expect: '"header"|already exists'
+        - name: await-scheduled-checkpoint
+          post: lease/leases
+          after-seconds: 310
+        - name: await-next-checkpoint
+          post: lease/leases
+          after-seconds: 310
+        - name: renew-checkpointed-lease
+          post: lease/keepalive
+          body: {ID: 16}
+          expect: '"TTL":"1000"'
+        - name: propose-invalid-conf-change
+          post: cluster/member/add
+          body: {peerURLs: [$URL]}
+          expect: 'Peer URLs already exists'
+        - name: bootstrap-with-backend-quota
+          start: scratch
+          flags:
+            - --feature-gates=LeaseCheckpoint=true
+            - --quota-backend-bytes=2000000
+            - --backend-batch-interval=100ms
+            - --snapshot-count=1
+            - --max-wals=1
+            - --max-snapshots=1
+        - name: put-within-quota
+          post: kv/put
+          body: {key: <large>, value: $LARGE}
+        - name: list-only-member
+          post: cluster/member/list
+          expect: '"members":\[\{[^}]*}]'
+          once: true
+        - name: keep-remaining-ttl
+          post: lease/timetolive
+          body: {ID: 15}
+          expect: '"TTL":"3\d\d"'
+        - name: keep-renewed-ttl
+          post: lease/timetolive
+          body: {ID: 16}
+          expect: '"TTL":"(9|10)\d\d"'
+        - name: exceed-quota
+          post: kv/put
+          body: {key: <large>, value: $LARGE}
+          expect: 'space exceeded'
+          after-seconds: 1
+          once: true
+        - name: list-quota-alarm
+          post: maintenance/alarm
+          expect: '"memberID":"$ID","alarm":"NOSPACE"'
+        - name: delete-beyond-quota
+          post: kv/deleterange
+          body: {key: <large>}
+          expect: '"revision":"(\d+)"'
+          save: DELETED
+        - name: compact-beyond-quota
+          post: kv/compaction
+          body: {revision: $DELETED, physical: true}
+          expect: '"header"|has been compacted'
+        - name: disarm-quota-alarm
+          post: maintenance/alarm
+          body: {action: DEACTIVATE, memberID: $ID, alarm: NOSPACE}
+          expect: '^\{(}|"header"|"alarms")'
+        - name: purge-released-wal-files
+          list: member/wal
+          after-seconds: 31
+          expect: '^(?!(.*\.wal){3}).*\.wal'
+        - name: purge-snapshot-files
+          list: member/snap
+          expect: '^(?!(.*\.snap( |$)){2}).*\bdb\b'
+        - name: defragment-backend-at-bootstrap
+          start: scratch
+          flags: [--bootstrap-defrag-threshold-megabytes=1, --snapshot-count=1000]
+        - name: report-defragmented-size
+          post: maintenance/status
+          expect: '"dbSize":"\d{1,6}"'
+        - name: downgrade-with-purged-wal
+          post: maintenance/downgrade
+          body: {action: ENABLE, version: $PREVIOUS}
+          expect: '"header"|in progress|invalid downgrade target'
+        - name: await-migrated-schema
+          post: maintenance/status
+          expect: '"storageVersion":"$PREVIOUS'
+        - name: put-marker
+          post: kv/put
+          body: {key: <kept>, value: <checksummed>}
+        - name: put-after-marker
+          post: kv/put
+          body: {key: <kept>}
+        - name: decode-record-with-wrong-crc
+          start: scratch
+          corrupt: checksummed
+          refused: true
+    - name: read-after-disaster
+      post: kv/range
+      body: {key: <kept>}
+      expect: '"<one>"'
 
 # etcd commits, restores and defragments in batches of 10,000 records.
 - name: bulk

@@ -5,16 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.system.LockStep.Request;
 import io.schism.etcd.internal.release.EtcdVersion;
 import io.schism.nemesis.control.Node;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class EtcdRunbooksTest {
     private static final EtcdVersion LATEST = new EtcdVersion(3, 7, "3.7.5");
     private static final Node N2 = new Node("n2");
 
     private final EtcdRunbooks runbooks = new EtcdRunbooks(LATEST, List.of(), true);
-    private final RunbookClient client = new RunbookClient();
+    private final RunbookClient client = new RunbookClient(Path.of("scratch"));
 
     @Test
     void noTaskAcceptsATimeoutOrALostConnection() {
@@ -65,6 +69,38 @@ class EtcdRunbooksTest {
     }
 
     @Test
+    void removesAMemberOfABareQuorumOnlyIfEtcdMustRejectThat() {
+        assertThat(runbooks.tasks()).doesNotContainKey("outage");
+        assertThat(new EtcdRunbooks(LATEST, List.of("--strict-reconfig-check=true"), true).tasks())
+                .containsKey("outage");
+    }
+
+    @Test
+    void altersTheHashesOfAllPeersDuringOneStart() {
+        Node starting = new Node("n1");
+        client.alterNextStart(runbooks.startAfter(new Request.Maintain("fail-initial-corruption-check"))
+                .orElseThrow());
+
+        assertThat(client.takeStart(starting).flags()).isNotEmpty();
+        assertThat(altersHash(N2, 12)).isTrue();
+        assertThat(client.takeStart(starting)).isEqualTo(AlteredStart.NONE);
+        assertThat(altersHash(N2, 12)).isFalse();
+    }
+
+    @Test
+    void corruptsOnlyTheCopyOfAWal(@TempDir Path directory) throws IOException {
+        Path own = directory.resolve("own");
+        Path scratch = directory.resolve("scratch");
+        Path segment = Files.writeString(
+                Files.createDirectories(own.resolve("member/wal")).resolve("0.wal"), "a marker");
+        AlteredStart start = new AlteredStart(AlteredStart.Data.COPY, List.of(), "marker", AlteredStart.Peers.HEALTHY);
+
+        assertThat(start.prepare(own, scratch)).containsExactly("--data-dir=" + scratch);
+        assertThat(scratch.resolve("member/wal/0.wal")).hasContent("a larker");
+        assertThat(segment).hasContent("a marker");
+    }
+
+    @Test
     void usesWhatAnEarlierTaskHasSaved() {
         client.verify(task("authenticate-root"), "{\"token\":\"abc.12\"}");
         client.verify(task("hash-backend"), "{\"hash\":41}");
@@ -111,7 +147,7 @@ class EtcdRunbooksTest {
     private boolean altersHash(Node sender, int revision) {
         String response = "{\"header\":{\"revision\":12},\"hash\":41,\"hash_revision\":" + revision + "}";
         return StandardCharsets.UTF_8
-                .decode(client.relayed(sender, StandardCharsets.UTF_8.encode(response)))
+                .decode(client.relayed(sender, new Node("n1"), StandardCharsets.UTF_8.encode(response)))
                 .toString()
                 .contains("\"hash\":40");
     }

@@ -8,6 +8,8 @@ import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PeerTransportTest {
     private static final Node N1 = new Node("n1");
@@ -23,6 +25,15 @@ class PeerTransportTest {
 
         assertThat(transport.brokenInvariants(N1, Set.of(N1))).containsOnlyKeys("peer-protocol");
         assertThat(transport.brokenInvariants(N2, Set.of(N2))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, true", "400, true", "204, false", "403, false", "500, false"})
+    void reportsAStatusThatNoValidMessageCanGet(int status, boolean broken) {
+        transport.checkResponse(N1, "HTTP/1.1 " + status + " Reason");
+
+        assertThat(transport.brokenInvariants(N1, Set.of(N1)).containsKey("peer-protocol"))
+                .isEqualTo(broken);
     }
 
     @Test

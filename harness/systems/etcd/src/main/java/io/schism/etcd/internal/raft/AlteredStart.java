@@ -1,0 +1,74 @@
+package io.schism.etcd.internal.raft;
+
+import io.schism.results.spi.file.DirectoryTree;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * How a runbook changes one start of a member. The member's own data directory is never damaged. Immutable.
+ *
+ * @param flags further command-line flags, which override the usual ones
+ * @param corrupted a text in the WAL of the scratch directory, in which one bit is flipped; empty for none
+ */
+record AlteredStart(Data data, List<String> flags, String corrupted, Peers peers) {
+    static final AlteredStart NONE = new AlteredStart(Data.OWN, List.of(), "", Peers.HEALTHY);
+
+    /** The data directory from which the member starts. */
+    enum Data {
+        OWN,
+        /** The scratch directory, with a new copy of the member's data. */
+        COPY,
+        /** The scratch directory, as the last start has left it. */
+        SCRATCH,
+        /** The scratch directory, without any data. */
+        EMPTY
+    }
+
+    /** How the peers appear to the member. */
+    enum Peers {
+        HEALTHY,
+        /** They report other hashes than its own. */
+        DIVERGED,
+        /** They say that it has been removed from the cluster. */
+        REJECTING
+    }
+
+    /** Prepares the data of a member that is down, and returns the flags to append to its usual ones. */
+    List<String> prepare(Path own, Path scratch) throws IOException {
+        if (data == Data.OWN) {
+            return flags;
+        }
+        if (data != Data.SCRATCH) {
+            DirectoryTree.remove(scratch);
+        }
+        if (data == Data.COPY) {
+            DirectoryTree.copy(own, scratch);
+        }
+        if (!corrupted.isEmpty()) {
+            flipBit(scratch.resolve("member/wal"));
+        }
+        List<String> all = new ArrayList<>(flags);
+        all.add("--data-dir=" + scratch);
+        return all;
+    }
+
+    private void flipBit(Path wal) throws IOException {
+        for (Path segment : DirectoryTree.entries(wal)) {
+            if (!segment.toString().endsWith(".wal")) {
+                continue;
+            }
+            byte[] bytes = Files.readAllBytes(segment);
+            int offset = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(corrupted);
+            if (offset >= 0) {
+                bytes[offset] ^= 1;
+                Files.write(segment, bytes);
+                return;
+            }
+        }
+        throw new IOException("cannot corrupt the WAL, because no segment contains " + corrupted);
+    }
+}

@@ -1,0 +1,74 @@
+package io.schism.etcd.internal.raft;
+
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.schism.etcd.internal.raft.UnixSockets.Connection;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Fails the requests between members that a runbook has separated. Not thread-safe. */
+final class PeerFaults {
+    /** What a proxy or another cluster at a peer's address would return. A member must outlast each of them. */
+    private static final List<Rejection> OF_PARTITION = List.of(
+            new Rejection(HttpResponseStatus.BAD_GATEWAY, "bad gateway"),
+            new Rejection(HttpResponseStatus.PRECONDITION_FAILED, "cluster ID mismatch"),
+            new Rejection(HttpResponseStatus.PRECONDITION_FAILED, "incompatible version"));
+
+    private static final Rejection OF_REMOVAL = new Rejection(HttpResponseStatus.GONE, "removed member");
+
+    private final String version;
+    private final Set<Node> partitioned = new HashSet<>();
+    private final Set<Node> removed = new HashSet<>();
+
+    /** The members whose first snapshot after a partition is still to be lost, so that the leader must send another. */
+    private final Set<Node> losingSnapshot = new HashSet<>();
+
+    private int failures;
+
+    private record Rejection(HttpResponseStatus status, String body) {}
+
+    PeerFaults(String version) {
+        this.version = version;
+    }
+
+    void setPartitioned(Node member, boolean separated) {
+        if (separated) {
+            partitioned.add(member);
+        } else if (partitioned.remove(member)) {
+            losingSnapshot.add(member);
+        }
+    }
+
+    void setRemoved(Node member, boolean rejected) {
+        if (rejected) {
+            removed.add(member);
+        } else {
+            removed.remove(member);
+        }
+    }
+
+    /** Rejects a request or closes its connection if a fault affects it, and returns whether one did. */
+    boolean fail(Node sender, Node receiver, String path, Connection connection) throws IOException {
+        if (removed.contains(sender) && path.startsWith("/raft/stream/")) {
+            reject(connection, OF_REMOVAL);
+        } else if (partitioned.contains(sender) != partitioned.contains(receiver)) {
+            int turn = failures++ % (OF_PARTITION.size() + 1);
+            if (turn < OF_PARTITION.size()) {
+                reject(connection, OF_PARTITION.get(turn));
+            }
+        } else if (!(path.equals("/raft/snapshot") && losingSnapshot.remove(receiver))) {
+            return false;
+        }
+        connection.close();
+        return true;
+    }
+
+    private void reject(Connection connection, Rejection rejection) throws IOException {
+        connection.write(HttpCodecs.responseHead(rejection.status(), Map.of("X-Server-Version", version)));
+        connection.write(rejection.body().getBytes(StandardCharsets.UTF_8));
+    }
+}
