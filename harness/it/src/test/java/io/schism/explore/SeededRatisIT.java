@@ -72,6 +72,13 @@ class SeededRatisIT {
     @CsvSource({
         "LeaderStateImpl, checkLeadership, true, check-failover, isolated leader",
         "VoteContext, checkLeader, true, check-stability, unstable leader",
+        "PeerConfiguration, majorityRejectVotes, true, check-election, ignored majority",
+        "LeaderElection, nonEmptyLog, true, runbook election, runbook",
+        "LeaderLease, isValid, true, runbook appender, runbook",
+        "VoteContext, decideVote, true, runbook protocol, runbook",
+        "StateMachineUpdater, shouldTakeSnapshotAtStop, false, runbook storage, runbook",
+        "StateMachineUpdater, shouldTakeSnapshot, false, runbook state-machine, runbook",
+        "RaftServerImpl, shouldSendShutdown, false, runbook outage, runbook",
         "StateMachineUpdater, shouldTakeSnapshot, false, runbook snapshots, runbook"
     })
     void detectsACheckThatAlwaysHasTheSameResult(String type, String method, boolean result, String step, String stall)
@@ -81,6 +88,21 @@ class SeededRatisIT {
 
         assertThat(stallsIn(step, " --binary " + build)).containsExactly("no-progress (" + stall + ")");
         assertThat(stallsIn(step, "")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "raftlog/segmented/SegmentedRaftLogInputStream, close, runbook storage",
+        "raftlog/segmented/SegmentedRaftLogWorker$TruncateLog, execute, runbook protocol",
+        "raftlog/segmented/SegmentedRaftLogWorker$StateMachineDataPolicy, getFromFuture, runbook state-machine",
+        "impl/LeaderStateImpl, checkHealth, set raft.server.rpc.slowness.timeout=1s; runbook outage"
+    })
+    void aRunbookDetectsAnOmission(String type, String method, String steps) throws IOException {
+        Path build = buildWith(type + ".class", method, Opcodes.RETURN);
+        String schedule = steps.replace("; ", "\n") + "\ncheck-logs";
+
+        assertThat(stallsIn(schedule, " --binary " + build)).containsExactly("no-progress (runbook)");
+        assertThat(stallsIn(schedule, "")).isEmpty();
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Task;
+import io.schism.api.system.LockStep.Task.Option;
 import io.schism.api.system.NodeIsolation;
 import io.schism.api.system.Settings;
 import io.schism.checkers.UsageException;
@@ -16,6 +17,7 @@ import io.schism.ratis.internal.node.LibraryUsage.Replication;
 import io.schism.ratis.internal.node.NodeOptions.ReadMode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -39,7 +41,6 @@ final class SteppedRatis implements EmbeddedServers {
             List.of(atLeader("repeat-write"), atLeader("stream-message"), atLeader("read-in-each-mode")),
             "leadership",
             List.of(
-                    atFollower("pause-and-resume-elections"),
                     atLeader("raise-own-priority"),
                     atLeader("reset-priorities"),
                     atLeader("write-during-transfer"),
@@ -73,8 +74,58 @@ final class SteppedRatis implements EmbeddedServers {
                     atLeader("transfer-to-self"),
                     atLeader("transfer-to-stranger"),
                     atFollower("suggest-leader"),
-                    new Task(new Request.StepDown(), true),
+                    atLeader("step-down"),
                     WRITE));
+
+    /** The node's {@code StandaloneChecks} implement these. */
+    private static final Map<String, List<Task>> STANDALONE_RUNBOOKS = Map.of(
+            "storage",
+            standalone(
+                    "format-and-lock",
+                    "choose-directory",
+                    "read-corrupt-segment",
+                    "reject-worker-settings",
+                    "evict-cache",
+                    "remove-group",
+                    "snapshot-at-stop",
+                    "purge-log"),
+            "state-machine",
+            standalone(
+                    "await-data-write-and-flush",
+                    "time-out-data-sync",
+                    "exceed-pending-limits",
+                    "time-out-read",
+                    "fail-query-and-apply",
+                    "snapshot-after-apply",
+                    "trigger-and-retain-snapshots"),
+            "protocol",
+            standalone(
+                    "append-to-segment-cache",
+                    "compose-appends",
+                    "decide-votes",
+                    "start-as-listener",
+                    "await-data-truncate",
+                    "notify-no-leader",
+                    "notify-install-snapshot",
+                    "install-snapshot-chunks"),
+            "election",
+            standalone("count-vote-results", "await-higher-priority", "end-first-election", "pause-elections"),
+            "appender",
+            standalone(
+                    "reject-until-leader-ready",
+                    "limit-follower-gap",
+                    "change-senders-and-listeners",
+                    "handle-notification-replies",
+                    "yield-to-highest-priority",
+                    "extend-lease",
+                    "fail-transfer",
+                    "limit-pending-appends-and-retries"));
+
+    /** For runbooks that wait for timeouts: a shorter tick would end a task too early, and a longer one overshoot. */
+    private static final Duration TICK_OF_TIMED_RUNBOOKS = Duration.ofMillis(100);
+
+    private static final Duration MAX_TIMEOUT_FOR_OUTAGE = Duration.ofSeconds(1);
+    private static final String SLOWNESS_TIMEOUT = "1s";
 
     private final RatisSystem system;
     private final Settings settings;
@@ -107,15 +158,51 @@ final class SteppedRatis implements EmbeddedServers {
         return new Task(new Request.Maintain(operation), false);
     }
 
+    /** Returns tasks that run on a server of their own, so that another attempt would have the same result. */
+    private static List<Task> standalone(String... operations) {
+        return Stream.of(operations)
+                .map(operation -> atFollower(operation).with(Option.ONCE))
+                .toList();
+    }
+
     @Override
     public Map<String, List<Task>> runbooks() {
-        return RUNBOOKS;
+        Map<String, List<Task>> all = new HashMap<>(RUNBOOKS);
+        if (tick().equals(TICK_OF_TIMED_RUNBOOKS)) {
+            all.putAll(STANDALONE_RUNBOOKS);
+            if (hasShortTimeouts()) {
+                all.put("outage", outage());
+            }
+        }
+        return all;
+    }
+
+    private boolean hasShortTimeouts() {
+        return system.electionTimeout().compareTo(MAX_TIMEOUT_FOR_OUTAGE) <= 0
+                && nodeSettings.keySet().stream()
+                        .noneMatch(name -> name.matches("raft\\.server\\.(rpc|staging|watch)\\.timeout.*"));
+    }
+
+    private List<Task> outage() {
+        List<String> partitioned = new ArrayList<>(List.of(
+                "watch-without-follower",
+                "transfer-to-lagging-follower",
+                "yield-to-lagging-follower",
+                "reset-priorities"));
+        if (SLOWNESS_TIMEOUT.equals(nodeSettings.get(RaftServerConfigKeys.Rpc.SLOWNESS_TIMEOUT_KEY))) {
+            partitioned.add("await-slowness");
+        }
+        List<Task> tasks = new ArrayList<>(List.of(atLeader("stage-unreachable-peer"), atLeader("shut-down-stranger")));
+        partitioned.forEach(operation -> tasks.add(atLeader(operation).with(Option.PARTITIONED)));
+        tasks.add(WRITE);
+        return tasks;
     }
 
     /** Enables the features that only add work for the server, and disables what fails on purpose or by a known bug. */
     @Override
     public Map<String, String> tourSettings() {
-        Map<String, String> changed = new HashMap<>(Map.of(LibraryUsage.DATA.name(), "on"));
+        Map<String, String> changed = new HashMap<>(Map.of(
+                LibraryUsage.DATA.name(), "on", RaftServerConfigKeys.Rpc.SLOWNESS_TIMEOUT_KEY, SLOWNESS_TIMEOUT));
         if (settings.text(RatisSettings.SNAPSHOT_FILES).equals(RatisSettings.SNAPSHOT_FILES.defaultValue())) {
             changed.put(RatisSettings.SNAPSHOT_FILES.name(), "large");
         }

@@ -33,6 +33,10 @@ final class BlockingRpc {
 
     /** Sends an append or a snapshot chunk, and waits for the response. */
     Object call(RaftRpcRequestProto header, Message request) throws IOException {
+        if (ScriptedPeer.receives(header)) {
+            Expectations.sleep(timeout);
+            throw new IOException("the peer is unreachable");
+        }
         String to = decoder.receiver(header);
         List<RaftMessage> decoded = new ArrayList<>();
         var unused = decode(request, context.name(), to, decoded);

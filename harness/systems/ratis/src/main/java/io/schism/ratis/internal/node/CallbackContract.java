@@ -31,6 +31,7 @@ final class CallbackContract {
     private final NavigableMap<Long, Long> written = new TreeMap<>();
 
     private final Set<Long> configurations = new HashSet<>();
+    private final Set<RaftPeerId> slowFollowers = new HashSet<>();
 
     /** The last entry before the restart; null until the log has been opened. */
     private @Nullable TermIndex recovered;
@@ -78,6 +79,17 @@ final class CallbackContract {
 
     synchronized void leading(boolean ready) {
         leading = ready;
+    }
+
+    synchronized void slow(RaftPeerId follower) {
+        slowFollowers.add(follower);
+    }
+
+    /** Returns the followers that were reported as slow since the last call. */
+    synchronized Set<RaftPeerId> takeSlowFollowers() {
+        Set<RaftPeerId> taken = Set.copyOf(slowFollowers);
+        slowFollowers.clear();
+        return taken;
     }
 
     synchronized void configured(long index) {

@@ -8,6 +8,7 @@ import io.schism.ratis.internal.raft.RatisDecoder;
 import io.schism.ratis.internal.store.Reply;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -74,7 +75,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
     @Intercepts
     public static ServerBuilder<?> addService(
             ServerBuilder<?> builder, ServerServiceDefinition service, EmbeddedRatis node) {
-        node.grpc.addService(service);
+        node.transportOfNewServer().addService(service);
         return builder;
     }
 
@@ -85,7 +86,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
     /** Returns a server that opens no port. */
     @Intercepts
     public static Server build(ServerBuilder<?> builder, EmbeddedRatis node) {
-        return node.grpc.new PeerServer();
+        return node.transportOfNewServer().new PeerServer();
     }
 
     /** Returns a channel that opens no connection. */
@@ -103,6 +104,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
             FollowerInfo follower,
             EmbeddedRatis node) {
         boolean blocks = LibraryUsage.get(LibraryUsage.APPENDER, node.context) == LibraryUsage.Appender.BLOCKING
+                && leader.getRaftServer().equals(node.server)
                 && RaftServerConfigKeys.Log.Appender.installSnapshotEnabled(node.server.getProperties());
         return blocks
                 ? LogAppender.newLogAppenderDefault(leader, state, follower)
@@ -127,7 +129,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
     @Intercepts
     public static void notifyServerShutdown(
             StateMachine.EventApi events, RoleInfoProto role, boolean allGroups, EmbeddedRatis node) {
-        if (!node.shuttingDown) {
+        if (!node.shuttingDown && !(events instanceof ScriptedStateMachine)) {
             Runtime.getRuntime().halt(allGroups ? 1 : 0);
         }
     }
@@ -164,8 +166,14 @@ public final class EmbeddedRatis implements EmbeddedNode {
         if (stateMachine.delegate() instanceof VariedStore store) {
             store.contract().logOpened(division.getRaftLog().getLastEntryTermIndex());
         }
-        checks = new RunbookChecks(division);
+        Path scratch = context.data().resolveSibling(context.name() + "-standalone");
+        checks = new RunbookChecks(division, new StandaloneChecks(scratch, grpc.scripted));
         admin = new AdminClient(division, LibraryUsage.get(LibraryUsage.RECONFIGURE, context), stateMachine.ids());
+    }
+
+    /** Any server after the member's own is a {@link StandaloneServer}, which must not take over its messages. */
+    private SteppedGrpc transportOfNewServer() {
+        return division == null ? grpc : new SteppedGrpc(context, new RatisDecoder(stateMachine.ids()), Duration.ZERO);
     }
 
     /** Empties the static maps in which Ratis would retain crashed servers: its gauges, and its batched log messages. */

@@ -1,13 +1,21 @@
 package io.schism.ratis.internal.node;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.util.JavaUtils;
+import org.jspecify.annotations.Nullable;
 
 /** The assertions of runbooks and invariants. */
 final class Expectations {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
     /** Says in one clause how the server has departed from its documentation. */
     static final class Violation extends IOException {
         private static final long serialVersionUID = 1L;
@@ -35,6 +43,11 @@ final class Expectations {
         return reply;
     }
 
+    /** Returns whether a request has succeeded by now. */
+    static boolean succeeded(CompletableFuture<RaftClientReply> submitted) {
+        return JavaUtils.isCompletedNormally(submitted) && submitted.join().isSuccess();
+    }
+
     /** Ratis throws some errors, and returns others in its reply. */
     static <T extends Exception> T expectError(Class<T> type, Submission request) throws IOException {
         Throwable error;
@@ -49,6 +62,31 @@ final class Expectations {
             }
         }
         throw new Violation("expected " + type.getSimpleName() + ", but got " + Objects.toString(error, "no error"));
+    }
+
+    /** Waits for a condition that the server's own threads must bring about. */
+    static void await(BooleanSupplier condition, String violation) throws IOException {
+        long start = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            require(System.nanoTime() - start < PATIENCE.toNanos(), violation);
+            sleep(POLL_INTERVAL);
+        }
+    }
+
+    /** Returns once the node's other threads have done all that needs no timeout. */
+    static void settle() {
+        sleep(POLL_INTERVAL);
+    }
+
+    /** Lets virtual time pass, which it does only once every other thread of the node is blocked. */
+    static void sleep(Duration time) {
+        new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
+    }
+
+    static void requireEqual(@Nullable Object actual, @Nullable Object expected, String subject) throws IOException {
+        require(Objects.equals(actual, expected), subject + " is " + actual + " instead of " + expected);
     }
 
     static void require(boolean condition, String violation) throws IOException {

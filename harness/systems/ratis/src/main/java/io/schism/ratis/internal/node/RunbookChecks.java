@@ -3,6 +3,7 @@ package io.schism.ratis.internal.node;
 import static io.schism.ratis.internal.node.Expectations.expectError;
 import static io.schism.ratis.internal.node.Expectations.expectSuccess;
 import static io.schism.ratis.internal.node.Expectations.require;
+import static io.schism.ratis.internal.node.Expectations.requireEqual;
 
 import io.schism.ratis.internal.store.Request;
 import java.io.File;
@@ -11,27 +12,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
-import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.ClientInvocationId;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.GroupInfoRequest;
-import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.NotReplicatedException;
@@ -65,16 +60,16 @@ final class RunbookChecks {
 
     private final RaftServer.Division division;
     private final RaftServer server;
+    private final DirectClient client;
+    private final OutageChecks outage;
+    private final StandaloneChecks standalone;
 
-    /** Differs between nodes and their restarts, because the retry cache would take a reused call ID for a retry. */
-    private final ClientId client;
-
-    private final AtomicLong callIds = new AtomicLong();
-
-    RunbookChecks(RaftServer.Division division) {
+    RunbookChecks(RaftServer.Division division, StandaloneChecks standalone) {
+        this.standalone = standalone;
         this.division = division;
         server = division.getRaftServer();
-        client = ClientId.valueOf(new UUID(server.getId().hashCode(), System.nanoTime()));
+        client = new DirectClient(server);
+        outage = new OutageChecks(division, client);
     }
 
     void run(String operation) throws IOException {
@@ -85,28 +80,36 @@ final class RunbookChecks {
             case "exceed-watch-limit" -> exceedWatchLimit();
             case "read-future" ->
                 expectError(
-                        StaleReadException.class, () -> submit(RaftClientRequest.staleReadRequestType(FUTURE_INDEX)));
+                        StaleReadException.class,
+                        () -> client.submit(RaftClientRequest.staleReadRequestType(FUTURE_INDEX)));
             case "report-commits" -> reportCommits();
             case "await-automatic-snapshot" -> awaitAutomaticSnapshot();
             case "create-snapshot" -> createSnapshot();
             case "await-purge" -> awaitPurge();
-            case "keep-members" -> expectSuccess(compareAndSet(voters(), voters()));
+            case "keep-members" -> expectSuccess(client.compareAndSet(voters(), voters()));
             case "compare-stale-members" ->
                 expectError(
-                        SetConfigurationException.class, () -> compareAndSet(List.of(division.getPeer()), voters()));
-            case "transfer-to-self" -> expectSuccess(transferTo(server.getId()));
+                        SetConfigurationException.class,
+                        () -> client.compareAndSet(List.of(division.getPeer()), voters()));
+            case "transfer-to-self" -> expectSuccess(client.transferTo(server.getId()));
             case "transfer-to-stranger" ->
-                expectError(TransferLeadershipException.class, () -> transferTo(RaftPeerId.valueOf("stranger")));
+                expectError(TransferLeadershipException.class, () -> client.transferTo(RaftPeerId.valueOf("stranger")));
             case "suggest-leader" -> suggestLeader();
             case "raise-own-priority" -> raiseOwnPriority();
-            case "reset-priorities" -> expectSuccess(compareAndSet(voters(), withOwnPriority(0)));
+            case "reset-priorities" -> expectSuccess(client.prefer(server.getId(), 0));
             case "write-during-transfer" -> writeDuringTransfer();
-            case "pause-and-resume-elections" -> pauseAndResumeElections();
             case "await-snapshot-retention" -> awaitSnapshotRetention();
             case "read-in-each-mode" -> readInEachMode();
             case "repeat-write" -> repeatWrite();
             case "stream-message" -> streamMessage();
-            default -> throw new IllegalArgumentException("unknown operation " + operation);
+            case "step-down" -> stepDown();
+            case "watch-without-follower" -> outage.watchWithoutFollower();
+            case "transfer-to-lagging-follower" -> outage.transferToLaggingFollower();
+            case "yield-to-lagging-follower" -> outage.yieldToLaggingFollower();
+            case "await-slowness" -> outage.awaitSlowness();
+            case "stage-unreachable-peer" -> outage.stageUnreachablePeer();
+            case "shut-down-stranger" -> outage.shutDownStranger();
+            default -> standalone.run(operation);
         }
     }
 
@@ -119,7 +122,7 @@ final class RunbookChecks {
     private void watchPendingWrite() throws IOException {
         List<CompletableFuture<RaftClientReply>> requests =
                 watchAllLevels(division.getRaftLog().getNextIndex());
-        requests.add(submit(emptyWrite()));
+        requests.add(client.submit(client.emptyWrite()));
         for (CompletableFuture<RaftClientReply> request : requests) {
             expectSuccess(request);
         }
@@ -140,7 +143,7 @@ final class RunbookChecks {
         int limit = RaftServerConfigKeys.Watch.elementLimit(server.getProperties());
         List<CompletableFuture<RaftClientReply>> watches = new ArrayList<>();
         for (int i = 0; i <= WATCH_LIMIT; i++) {
-            watches.add(submit(RaftClientRequest.watchRequestType(FUTURE_INDEX + i, ReplicationLevel.ALL)));
+            watches.add(client.submit(RaftClientRequest.watchRequestType(FUTURE_INDEX + i, ReplicationLevel.ALL)));
         }
         for (int i = 0; i < watches.size(); i++) {
             CompletableFuture<RaftClientReply> watch = watches.get(i);
@@ -153,14 +156,17 @@ final class RunbookChecks {
     private List<CompletableFuture<RaftClientReply>> watchAllLevels(long index) throws IOException {
         List<CompletableFuture<RaftClientReply>> watches = new ArrayList<>();
         for (ReplicationLevel level : LEVELS) {
-            watches.add(submit(RaftClientRequest.watchRequestType(index, level)));
+            watches.add(client.submit(RaftClientRequest.watchRequestType(index, level)));
         }
         return watches;
     }
 
     private void reportCommits() throws IOException {
         GroupInfoReply info = server.getGroupInfo(
-                new GroupInfoRequest(client, server.getId(), RatisConfiguration.GROUP, callIds.incrementAndGet()));
+                new GroupInfoRequest(client.id(), server.getId(), RatisConfiguration.GROUP, client.nextCallId()));
+        require(info.isRaftStorageHealthy(), "the storage is reported as unhealthy");
+        requireEqual(info.getRoleInfoProto().getRole(), division.getInfo().getCurrentRole(), "the reported role");
+        requireEqual(Set.copyOf(info.getGroup().getPeers()), Set.copyOf(voters()), "the reported group");
         Map<String, Long> reported = new TreeMap<>();
         info.getCommitInfos()
                 .forEach(member -> reported.put(member.getServer().getId().toStringUtf8(), member.getCommitIndex()));
@@ -184,14 +190,7 @@ final class RunbookChecks {
 
     private void createSnapshot() throws IOException {
         long applied = division.getInfo().getLastAppliedIndex();
-        long index = expectSuccess(server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
-                        client,
-                        server.getId(),
-                        RatisConfiguration.GROUP,
-                        callIds.incrementAndGet(),
-                        LocalServer.SNAPSHOT_TIMEOUT_MS,
-                        1)))
-                .getLogIndex();
+        long index = expectSuccess(client.snapshot(1)).getLogIndex();
         require(
                 applied <= index && index <= snapshotIndex(),
                 "a snapshot at applied index " + applied + " returned index " + index + ", and the latest has index "
@@ -217,10 +216,13 @@ final class RunbookChecks {
 
     private void suggestLeader() throws IOException {
         expectError(
-                NotLeaderException.class, () -> submit(RaftClientRequest.watchRequestType(0, ReplicationLevel.ALL)));
-        expectError(NotLeaderException.class, () -> transferTo(server.getId()));
-        expectError(NotLeaderException.class, () -> submit(request(RaftClientRequest.readRequestType(true), PING)));
-        RaftPeer suggested = expectError(NotLeaderException.class, () -> compareAndSet(voters(), voters()))
+                NotLeaderException.class,
+                () -> client.submit(RaftClientRequest.watchRequestType(0, ReplicationLevel.ALL)));
+        expectError(NotLeaderException.class, () -> client.transferTo(server.getId()));
+        expectError(
+                NotLeaderException.class,
+                () -> client.submit(client.request(RaftClientRequest.readRequestType(true), PING)));
+        RaftPeer suggested = expectError(NotLeaderException.class, () -> client.compareAndSet(voters(), voters()))
                 .getSuggestedLeader();
         RaftPeerId leader = division.getInfo().getLeaderId();
         require(
@@ -232,36 +234,40 @@ final class RunbookChecks {
     private void raiseOwnPriority() throws IOException {
         long term = division.getInfo().getCurrentTerm();
         int priority = 1 + division.getRaftConf().getPeer(server.getId()).getPriority();
-        CompletableFuture<RaftClientReply> change = compareAndSet(voters(), withOwnPriority(priority));
-        expectError(ReconfigurationInProgressException.class, () -> compareAndSet(voters(), withOwnPriority(0)));
+        CompletableFuture<RaftClientReply> change = client.prefer(server.getId(), priority);
+        expectError(ReconfigurationInProgressException.class, () -> client.prefer(server.getId(), 0));
         expectSuccess(change);
         expectError(
-                TransferLeadershipException.class, () -> transferTo(followers().get(0)));
+                TransferLeadershipException.class,
+                () -> client.transferTo(followers().get(0)));
         require(division.getInfo().getCurrentTerm() == term, "a transfer to a lower priority started an election");
-    }
-
-    private List<RaftPeer> withOwnPriority(int priority) {
-        return voters().stream()
-                .map(peer -> RaftPeer.newBuilder(peer)
-                        .setPriority(peer.getId().equals(server.getId()) ? priority : 0)
-                        .build())
-                .toList();
     }
 
     /** A pending transfer rules out writes, and a second request for it shares its result. */
     private void writeDuringTransfer() throws IOException {
-        CompletableFuture<RaftClientReply> transfer = transferTo(followers().get(0));
-        CompletableFuture<RaftClientReply> repeated = transferTo(followers().get(0));
-        expectError(LeaderSteppingDownException.class, () -> submit(emptyWrite()));
+        CompletableFuture<RaftClientReply> transfer =
+                client.transferTo(followers().get(0));
+        CompletableFuture<RaftClientReply> repeated =
+                client.transferTo(followers().get(0));
+        expectError(LeaderSteppingDownException.class, () -> client.submit(client.emptyWrite()));
+        CompletableFuture<RaftClientReply> conflicting =
+                client.transferTo(followers().get(followers().size() - 1));
         expectSuccess(transfer);
+        if (followers().size() > 1) {
+            expectError(TransferLeadershipException.class, () -> conflicting);
+        }
         expectSuccess(repeated);
     }
 
-    private void pauseAndResumeElections() throws IOException {
-        expectSuccess(server.leaderElectionManagementAsync(LeaderElectionManagementRequest.newPause(
-                client, server.getId(), RatisConfiguration.GROUP, callIds.incrementAndGet())));
-        expectSuccess(server.leaderElectionManagementAsync(LeaderElectionManagementRequest.newResume(
-                client, server.getId(), RatisConfiguration.GROUP, callIds.incrementAndGet())));
+    /** The election that follows needs messages, so none has ended when the response arrives. */
+    private void stepDown() throws IOException {
+        CompletableFuture<RaftClientReply> watch =
+                client.submit(RaftClientRequest.watchRequestType(FUTURE_INDEX, ReplicationLevel.ALL));
+        expectSuccess(client.transferTo(null));
+        require(
+                !server.getId().equals(division.getInfo().getLeaderId()),
+                "a former leader still names itself as the leader");
+        expectError(NotLeaderException.class, () -> watch);
     }
 
     /** Ratis counts only the snapshots that have a digest. */
@@ -278,17 +284,19 @@ final class RunbookChecks {
                 RaftClientRequest.readRequestType(true),
                 RaftClientRequest.readAfterWriteConsistentRequestType(),
                 RaftClientRequest.staleReadRequestType(division.getInfo().getLastAppliedIndex()))) {
-            require(expectSuccess(submit(request(mode, PING))).getMessage() != null, mode + " returned no message");
+            require(
+                    expectSuccess(client.submit(client.request(mode, PING))).getMessage() != null,
+                    mode + " returned no message");
         }
     }
 
     /** Also uses the blocking API, and tells the server that it may forget the response. */
     private void repeatWrite() throws IOException {
-        RaftClientRequest write = emptyWrite().build();
+        RaftClientRequest write = client.emptyWrite().build();
         long index = expectSuccess(server.submitClientRequestAsync(write)).getLogIndex();
         long repeated = server.submitClientRequest(write).getLogIndex();
         require(index > 0 && index == repeated, "a write returned index " + index + ", and its retry " + repeated);
-        expectSuccess(submit(emptyWrite().setRepliedCallIds(List.of(write.getCallId()))));
+        expectSuccess(client.submit(client.emptyWrite().setRepliedCallIds(List.of(write.getCallId()))));
         require(
                 division.getRetryCache().getIfPresent(ClientInvocationId.valueOf(write)) == null,
                 "the retry cache retains a response that its client has confirmed");
@@ -296,11 +304,11 @@ final class RunbookChecks {
 
     private void streamMessage() throws IOException {
         ByteString whole = StateMachineWrapper.BARRIER.getContent();
-        long stream = callIds.incrementAndGet();
+        long stream = client.nextCallId();
         long next = division.getRaftLog().getNextIndex();
-        expectSuccess(submit(request(
+        expectSuccess(client.submit(client.request(
                 RaftClientRequest.messageStreamRequestType(stream, 0, false), Message.valueOf(whole.substring(0, 1)))));
-        long index = expectSuccess(submit(request(
+        long index = expectSuccess(client.submit(client.request(
                         RaftClientRequest.messageStreamRequestType(stream, 1, true),
                         Message.valueOf(whole.substring(1)))))
                 .getLogIndex();
@@ -327,43 +335,5 @@ final class RunbookChecks {
 
     private List<RaftPeer> voters() {
         return List.copyOf(division.getRaftConf().getCurrentPeers());
-    }
-
-    private CompletableFuture<RaftClientReply> submit(RaftClientRequest.Type type) throws IOException {
-        return submit(request(type, Message.EMPTY));
-    }
-
-    private CompletableFuture<RaftClientReply> submit(RaftClientRequest.Builder request) throws IOException {
-        return server.submitClientRequestAsync(request.build());
-    }
-
-    private RaftClientRequest.Builder emptyWrite() {
-        return request(RaftClientRequest.writeRequestType(), StateMachineWrapper.BARRIER);
-    }
-
-    private RaftClientRequest.Builder request(RaftClientRequest.Type type, Message content) {
-        return LocalServer.request(server, client, callIds.incrementAndGet(), content, type);
-    }
-
-    /** Requests new voters, on the condition that the current ones are as expected. */
-    private CompletableFuture<RaftClientReply> compareAndSet(List<RaftPeer> expected, List<RaftPeer> requested)
-            throws IOException {
-        SetConfigurationRequest.Arguments change = SetConfigurationRequest.Arguments.newBuilder()
-                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                .setServersInCurrentConf(expected)
-                .setServersInNewConf(requested)
-                .build();
-        return server.setConfigurationAsync(new SetConfigurationRequest(
-                client, server.getId(), RatisConfiguration.GROUP, callIds.incrementAndGet(), change));
-    }
-
-    private CompletableFuture<RaftClientReply> transferTo(RaftPeerId target) throws IOException {
-        return server.transferLeadershipAsync(new TransferLeadershipRequest(
-                client,
-                server.getId(),
-                RatisConfiguration.GROUP,
-                callIds.incrementAndGet(),
-                target,
-                LocalServer.TRANSFER_TIMEOUT_MS));
     }
 }

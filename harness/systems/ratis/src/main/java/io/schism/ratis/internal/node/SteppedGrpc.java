@@ -49,6 +49,8 @@ final class SteppedGrpc {
     /** An open stream waits this much longer for a response than a closed one, so that responses can be very late. */
     private static final int OPEN_STREAM_FACTOR = 15;
 
+    final ScriptedFollowers scripted = new ScriptedFollowers();
+
     private final EmbeddedNode.Context context;
     private final Duration resetAfter;
     private final RatisDecoder decoder;
@@ -108,10 +110,17 @@ final class SteppedGrpc {
     void receive(String from, Object message) throws IOException {
         if (message instanceof CallRequest request) {
             serve(new CallKey(from, request.call()), request);
-        } else if (message instanceof CallResponse response && outgoing.containsKey(response.call())) {
-            Objects.requireNonNull(outgoing.get(response.call())).received(response);
+        } else if (message instanceof CallResponse response) {
+            respond(response);
         } else if (message instanceof CallError error && outgoing.containsKey(error.call())) {
             Objects.requireNonNull(outgoing.get(error.call())).close(error.status(), error.trailers());
+        }
+    }
+
+    private void respond(CallResponse response) {
+        Outgoing<?, ?> call = outgoing.get(response.call());
+        if (call != null) {
+            call.received(response);
         }
     }
 
@@ -220,12 +229,29 @@ final class SteppedGrpc {
             Message body = (Message) request;
             var header = (RaftRpcRequestProto)
                     body.getField(body.getDescriptorForType().findFieldByName("serverRequest"));
+            if (ScriptedPeer.receives(header)) {
+                callScriptedPeer(header, body);
+                return;
+            }
             to = decoder.receiver(header);
             Optional<RaftMessage> raft = new Meaning(method, context.name(), to, id).of(body, true);
             String kind = kindOf(body, raft);
             context.send(to, kind, new CallRequest(id, method.getFullMethodName(), kind, body, established), raft);
             if (options.getDeadline() == null) {
                 resetUnlessAnswered(++requests);
+            }
+        }
+
+        /** Such a call is no message of the cluster. */
+        private void callScriptedPeer(RaftRpcRequestProto header, Message request) {
+            boolean last = !(request instanceof AppendEntriesRequestProto);
+            Optional<ScriptedFollower> peer = scripted.receiverOf(header);
+            if (peer.isEmpty()) {
+                // Some builds retry without a delay, so an immediate error would keep the node busy forever.
+                closeAfter(resetAfter.toNanos(), RESET);
+            } else if (!peer.get()
+                    .serve(header, request, reply -> respond(new CallResponse(id, responses, reply, last)))) {
+                close(RESET, new Metadata());
             }
         }
 

@@ -23,6 +23,7 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
@@ -198,6 +199,11 @@ final class VariedStore extends ReplicatedStore {
     @Override
     public void notifyLeaderReady() {
         contract.leading(true);
+    }
+
+    @Override
+    public void notifyFollowerSlowness(RoleInfoProto leader, RaftPeer follower) {
+        contract.slow(follower.getId());
     }
 
     @Override

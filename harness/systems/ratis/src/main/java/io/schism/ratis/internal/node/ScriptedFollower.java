@@ -1,0 +1,133 @@
+package io.schism.ratis.internal.node;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.Message;
+
+/** Responds to the requests of a {@link StandaloneServer}, like a follower that stores nothing. Thread-safe. */
+final class ScriptedFollower {
+    /** How much later the term of {@link Vote#LATER_TERM} is. */
+    static final int TERMS_AHEAD = 5;
+
+    final ScriptedPeer caller;
+
+    volatile boolean reachable = true;
+    volatile Vote vote = Vote.GRANT;
+    volatile InstallSnapshotResult installation = InstallSnapshotResult.SNAPSHOT_UNAVAILABLE;
+
+    private final List<Message> requests = new ArrayList<>();
+    private CompletableFuture<Void> released = CompletableFuture.allOf();
+    private CompletableFuture<?> lastResponse = released;
+    private long nextIndex;
+
+    enum Vote {
+        GRANT,
+        GRANT_WITH_EMPTY_LOG,
+        DENY,
+        LATER_TERM,
+        SHUT_DOWN
+    }
+
+    ScriptedFollower(ScriptedPeer caller) {
+        this.caller = caller;
+    }
+
+    RaftPeer peer() {
+        return caller.peer();
+    }
+
+    /** Delays all responses until {@link #release}. */
+    synchronized void hold() {
+        released = new CompletableFuture<>();
+        lastResponse = released;
+    }
+
+    synchronized void release() {
+        released.complete(null);
+    }
+
+    /** Forgets the requests so far, and returns those of one type. */
+    synchronized <T> List<T> takeRequests(Class<T> type) {
+        List<T> taken =
+                requests.stream().filter(type::isInstance).map(type::cast).toList();
+        requests.clear();
+        return taken;
+    }
+
+    /** Passes on the responses in the order of their requests, and returns false if it is unreachable. */
+    synchronized boolean serve(RaftRpcRequestProto header, Message request, Consumer<Message> client) {
+        requests.add(request);
+        if (reachable) {
+            lastResponse = lastResponse.thenRun(() -> client.accept(responseTo(header, request)));
+        }
+        return reachable;
+    }
+
+    private synchronized Message responseTo(RaftRpcRequestProto header, Message request) {
+        RaftRpcReplyProto.Builder reply = RaftRpcReplyProto.newBuilder()
+                .setRequestorId(header.getRequestorId())
+                .setReplyId(header.getReplyId())
+                .setRaftGroupId(header.getRaftGroupId())
+                .setCallId(header.getCallId())
+                .setSuccess(true);
+        if (request instanceof AppendEntriesRequestProto append) {
+            return append(append, reply);
+        } else if (request instanceof RequestVoteRequestProto candidacy) {
+            return decide(candidacy, reply);
+        } else if (request instanceof InstallSnapshotRequestProto notification) {
+            // An installed snapshot covers only the first entry.
+            nextIndex = installation == InstallSnapshotResult.SNAPSHOT_UNAVAILABLE ? nextIndex : 1;
+            return InstallSnapshotReplyProto.newBuilder()
+                    .setServerReply(reply)
+                    .setTerm(notification.getLeaderTerm())
+                    .setResult(installation)
+                    .setSnapshotIndex(0)
+                    .build();
+        }
+        return StartLeaderElectionReplyProto.newBuilder().setServerReply(reply).build();
+    }
+
+    private Message append(AppendEntriesRequestProto request, RaftRpcReplyProto.Builder reply) {
+        int count = request.getEntriesCount();
+        boolean matches = !request.hasPreviousLog() || request.getPreviousLog().getIndex() < nextIndex;
+        long match = matches && count > 0 ? request.getEntries(count - 1).getIndex() : RaftLog.INVALID_LOG_INDEX;
+        nextIndex = Math.max(nextIndex, match + 1);
+        return AppendEntriesReplyProto.newBuilder()
+                .setServerReply(reply.setSuccess(matches))
+                .setTerm(request.getLeaderTerm())
+                .setResult(matches ? AppendResult.SUCCESS : AppendResult.INCONSISTENCY)
+                .setIsHearbeat(count == 0)
+                .setMatchIndex(match)
+                .setNextIndex(nextIndex)
+                .setFollowerCommit(Math.min(request.getLeaderCommit(), nextIndex - 1))
+                .build();
+    }
+
+    private Message decide(RequestVoteRequestProto request, RaftRpcReplyProto.Builder reply) {
+        RequestVoteReplyProto.Builder response = RequestVoteReplyProto.newBuilder()
+                .setServerReply(reply.setSuccess(vote == Vote.GRANT || vote == Vote.GRANT_WITH_EMPTY_LOG))
+                .setTerm(request.getCandidateTerm() + (vote == Vote.LATER_TERM ? TERMS_AHEAD : 0))
+                .setShouldShutdown(vote == Vote.SHUT_DOWN);
+        if (vote == Vote.GRANT_WITH_EMPTY_LOG) {
+            response.setLastEntry(
+                    TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX).toProto());
+        }
+        return response.build();
+    }
+}

@@ -1,0 +1,138 @@
+package io.schism.ratis.internal.node;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.NotificationProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/** A peer that exists only in a runbook. It calls a server directly, and responds only as a {@link ScriptedFollower}. Thread-safe. */
+final class ScriptedPeer {
+    private static final String PREFIX = "scripted-";
+
+    private final RaftPeer peer;
+    private final AtomicLong callIds = new AtomicLong();
+
+    ScriptedPeer(String name, int priority) {
+        peer = RaftPeer.newBuilder()
+                .setId(PREFIX + name)
+                .setAddress(EmbeddedRatis.address(PREFIX + name))
+                .setPriority(priority)
+                .build();
+    }
+
+    /** Returns whether a request is addressed to such a peer. */
+    static boolean receives(RaftRpcRequestProto header) {
+        return header.getReplyId().toStringUtf8().startsWith(PREFIX);
+    }
+
+    /** Returns an entry with a command of the given size. */
+    static LogEntryProto entry(long term, long index, int bytes) {
+        return LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
+                        .setClientId(ClientId.valueOf(new UUID(1, term)).toByteString())
+                        .setCallId(index)
+                        .setLogData(ByteString.copyFromUtf8("x".repeat(bytes))))
+                .build();
+    }
+
+    RaftPeer peer() {
+        return peer;
+    }
+
+    CompletableFuture<AppendEntriesReplyProto> append(
+            RaftServer server, long term, @Nullable TermIndex previous, List<LogEntryProto> entries, long commit)
+            throws IOException {
+        var request = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(header(server))
+                .setLeaderTerm(term)
+                .addAllEntries(entries)
+                .setLeaderCommit(commit);
+        if (previous != null) {
+            request.setPreviousLog(previous.toProto());
+        }
+        return server.appendEntriesAsync(request.build());
+    }
+
+    RequestVoteReplyProto requestVote(RaftServer server, long term, TermIndex last) throws IOException {
+        return server.requestVote(voteRequest(server, term, last).build());
+    }
+
+    RequestVoteReplyProto requestPreVote(RaftServer server, long term, TermIndex last) throws IOException {
+        return server.requestVote(
+                voteRequest(server, term, last).setPreVote(true).build());
+    }
+
+    private RequestVoteRequestProto.Builder voteRequest(RaftServer server, long term, TermIndex last) {
+        return RequestVoteRequestProto.newBuilder()
+                .setServerRequest(header(server))
+                .setCandidateTerm(term)
+                .setCandidateLastEntry(last.toProto());
+    }
+
+    /** Asks a server to campaign at once, and returns whether it agreed. */
+    boolean handOver(RaftServer server, TermIndex last) throws IOException {
+        var request = StartLeaderElectionRequestProto.newBuilder()
+                .setServerRequest(header(server))
+                .setLeaderLastEntry(last.toProto());
+        return server.startLeaderElection(request.build()).getServerReply().getSuccess();
+    }
+
+    /** Tells a server that the leader's log begins with a later entry than it needs. */
+    InstallSnapshotResult notifyOfSnapshot(RaftServer server, long term, TermIndex firstInLog) throws IOException {
+        var request = InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(header(server))
+                .setLeaderTerm(term)
+                .setNotification(NotificationProto.newBuilder().setFirstAvailableTermIndex(firstInLog.toProto()));
+        return server.installSnapshot(request.build()).getResult();
+    }
+
+    InstallSnapshotResult sendChunk(RaftServer server, long term, SnapshotChunkProto.Builder chunk) throws IOException {
+        var request = InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(header(server))
+                .setLeaderTerm(term)
+                .setSnapshotChunk(chunk);
+        return server.installSnapshot(request.build()).getResult();
+    }
+
+    /** Leads a new term with one committed entry, and then has the server campaign without a pre-vote. */
+    void nominate(StandaloneServer node) throws IOException {
+        RaftLog log = node.division().getRaftLog();
+        LogEntryProto entry = entry(node.division().getInfo().getCurrentTerm() + 1, log.getNextIndex(), 1);
+        append(node.server(), entry.getTerm(), log.getLastEntryTermIndex(), List.of(entry), entry.getIndex())
+                .join();
+        var unused = handOver(node.server(), TermIndex.valueOf(entry));
+        Expectations.settle();
+    }
+
+    private RaftRpcRequestProto header(RaftServer server) {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(peer.getId().toByteString())
+                .setReplyId(server.getId().toByteString())
+                .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(RatisConfiguration.GROUP.toByteString()))
+                .setCallId(callIds.incrementAndGet())
+                .build();
+    }
+}

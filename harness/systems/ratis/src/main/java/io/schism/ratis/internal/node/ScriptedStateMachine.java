@@ -1,0 +1,176 @@
+package io.schism.ratis.internal.node;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.MD5FileUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of a {@link StandaloneServer}. It has no state, records its callbacks, and returns the futures that
+ * a check has set. Thread-safe.
+ */
+final class ScriptedStateMachine extends BaseStateMachine {
+    private static final ByteString DATA = ByteString.copyFromUtf8("data");
+
+    /** The events that Ratis has announced, and the results of {@code notifySnapshotInstalled}. */
+    final List<Enum<?>> events = new CopyOnWriteArrayList<>();
+
+    final List<TermIndex> applied = new CopyOnWriteArrayList<>();
+
+    volatile CompletableFuture<Message> applyResult = CompletableFuture.completedFuture(Message.EMPTY);
+    volatile CompletableFuture<Message> queryResult = CompletableFuture.completedFuture(Message.EMPTY);
+    volatile CompletableFuture<Void> dataWritten = CompletableFuture.allOf();
+    volatile CompletableFuture<Void> dataFlushed = CompletableFuture.allOf();
+    volatile CompletableFuture<Void> dataTruncated = CompletableFuture.allOf();
+    volatile CompletableFuture<@Nullable TermIndex> fetched = new CompletableFuture<>();
+
+    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+
+    enum Event {
+        CLOSED,
+        GROUP_REMOVED,
+        LOG_FAILED,
+        NO_LEADER,
+        SNAPSHOT_TAKEN
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId group, RaftStorage raftStorage) throws IOException {
+        super.initialize(server, group, raftStorage);
+        storage.init(raftStorage);
+        reinitialize();
+    }
+
+    @Override
+    public void reinitialize() throws IOException {
+        storage.loadLatestSnapshot();
+        getLifeCycle()
+                .startAndTransition(() -> Optional.ofNullable(getLatestSnapshot())
+                        .ifPresent(snapshot -> setLastAppliedTermIndex(snapshot.getTermIndex())));
+    }
+
+    @Override
+    public void pause() {
+        // Releases before 3.3 pause it for each chunk of a snapshot.
+        if (getLifeCycle().compareAndTransition(LifeCycle.State.RUNNING, LifeCycle.State.PAUSING)) {
+            getLifeCycle().transition(LifeCycle.State.PAUSED);
+        }
+    }
+
+    @Override
+    public StateMachineStorage getStateMachineStorage() {
+        return storage;
+    }
+
+    @Override
+    public long takeSnapshot() throws IOException {
+        events.add(Event.SNAPSHOT_TAKEN);
+        return writeSnapshot(getLastAppliedTermIndex()).getIndex();
+    }
+
+    /** Stores a snapshot that ends with an entry, and returns that entry. */
+    TermIndex writeSnapshot(TermIndex last) throws IOException {
+        File file = storage.getSnapshotFile(last.getTerm(), last.getIndex());
+        Files.writeString(file.toPath(), last.toString());
+        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(
+                new FileInfo(file.toPath(), MD5FileUtil.computeAndSaveMd5ForFile(file)), last));
+        return last;
+    }
+
+    @Override
+    public TransactionContext startTransaction(RaftClientRequest request) {
+        return TransactionContext.newBuilder()
+                .setStateMachine(this)
+                .setClientRequest(request)
+                .setLogData(request.getMessage().getContent())
+                .setStateMachineData(DATA)
+                .build();
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        applied.add(TermIndex.valueOf(entry));
+        updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        return applyResult;
+    }
+
+    @Override
+    public CompletableFuture<Message> query(Message request) {
+        return queryResult;
+    }
+
+    @Override
+    public CompletableFuture<?> write(LogEntryProto entry) {
+        return dataWritten;
+    }
+
+    @Override
+    public CompletableFuture<ByteString> read(LogEntryProto entry) {
+        return CompletableFuture.completedFuture(DATA);
+    }
+
+    @Override
+    public CompletableFuture<Void> flush(long index) {
+        return dataFlushed;
+    }
+
+    @Override
+    public CompletableFuture<Void> truncate(long index) {
+        return dataTruncated;
+    }
+
+    @Override
+    public CompletableFuture<@Nullable TermIndex> notifyInstallSnapshotFromLeader(
+            RoleInfoProto role, TermIndex firstInLog) {
+        return fetched;
+    }
+
+    @Override
+    public void notifySnapshotInstalled(InstallSnapshotResult result, long index, RaftPeer peer) {
+        events.add(result);
+    }
+
+    @Override
+    public void notifyExtendedNoLeader(RoleInfoProto role) {
+        events.add(Event.NO_LEADER);
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failed) {
+        events.add(Event.LOG_FAILED);
+    }
+
+    @Override
+    public void notifyGroupRemove() {
+        events.add(Event.GROUP_REMOVED);
+    }
+
+    @Override
+    public void close() {
+        events.add(Event.CLOSED);
+    }
+}

@@ -1,0 +1,208 @@
+package io.schism.ratis.internal.node;
+
+import static io.schism.ratis.internal.node.Expectations.await;
+import static io.schism.ratis.internal.node.Expectations.expectError;
+import static io.schism.ratis.internal.node.Expectations.expectSuccess;
+import static io.schism.ratis.internal.node.Expectations.require;
+import static io.schism.ratis.internal.node.Expectations.requireEqual;
+import static io.schism.ratis.internal.node.Expectations.settle;
+import static io.schism.ratis.internal.node.Expectations.succeeded;
+
+import io.schism.ratis.internal.node.ScriptedStateMachine.Event;
+import io.schism.results.spi.file.DirectoryTree;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.exceptions.ReadException;
+import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.util.SizeInBytes;
+
+/**
+ * The {@linkplain RunbookChecks operations} in which the state machine of a {@link StandaloneServer} is slow or fails.
+ * Not thread-safe.
+ */
+final class StateMachineChecks {
+    private static final int PENDING_LIMIT = 3;
+    private static final int SNAPSHOT_THRESHOLD = 5;
+    private static final int SNAPSHOTS = 4;
+    private static final int RETAINED_SNAPSHOTS = 2;
+
+    /** Exceeds the buffer of a standalone server's log appender. */
+    private static final int OVERSIZED_BYTES = 3_000;
+
+    private final Path scratch;
+
+    StateMachineChecks(Path scratch) {
+        this.scratch = scratch;
+    }
+
+    /** An entry is durable only with its state machine data. */
+    void awaitDataWriteAndFlush() throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            node.start();
+            node.stateMachine().dataWritten = new CompletableFuture<>();
+            requireWriteAfter(node, node.stateMachine().dataWritten, "DataApi.write");
+            requireWriteAfterFlush(node);
+            node.set("log.statemachine.data.sync", false).start();
+            requireWriteAfterFlush(node);
+            node.set("log.async-flush.enabled", true).start();
+            requireWriteAfterFlush(node);
+        }
+    }
+
+    private static void requireWriteAfterFlush(StandaloneServer node) throws IOException {
+        node.stateMachine().dataFlushed = new CompletableFuture<>();
+        requireWriteAfter(node, node.stateMachine().dataFlushed, "DataApi.flush");
+    }
+
+    private static void requireWriteAfter(StandaloneServer node, CompletableFuture<Void> pending, String call)
+            throws IOException {
+        CompletableFuture<RaftClientReply> write = node.write("held");
+        settle();
+        boolean early = write.isDone();
+        pending.complete(null);
+        require(!early, "a write ended before " + call + " had completed");
+        expectSuccess(write);
+    }
+
+    /** By default, a data sync is retried without end. With a limit, the log fails. */
+    void timeOutDataSync() throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            node.set("log.statemachine.data.sync.timeout", "1ms").start();
+            requireWriteAfterFlush(node);
+            node.set("log.statemachine.data.sync.timeout.retry", 0).start();
+            expectSuccess(node.write("prompt"));
+            node.stateMachine().dataWritten = new CompletableFuture<>();
+            CompletableFuture<RaftClientReply> write = node.write("lost");
+            await(
+                    () -> node.stateMachine().events.contains(Event.LOG_FAILED),
+                    "notifyLogFailed is missing after the last retry");
+            require(!succeeded(write), "a write succeeded without its data");
+        }
+    }
+
+    /** The second round fails unless the first has returned its permits. */
+    void exceedPendingLimits() throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            node.set("write.element-limit", PENDING_LIMIT)
+                    .set("write.byte-limit", "1MB")
+                    .start();
+            for (int round = 0; round < 2; round++) {
+                CompletableFuture<Message> result = new CompletableFuture<>();
+                node.stateMachine().applyResult = result;
+                List<CompletableFuture<RaftClientReply>> writes = new ArrayList<>();
+                for (int i = 0; i < PENDING_LIMIT; i++) {
+                    writes.add(node.write("pending"));
+                }
+                CompletableFuture<RaftClientReply> surplus = node.write("surplus");
+                settle();
+                result.complete(Message.EMPTY);
+                expectError(ResourceUnavailableException.class, () -> surplus);
+                for (CompletableFuture<RaftClientReply> write : writes) {
+                    expectSuccess(write);
+                }
+            }
+            expectError(
+                    ResourceUnavailableException.class,
+                    () -> node.write("x".repeat(2 * SizeInBytes.ONE_MB.getSizeInt())));
+            expectError(StateMachineException.class, () -> node.write("x".repeat(OVERSIZED_BYTES)));
+        }
+    }
+
+    /** A read that must see an uncommitted write of its client waits for it, and others do not. */
+    void timeOutRead() throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            node.set("read.option", "LINEARIZABLE").set("read.timeout", "200ms").start();
+            DirectClient client = node.client();
+            CompletableFuture<Void> flush = new CompletableFuture<>();
+            node.stateMachine().dataFlushed = flush;
+            CompletableFuture<RaftClientReply> write = node.write("uncommitted");
+            settle();
+            try {
+                expectSuccess(client.submit(RaftClientRequest.readRequestType()));
+                expectError(
+                        ReadException.class,
+                        () -> client.submit(RaftClientRequest.readAfterWriteConsistentRequestType()));
+            } finally {
+                flush.complete(null);
+            }
+            expectSuccess(write);
+            expectSuccess(client.submit(RaftClientRequest.readAfterWriteConsistentRequestType()));
+        }
+    }
+
+    /** A client retries after an exception, so an error of the state machine must arrive in a reply. */
+    void failQueryAndApply() throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            node.start();
+            ScriptedStateMachine machine = node.stateMachine();
+            machine.queryResult = CompletableFuture.failedFuture(new StateMachineException("invalid query"));
+            machine.applyResult = CompletableFuture.failedFuture(new IOException("invalid command"));
+            for (RaftClientRequest.Type type : List.of(
+                    RaftClientRequest.readRequestType(),
+                    RaftClientRequest.staleReadRequestType(0),
+                    RaftClientRequest.writeRequestType())) {
+                RaftClientReply reply = node.client()
+                        .submit(node.client().request(type, Message.valueOf("invalid")))
+                        .join();
+                require(
+                        !reply.isSuccess() && reply.getStateMachineException() != null,
+                        "the reply to " + type + " lacks the error of the state machine");
+            }
+            machine.applyResult = CompletableFuture.completedFuture(Message.EMPTY);
+            expectSuccess(node.write("valid"));
+        }
+    }
+
+    void triggerAndRetainSnapshots() throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            node.set("snapshot.auto.trigger.enabled", true)
+                    .set("snapshot.auto.trigger.threshold", SNAPSHOT_THRESHOLD)
+                    .set("snapshot.retention.file.num", RETAINED_SNAPSHOTS)
+                    .start();
+            for (int i = 0; i < SNAPSHOTS * SNAPSHOT_THRESHOLD; i++) {
+                expectSuccess(node.write("counted"));
+                settle();
+            }
+            requireEqual(
+                    Collections.frequency(node.stateMachine().events, Event.SNAPSHOT_TAKEN),
+                    SNAPSHOTS,
+                    "the number of automatic snapshots");
+            requireEqual(
+                    DirectoryTree.entries(node.directory().resolve("sm")).stream()
+                            .filter(file -> file.getFileName().toString().startsWith("snapshot."))
+                            .count(),
+                    2L * RETAINED_SNAPSHOTS,
+                    "the number of retained snapshots and digests");
+        }
+    }
+
+    void snapshotAfterApply() throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            node.start();
+            CompletableFuture<Message> result = new CompletableFuture<>();
+            node.stateMachine().applyResult = result;
+            CompletableFuture<RaftClientReply> write = node.write("slow");
+            settle();
+            CompletableFuture<RaftClientReply> snapshot = node.client().snapshot(1);
+            settle();
+            boolean early = node.stateMachine().events.contains(Event.SNAPSHOT_TAKEN);
+            result.complete(Message.EMPTY);
+            require(!early, "takeSnapshot was called before applyTransaction had completed");
+            long index = expectSuccess(snapshot).getLogIndex();
+            require(index >= expectSuccess(write).getLogIndex(), "a snapshot lacks an applied entry");
+            expectSuccess(node.write("next"));
+            requireEqual(
+                    expectSuccess(node.client().snapshot(100)).getLogIndex(),
+                    index,
+                    "the index of a snapshot within the creation gap");
+        }
+    }
+}

@@ -1,0 +1,205 @@
+package io.schism.ratis.internal.node;
+
+import static io.schism.ratis.internal.node.Expectations.await;
+import static io.schism.ratis.internal.node.Expectations.expectSuccess;
+import static io.schism.ratis.internal.node.Expectations.require;
+import static io.schism.ratis.internal.node.Expectations.requireEqual;
+import static io.schism.ratis.internal.node.Expectations.settle;
+
+import io.schism.ratis.internal.node.ScriptedStateMachine.Event;
+import io.schism.results.spi.file.DirectoryTree;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+
+/** The {@linkplain RunbookChecks operations} on the storage of a {@link StandaloneServer}. Not thread-safe. */
+final class StorageChecks {
+    private static final String COMMAND = "checksummed";
+
+    /** Fills several segments. */
+    private static final int WRITES = 24;
+
+    private static final int PRESERVED_ENTRIES = 10;
+
+    private final Path scratch;
+
+    StorageChecks(Path scratch) {
+        this.scratch = scratch;
+    }
+
+    void formatAndLock() throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            node.start(StartupOption.FORMAT);
+            fill(node);
+            node.start();
+            requireEqual(node.stateMachine().applied.size(), WRITES, "the number of recovered commands");
+            node.stop();
+            node.requireRefusal(StartupOption.FORMAT, "existing data");
+            node.start();
+            node.requireRefusal(StartupOption.RECOVER, "a running server in its directory");
+        }
+    }
+
+    void chooseDirectory() throws IOException {
+        Path used = scratch.resolve("used");
+        Path empty = scratch.resolve("empty");
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            Files.createDirectories(used.resolve("other"));
+            node.set("storage.dir", used + "," + empty);
+            node.requireRefusal(StartupOption.RECOVER, "no volume having its data");
+            node.start(StartupOption.FORMAT);
+            require(
+                    node.directory().startsWith(empty),
+                    "a new group did not get the volume with the fewest directories");
+            node.close();
+            node.set("storage.free-space.min", "1000TB").requireRefusal(StartupOption.RECOVER, "too little free space");
+            DirectoryTree.copy(node.directory(), used.resolve(node.directory().getFileName()));
+            node.set("storage.free-space.min", "0MB").requireRefusal(StartupOption.RECOVER, "two copies of its data");
+        }
+    }
+
+    /** A closed segment was synced, so no torn write can explain its damage. */
+    void readCorruptSegment() throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            node.start();
+            fill(node);
+            node.close();
+            Path segment = DirectoryTree.entries(node.directory().resolve("current")).stream()
+                    .filter(file -> file.getFileName().toString().matches("log_[1-9]-\\d+"))
+                    .findFirst()
+                    .orElseThrow(() -> new Expectations.Violation("the log did not roll at its maximum segment size"));
+            byte[] intact = Files.readAllBytes(segment);
+            require(intact.length <= StandaloneServer.SEGMENT_BYTES, "a segment exceeds its maximum size");
+            Files.write(segment, Arrays.copyOf(intact, intact.length / 2));
+            node.requireRefusal(StartupOption.RECOVER, "a truncated segment");
+            Files.delete(segment);
+            node.requireRefusal(StartupOption.RECOVER, "a missing segment");
+            // Without later segments, a reader that stops at the damage leaves no gap that would give it away.
+            for (Path later : DirectoryTree.entries(node.directory().resolve("current"))) {
+                if (later.getFileName().toString().matches("log_[^0].*")) {
+                    Files.delete(later);
+                }
+            }
+            Files.write(segment, flip(intact, new String(intact, StandardCharsets.ISO_8859_1).indexOf(COMMAND)));
+            node.requireRefusal(StartupOption.RECOVER, "a wrong checksum");
+            Files.write(segment, flip(intact, 0));
+            node.requireRefusal(StartupOption.RECOVER, "a wrong segment header");
+            Files.write(segment, intact);
+            node.start();
+        }
+    }
+
+    private static byte[] flip(byte[] bytes, int offset) {
+        byte[] copy = bytes.clone();
+        copy[offset] ^= 1;
+        return copy;
+    }
+
+    void rejectWorkerSettings() throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            node.set("log.async-flush.enabled", true)
+                    .set("log.unsafe-flush.enabled", true)
+                    .requireRefusal(StartupOption.RECOVER, "two flush modes");
+        }
+    }
+
+    /** An entry that was evicted is read from its segment again, and is then another object. */
+    void evictCache() throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            node.set("log.segment.cache.num.max", 2).start();
+            RaftLog log = node.division().getRaftLog();
+            Set<LogEntryProto> copies = Collections.newSetFromMap(new IdentityHashMap<>());
+            copies.add(log.get(0));
+            fill(node);
+            fill(node);
+            settle();
+            require(copies.add(log.get(0)), "appending did not evict the oldest segment from a full cache");
+            for (long index = 0; index < log.getNextIndex(); index++) {
+                log.get(index);
+            }
+            settle();
+            require(copies.add(log.get(0)), "reading did not evict the oldest segment from a full cache");
+        }
+    }
+
+    void removeGroup() throws IOException {
+        removeGroup(false, false);
+        removeGroup(false, true);
+        removeGroup(true, false);
+    }
+
+    private void removeGroup(boolean deletes, boolean renames) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            Path removed = Files.createDirectories(scratch.resolve("removed"));
+            node.set("removed.groups.dir", removed)
+                    .set("snapshot.auto.trigger.enabled", true)
+                    .set("snapshot.trigger-when-remove.enabled", renames)
+                    .start();
+            expectSuccess(node.write(COMMAND));
+            expectSuccess(node.server()
+                    .groupManagementAsync(GroupManagementRequest.newRemove(
+                            node.client().id(),
+                            node.server().getId(),
+                            node.client().nextCallId(),
+                            RatisConfiguration.GROUP,
+                            deletes,
+                            renames)));
+            List<Enum<?>> events = node.stateMachine().events;
+            require(
+                    events.containsAll(List.of(Event.CLOSED, Event.GROUP_REMOVED)),
+                    "a removed group announced only " + events);
+            requireEqual(events.contains(Event.SNAPSHOT_TAKEN), renames, "whether a removal took a snapshot");
+            requireEqual(Files.exists(node.directory()), !deletes && !renames, "whether a removal kept the directory");
+            requireEqual(!DirectoryTree.entries(removed).isEmpty(), renames, "whether a removal moved the directory");
+        }
+    }
+
+    void snapshotAtStop() throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            for (boolean enabled : List.of(false, true)) {
+                node.set("snapshot.auto.trigger.enabled", true)
+                        .set("snapshot.trigger-when-stop.enabled", enabled)
+                        .start();
+                expectSuccess(node.write(COMMAND));
+                node.stop();
+                List<Enum<?>> events = node.stateMachine().events;
+                require(events.contains(Event.CLOSED), "the server did not close its state machine");
+                requireEqual(events.contains(Event.SNAPSHOT_TAKEN), enabled, "whether a shutdown took a snapshot");
+            }
+        }
+    }
+
+    void purgeLog() throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+            node.set("log.purge.gap", WRITES)
+                    .set("log.purge.preservation.log.num", PRESERVED_ENTRIES)
+                    .start();
+            RaftLog log = node.division().getRaftLog();
+            fill(node);
+            log.purge(expectSuccess(node.client().snapshot(1)).getLogIndex()).join();
+            requireEqual(log.getStartIndex(), 0L, "the first index after a purge within the gap");
+            fill(node);
+            long snapshot = expectSuccess(node.client().snapshot(1)).getLogIndex();
+            await(() -> log.getStartIndex() > WRITES, "a snapshot beyond the purge gap did not purge the log");
+            require(
+                    log.get(snapshot - PRESERVED_ENTRIES + 1) != null,
+                    "a purge removed an entry that it must preserve");
+        }
+    }
+
+    private static void fill(StandaloneServer node) throws IOException {
+        for (int i = 0; i < WRITES; i++) {
+            expectSuccess(node.write(COMMAND));
+        }
+    }
+}
