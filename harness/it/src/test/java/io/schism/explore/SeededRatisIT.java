@@ -112,6 +112,12 @@ class SeededRatisIT {
     }
 
     @Test
+    void theReleaseOutlastsAnOutageWithItsBlockingAppender() throws IOException {
+        assertThat(stallsIn("set appender=blocking\nset raft.server.rpc.slowness.timeout=1s\nrunbook outage", ""))
+                .isEmpty();
+    }
+
+    @Test
     void theReleaseCompletesItsRunbooksIfItAnnouncesCommitsLate() throws IOException {
         assertThat(stallsIn(
                         "set raft.server.read.read-index.type=REPLIED_INDEX\nrunbook replication\ncheck-invariants",

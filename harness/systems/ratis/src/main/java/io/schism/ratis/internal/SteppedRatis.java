@@ -189,7 +189,9 @@ final class SteppedRatis implements EmbeddedServers {
                 "transfer-to-lagging-follower",
                 "yield-to-lagging-follower",
                 "reset-priorities"));
-        if (SLOWNESS_TIMEOUT.equals(nodeSettings.get(RaftServerConfigKeys.Rpc.SLOWNESS_TIMEOUT_KEY))) {
+        // The blocking appender checks the health of a follower only after a response.
+        if (settings.get(LibraryUsage.APPENDER) == LibraryUsage.Appender.GRPC
+                && SLOWNESS_TIMEOUT.equals(nodeSettings.get(RaftServerConfigKeys.Rpc.SLOWNESS_TIMEOUT_KEY))) {
             partitioned.add("await-slowness");
         }
         List<Task> tasks = new ArrayList<>(List.of(atLeader("stage-unreachable-peer"), atLeader("shut-down-stranger")));
