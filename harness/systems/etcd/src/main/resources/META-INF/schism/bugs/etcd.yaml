@@ -253,6 +253,11 @@
   workaround: send a write through another member
   standalone: findings/etcd-stale-applied-index.sh
 
+- id: etcd-wal-checksum-mismatch
+  reason: An etcd member cannot read its own WAL
+  versions: [3.7]
+  workaround: replace the member
+
 - id: etcd-failed-cancel-succeeds
   reason: A failed cancellation of a downgrade reports success
   versions: [3.7]
