@@ -37,6 +37,9 @@ final class Settling {
     /** A stall counts only if its leader has been in office for this many rounds, which outlasts the servers' retries. */
     private static final int STABLE_ROUNDS = 100;
 
+    /** A leader without a quorum steps down sooner, so an election after this many rounds of a stall may be luck. */
+    private static final int LONG_STALL_ROUNDS = 25;
+
     private static final int MAX_LEADERLESS_ATTEMPTS = 20;
 
     private final Stepper stepper;
@@ -124,6 +127,7 @@ final class Settling {
         FairRounds rounds = new FairRounds(stepper, cluster);
         List<Stall> stalls = List.of();
         int leaderless = 0;
+        int stalledRounds = 0;
         Optional<SteppedNode> silentLeader = Optional.empty();
         while (leaderless < MAX_LEADERLESS_ATTEMPTS && rounds.next()) {
             if (!rounds.attempts()) {
@@ -145,6 +149,8 @@ final class Settling {
             }
             silentLeader = leader.filter(node -> !node.leads());
             if (leader.get().state().term() != term) {
+                // Passing now does not show that the stall would have ended, so it must not clear a reference.
+                cluster.log.waived += stalledRounds >= LONG_STALL_ROUNDS ? 1 : 0;
                 term = leader.get().state().term();
                 stableSince = rounds.count();
                 reads.clear();
@@ -172,6 +178,7 @@ final class Settling {
                 }
                 return;
             }
+            stalledRounds = rounds.count() - stableSince;
         }
         if (stepper.ended()) {
             return;

@@ -104,6 +104,17 @@ class SettlingTest {
         assertThat(totals.unsettled()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"lagging-until-term-ends-at-10, true", "lagging-until-term-ends-at-40, false", "none, true"})
+    void anElectionThatEndsALongStallIsNoEvidenceAgainstAnotherBuild(String flaw, boolean comparable)
+            throws IOException {
+        Episode stalled = run(new PrimaryBackup(), 3, "lazy", "write n1; settle");
+
+        assertThat(failures(flaw, "write n1; settle")).isEmpty();
+        assertThat(run(new PrimaryBackup(), 3, flaw, "write n1; settle").checkedProgressLike(stalled))
+                .isEqualTo(comparable);
+    }
+
     @Test
     void aMessageLoopMayLastUntilATimerEndsIt() throws IOException {
         Episode brief = run(new PrimaryBackup(), 3, "resending-briefly", "write n1; settle");
@@ -402,7 +413,10 @@ class SettlingTest {
             if (++ticks == 1 && flaw.startsWith("resending") && !log.isEmpty()) {
                 context.send("n3", "again", "again", Optional.empty());
             }
-            if (flaw.equals("resending") || (flaw.endsWith("briefly") && ticks < 20)) {
+            if (flaw.startsWith("lagging-until")) {
+                term += flaw.endsWith("-at-" + ticks) ? 1 : 0;
+                send(term == 1 ? List.of() : log);
+            } else if (flaw.equals("resending") || (flaw.endsWith("briefly") && ticks < 20)) {
                 send(List.of());
             } else if (!flaw.endsWith("late") || ticks % 5 != 0) {
                 send(flaw.equals("lazy") ? List.of() : log);
