@@ -15,6 +15,7 @@ import io.schism.ratis.internal.node.EmbeddedRatis;
 import io.schism.ratis.internal.node.LibraryUsage;
 import io.schism.ratis.internal.node.LibraryUsage.Replication;
 import io.schism.ratis.internal.node.NodeOptions.ReadMode;
+import io.schism.ratis.internal.node.StandaloneChecks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,50 +78,6 @@ final class SteppedRatis implements EmbeddedServers {
                     atLeader("step-down"),
                     WRITE));
 
-    /** The node's {@code StandaloneChecks} implement these. */
-    private static final Map<String, List<Task>> STANDALONE_RUNBOOKS = Map.of(
-            "storage",
-            standalone(
-                    "format-and-lock",
-                    "choose-directory",
-                    "read-corrupt-segment",
-                    "reject-worker-settings",
-                    "evict-cache",
-                    "remove-group",
-                    "snapshot-at-stop",
-                    "purge-log"),
-            "state-machine",
-            standalone(
-                    "await-data-write-and-flush",
-                    "time-out-data-sync",
-                    "exceed-pending-limits",
-                    "time-out-read",
-                    "fail-query-and-apply",
-                    "snapshot-after-apply",
-                    "trigger-and-retain-snapshots"),
-            "protocol",
-            standalone(
-                    "append-to-segment-cache",
-                    "compose-appends",
-                    "decide-votes",
-                    "start-as-listener",
-                    "await-data-truncate",
-                    "notify-no-leader",
-                    "notify-install-snapshot",
-                    "install-snapshot-chunks"),
-            "election",
-            standalone("count-vote-results", "await-higher-priority", "end-first-election", "pause-elections"),
-            "appender",
-            standalone(
-                    "reject-until-leader-ready",
-                    "limit-follower-gap",
-                    "change-senders-and-listeners",
-                    "handle-notification-replies",
-                    "yield-to-highest-priority",
-                    "extend-lease",
-                    "fail-transfer",
-                    "limit-pending-appends-and-retries"));
-
     /** For runbooks that wait for timeouts: a shorter tick would end a task too early, and a longer one overshoot. */
     private static final Duration TICK_OF_TIMED_RUNBOOKS = Duration.ofMillis(100);
 
@@ -159,8 +116,8 @@ final class SteppedRatis implements EmbeddedServers {
     }
 
     /** Returns tasks that run on a server of their own, so that another attempt would have the same result. */
-    private static List<Task> standalone(String... operations) {
-        return Stream.of(operations)
+    private static List<Task> standalone(List<String> operations) {
+        return operations.stream()
                 .map(operation -> atFollower(operation).with(Option.ONCE))
                 .toList();
     }
@@ -169,7 +126,7 @@ final class SteppedRatis implements EmbeddedServers {
     public Map<String, List<Task>> runbooks() {
         Map<String, List<Task>> all = new HashMap<>(RUNBOOKS);
         if (tick().equals(TICK_OF_TIMED_RUNBOOKS)) {
-            all.putAll(STANDALONE_RUNBOOKS);
+            StandaloneChecks.operations().forEach((name, operations) -> all.put(name, standalone(operations)));
             if (hasShortTimeouts()) {
                 all.put("outage", outage());
             }

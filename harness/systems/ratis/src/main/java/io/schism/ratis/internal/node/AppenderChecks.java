@@ -10,7 +10,6 @@ import static io.schism.ratis.internal.node.Expectations.sleep;
 import static io.schism.ratis.internal.node.Expectations.succeeded;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +28,7 @@ import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 
 /**
  * The {@linkplain RunbookChecks operations} in which a {@link StandaloneServer} leads {@linkplain ScriptedFollower
- * scripted followers}. Not thread-safe.
+ * scripted followers}.
  */
 final class AppenderChecks {
     private static final int MAX_OUTSTANDING = 2;
@@ -38,77 +37,20 @@ final class AppenderChecks {
     /** More than half of a lease with the minimum timeout of 1 s. */
     private static final Duration HALF_A_LEASE = Duration.ofMillis(500);
 
-    private final Path scratch;
-    private final ScriptedFollowers followers;
+    private AppenderChecks() {}
 
-    /** A server with a follower that keeps up, and one that may not. */
-    private record Group(StandaloneServer node, ScriptedFollower healthy, ScriptedFollower faulty)
-            implements AutoCloseable {
-        void elect() throws IOException {
-            node.start();
-            healthy.caller.nominate(node);
-            await(node.division().getInfo()::isLeaderReady, "a leader did not become ready");
-        }
-
-        void write(int count) throws IOException {
-            for (int i = 0; i < count; i++) {
-                expectSuccess(node.write("replicated"));
-                settle();
-            }
-        }
-
-        List<RaftPeer> voters() {
-            return List.of(StandaloneServer.SELF, healthy.peer(), faulty.peer());
-        }
-
-        void holdResponses() {
-            healthy.hold();
-            faulty.hold();
-        }
-
-        /** Requires a read to wait for the held responses, and releases them. */
-        void requireConfirmedRead(String occasion) throws IOException {
-            CompletableFuture<RaftClientReply> read = node.client().submit(RaftClientRequest.readRequestType());
-            settle();
-            require(!succeeded(read), "a leader served a read without a quorum " + occasion);
-            healthy.release();
-            faulty.release();
-            await(read::isDone, "a read got no response " + occasion);
-        }
-
-        @Override
-        public void close() throws IOException {
-            node.close();
-        }
-    }
-
-    AppenderChecks(Path scratch, ScriptedFollowers followers) {
-        this.scratch = scratch;
-        this.followers = followers;
-    }
-
-    /** The leader has priority 1. */
-    private Group group(int priorityOfFollowers) throws IOException {
-        ScriptedFollower healthy = followers.create("healthy", priorityOfFollowers);
-        ScriptedFollower faulty = followers.create("faulty", priorityOfFollowers);
-        return new Group(
-                StandaloneServer.follower(scratch, StandaloneServer.SELF, healthy.peer(), faulty.peer()),
-                healthy,
-                faulty);
-    }
-
-    void limitPendingAppendsAndRetries() throws IOException {
-        try (Group group = group(1)) {
+    static void limitPendingAppendsAndRetries(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
             GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(group.node().properties(), MAX_OUTSTANDING);
             group.elect();
-            group.faulty().hold();
+            group.second().hold();
             long outstanding = appendsDuringWrites(group);
             require(
                     outstanding <= MAX_OUTSTANDING,
                     outstanding + " appends are outstanding, but the limit is " + MAX_OUTSTANDING);
-            group.faulty().release();
+            group.second().release();
             settle();
-            group.faulty().reachable = false;
+            group.second().reachable = false;
             long retries = appendsDuringWrites(group);
             require(
                     retries <= WRITES / 2,
@@ -116,31 +58,31 @@ final class AppenderChecks {
         }
     }
 
-    /** Returns how many requests with entries the faulty follower gets during some writes. */
-    private static long appendsDuringWrites(Group group) throws IOException {
-        var unused = group.faulty().takeRequests(Object.class);
+    /** Returns how many requests with entries the second follower gets during some writes. */
+    private static long appendsDuringWrites(ScriptedGroup group) throws IOException {
+        var unused = group.second().takeRequests(Object.class);
         group.write(WRITES);
-        return group.faulty().takeRequests(AppendEntriesRequestProto.class).stream()
+        return group.second().takeRequests(AppendEntriesRequestProto.class).stream()
                 .filter(append -> append.getEntriesCount() > 0)
                 .count();
     }
 
-    void limitFollowerGap() throws IOException {
-        try (Group group = group(1)) {
+    static void limitFollowerGap(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
             group.node().set("write.element-limit", WRITES).set("write.follower.gap.ratio.max", 0.5);
             group.elect();
-            group.faulty().hold();
+            group.second().hold();
             group.write(WRITES / 2);
             CompletableFuture<RaftClientReply> beyond = group.node().write("beyond the gap");
             settle();
             require(!succeeded(beyond), "a leader committed beyond the maximum gap to a follower");
-            group.faulty().release();
+            group.second().release();
             expectSuccess(beyond);
         }
     }
 
-    void changeSendersAndListeners() throws IOException {
-        try (Group group = group(1)) {
+    static void changeSendersAndListeners(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
             group.elect();
             DirectClient client = group.node().client();
             expectSuccess(client.setMembers(group.voters().subList(0, 2), List.of()));
@@ -148,7 +90,7 @@ final class AppenderChecks {
             expectSuccess(client.setMembers(group.voters(), List.of()));
             for (String name : List.of("listener", "replacement")) {
                 RaftPeer listener = RaftPeer.newBuilder(
-                                followers.create(name, 0).peer())
+                                sandbox.createFollower(name, 0).peer())
                         .setStartupRole(RaftPeerRole.LISTENER)
                         .build();
                 expectSuccess(client.setMembers(group.voters(), List.of(listener)));
@@ -160,8 +102,8 @@ final class AppenderChecks {
         }
     }
 
-    void handleNotificationReplies() throws IOException {
-        try (Group group = group(1)) {
+    static void handleNotificationReplies(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
             group.node().set("log.appender.install.snapshot.enabled", false);
             group.elect();
             List<RaftPeer> voters = new ArrayList<>(group.voters());
@@ -169,7 +111,7 @@ final class AppenderChecks {
                     InstallSnapshotResult.SNAPSHOT_UNAVAILABLE,
                     InstallSnapshotResult.SNAPSHOT_INSTALLED,
                     InstallSnapshotResult.ALREADY_INSTALLED)) {
-                ScriptedFollower newcomer = followers.create("newcomer" + voters.size(), 0);
+                ScriptedFollower newcomer = sandbox.createFollower("newcomer" + voters.size(), 0);
                 newcomer.installation = result;
                 voters.add(newcomer.peer());
                 expectSuccess(group.node().client().setMembers(List.copyOf(voters), List.of()));
@@ -183,11 +125,11 @@ final class AppenderChecks {
     }
 
     /** Whichever of two preferred followers is down, the other must be asked to campaign. */
-    void yieldToHighestPriority() throws IOException {
+    static void yieldToHighestPriority(Sandbox sandbox) throws IOException {
         for (boolean swapped : List.of(false, true)) {
-            try (Group group = group(2)) {
-                ScriptedFollower down = swapped ? group.healthy() : group.faulty();
-                ScriptedFollower up = swapped ? group.faulty() : group.healthy();
+            try (ScriptedGroup group = ScriptedGroup.withPriorities(sandbox, 2, 2)) {
+                ScriptedFollower down = swapped ? group.first() : group.second();
+                ScriptedFollower up = swapped ? group.second() : group.first();
                 down.reachable = false;
                 group.node().set("rpc.timeout.min", "400ms").set("rpc.timeout.max", "600ms");
                 group.elect();
@@ -200,8 +142,8 @@ final class AppenderChecks {
     }
 
     /** A lease counts from the last acknowledged request, and not from the read that extends it. */
-    void extendLease() throws IOException {
-        try (Group group = group(1)) {
+    static void extendLease(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
             group.node()
                     .set("read.option", "LINEARIZABLE")
                     .set("read.leader.lease.enabled", true)
@@ -217,18 +159,18 @@ final class AppenderChecks {
             sleep(HALF_A_LEASE);
             group.requireConfirmedRead("after its lease");
             group.write(1);
-            var unused = group.node().client().transferTo(group.healthy().peer().getId());
+            var unused = group.node().client().transferTo(group.first().peer().getId());
             group.holdResponses();
             group.requireConfirmedRead("during a transfer");
         }
     }
 
-    void failTransfer() throws IOException {
-        try (Group group = group(1)) {
+    static void failTransfer(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
             group.node().set("read.option", "LINEARIZABLE");
             group.elect();
             CompletableFuture<RaftClientReply> ignored =
-                    group.node().client().transferTo(group.faulty().peer().getId());
+                    group.node().client().transferTo(group.second().peer().getId());
             expectError(TransferLeadershipException.class, () -> ignored);
             group.write(1);
             group.holdResponses();
@@ -236,19 +178,19 @@ final class AppenderChecks {
         }
     }
 
-    void rejectUntilLeaderReady() throws IOException {
-        try (Group group = group(1)) {
+    static void rejectUntilLeaderReady(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
             StandaloneServer node = group.node();
             node.start();
             expectError(NotLeaderException.class, () -> node.write("early"));
             expectError(NotLeaderException.class, () -> node.client().submit(RaftClientRequest.readRequestType()));
             expectError(NotLeaderException.class, () -> node.client().transferTo(null));
-            group.faulty().reachable = false;
-            group.healthy().hold();
-            group.healthy().caller.nominate(node);
+            group.second().reachable = false;
+            group.first().hold();
+            group.first().caller.nominate(node);
             // Only its vote gets through.
-            group.healthy().reachable = false;
-            group.healthy().release();
+            group.first().reachable = false;
+            group.first().release();
             settle();
             expectError(LeaderNotReadyException.class, () -> node.client().submit(RaftClientRequest.readRequestType()));
             expectError(LeaderNotReadyException.class, () -> node.write("early"));

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Submits requests to a server in the same process, once each. Thread-safe. */
 final class DirectClient {
+    private final RaftServer.Division division;
     private final RaftServer server;
 
     /** Differs between nodes and their restarts, because the retry cache would take a reused call ID for a retry. */
@@ -27,13 +28,18 @@ final class DirectClient {
 
     private final AtomicLong callIds = new AtomicLong();
 
-    DirectClient(RaftServer server) {
-        this.server = server;
+    DirectClient(RaftServer.Division division) {
+        this.division = division;
+        server = division.getRaftServer();
         id = ClientId.valueOf(new UUID(server.getId().hashCode(), System.nanoTime()));
     }
 
     ClientId id() {
         return id;
+    }
+
+    List<RaftPeer> voters() {
+        return List.copyOf(division.getRaftConf().getCurrentPeers());
     }
 
     long nextCallId() {
@@ -49,11 +55,11 @@ final class DirectClient {
         return request(RaftClientRequest.writeRequestType(), StateMachineWrapper.BARRIER);
     }
 
-    CompletableFuture<RaftClientReply> submit(RaftClientRequest.Type type) throws IOException {
+    CompletableFuture<RaftClientReply> submit(RaftClientRequest.Type type) {
         return submit(request(type, Message.EMPTY));
     }
 
-    CompletableFuture<RaftClientReply> submit(RaftClientRequest.Builder request) throws IOException {
+    CompletableFuture<RaftClientReply> submit(RaftClientRequest.Builder request) {
         return withoutThrowing(() -> server.submitClientRequestAsync(request.build()));
     }
 
@@ -80,8 +86,7 @@ final class DirectClient {
 
     /** Gives one voter a priority, and all others none. */
     CompletableFuture<RaftClientReply> prefer(RaftPeerId voter, int priority) throws IOException {
-        List<RaftPeer> voters = List.copyOf(
-                server.getDivision(RatisConfiguration.GROUP).getRaftConf().getCurrentPeers());
+        List<RaftPeer> voters = voters();
         return compareAndSet(
                 voters,
                 voters.stream()
@@ -92,7 +97,7 @@ final class DirectClient {
     }
 
     /** Transfers the leadership. Without a target, the leader only steps down. */
-    CompletableFuture<RaftClientReply> transferTo(@Nullable RaftPeerId target) throws IOException {
+    CompletableFuture<RaftClientReply> transferTo(@Nullable RaftPeerId target) {
         return withoutThrowing(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
                 id, server.getId(), RatisConfiguration.GROUP, nextCallId(), target, LocalServer.TRANSFER_TIMEOUT_MS)));
     }

@@ -8,7 +8,6 @@ import io.schism.ratis.internal.raft.RatisDecoder;
 import io.schism.ratis.internal.store.Reply;
 import java.io.IOException;
 import java.lang.reflect.Field;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -166,12 +165,11 @@ public final class EmbeddedRatis implements EmbeddedNode {
         if (stateMachine.delegate() instanceof VariedStore store) {
             store.contract().logOpened(division.getRaftLog().getLastEntryTermIndex());
         }
-        Path scratch = context.data().resolveSibling(context.name() + "-standalone");
-        checks = new RunbookChecks(division, new StandaloneChecks(scratch, grpc.scripted));
+        checks = new RunbookChecks(division, grpc.sandbox);
         admin = new AdminClient(division, LibraryUsage.get(LibraryUsage.RECONFIGURE, context), stateMachine.ids());
     }
 
-    /** Any server after the member's own is a {@link StandaloneServer}, which must not take over its messages. */
+    /** Returns an unconnected transport once the member has started, so that a {@link StandaloneServer} gets none of its messages. */
     private SteppedGrpc transportOfNewServer() {
         return division == null ? grpc : new SteppedGrpc(context, new RatisDecoder(stateMachine.ids()), Duration.ZERO);
     }

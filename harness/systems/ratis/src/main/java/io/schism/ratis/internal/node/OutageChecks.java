@@ -45,13 +45,13 @@ final class OutageChecks {
 
     /** A peer must catch up before it counts toward the quorum. */
     void stageUnreachablePeer() throws IOException {
-        List<RaftPeer> voters = voters();
+        List<RaftPeer> voters = client.voters();
         CompletableFuture<RaftClientReply> change = client.compareAndSet(voters, withScriptedPeers(1));
         expectError(ReconfigurationInProgressException.class, () -> client.compareAndSet(voters, voters));
         expectError(TransferLeadershipException.class, () -> client.transferTo(slowestFollower()));
         expectSuccess(client.submit(client.emptyWrite()));
         expectError(ReconfigurationTimeoutException.class, () -> change);
-        requireEqual(Set.copyOf(voters()), Set.copyOf(voters), "the configuration after a failed addition");
+        requireEqual(Set.copyOf(client.voters()), Set.copyOf(voters), "the configuration after a failed addition");
         if (!RaftServerConfigKeys.LeaderElection.memberMajorityAdd(
                 division.getRaftServer().getProperties())) {
             expectError(
@@ -120,14 +120,10 @@ final class OutageChecks {
     }
 
     private List<RaftPeer> withScriptedPeers(int count) {
-        List<RaftPeer> peers = new ArrayList<>(voters());
+        List<RaftPeer> peers = new ArrayList<>(client.voters());
         for (int i = 1; i <= count; i++) {
             peers.add(new ScriptedPeer("new" + i, 0).peer());
         }
         return peers;
-    }
-
-    private List<RaftPeer> voters() {
-        return List.copyOf(division.getRaftConf().getCurrentPeers());
     }
 }

@@ -8,7 +8,6 @@ import static io.schism.ratis.internal.node.Expectations.sleep;
 
 import io.schism.ratis.internal.node.ScriptedStateMachine.Event;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@linkplain RunbookChecks operations} in which {@linkplain ScriptedPeer scripted peers} call a {@link
- * StandaloneServer}. They reach states in a few calls for which a cluster needs rare schedules. Not thread-safe.
+ * StandaloneServer}. They reach states in a few calls for which a cluster needs rare schedules.
  */
 final class ProtocolChecks {
     private static final int PIPELINE_DEPTH = 3;
@@ -37,83 +36,79 @@ final class ProtocolChecks {
     private static final ByteString MD5_OF_AB =
             ByteString.copyFrom(HexFormat.of().parseHex("187ef4436122d1cc2f40dc2b92f0eba0"));
 
-    private final Path scratch;
-
     /** Has the priority of the standalone server. */
-    private final ScriptedPeer leader = new ScriptedPeer("leader", 1);
+    private static final ScriptedPeer LEADER = new ScriptedPeer("leader", 1);
 
-    private final ScriptedPeer rival = new ScriptedPeer("rival", 0);
+    private static final ScriptedPeer RIVAL = new ScriptedPeer("rival", 0);
 
-    ProtocolChecks(Path scratch) {
-        this.scratch = scratch;
+    private ProtocolChecks() {}
+
+    private static StandaloneServer follower(Sandbox sandbox) throws IOException {
+        return StandaloneServer.follower(sandbox, StandaloneServer.SELF, LEADER.peer(), RIVAL.peer());
     }
 
-    private StandaloneServer follower() throws IOException {
-        return StandaloneServer.follower(scratch, StandaloneServer.SELF, leader.peer(), rival.peer());
-    }
-
-    void appendToSegmentCache() throws IOException {
-        try (StandaloneServer node = follower()) {
+    static void appendToSegmentCache(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = follower(sandbox)) {
             node.set("log.append-entries.compose.enabled", false).set("log.segment.cache.num.max", 2);
-            new FollowerModel(node, leader, 1).run();
+            new FollowerModel(node, LEADER, 1).run();
         }
     }
 
-    void composeAppends() throws IOException {
-        try (StandaloneServer node = follower()) {
+    static void composeAppends(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = follower(sandbox)) {
             node.set("log.append-entries.compose.enabled", true).set("log.segment.size.max", "8KB");
             node.set("log.appender.buffer.byte-limit", "256B").set("log.write.buffer.size", "300B");
-            new FollowerModel(node, leader, PIPELINE_DEPTH).run();
+            new FollowerModel(node, LEADER, PIPELINE_DEPTH).run();
         }
     }
 
     /** See Figure 2 of the Raft paper. Between equal logs, Ratis also compares priorities. */
-    void decideVotes() throws IOException {
-        try (StandaloneServer node = follower()) {
+    static void decideVotes(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = follower(sandbox)) {
             startWithLog(node);
             requireVote(
                     false,
-                    rival.requestPreVote(node.server(), 2, TermIndex.valueOf(2, 9)),
+                    RIVAL.requestPreVote(node.server(), 2, TermIndex.valueOf(2, 9)),
                     "a rival of its current leader");
             require(
-                    !leader.handOver(node.server(), TermIndex.valueOf(2, 9)),
+                    !LEADER.handOver(node.server(), TermIndex.valueOf(2, 9)),
                     "a follower that lags accepted a transfer");
             require(
-                    !rival.handOver(node.server(), TermIndex.valueOf(1, 0)),
+                    !RIVAL.handOver(node.server(), TermIndex.valueOf(1, 0)),
                     "a follower accepted a transfer of an earlier term");
-            requireVote(false, rival.requestVote(node.server(), 3, TermIndex.valueOf(1, 9)), "an older log");
-            requireVote(false, leader.requestVote(node.server(), 2, LAST), "an earlier term");
-            requireVote(false, leader.requestVote(node.server(), 3, TermIndex.valueOf(2, 0)), "a shorter log");
-            requireVote(false, rival.requestVote(node.server(), 3, LAST), "an equal log and a lower priority");
-            requireVote(true, rival.requestPreVote(node.server(), 3, TermIndex.valueOf(2, 9)), "a longer log");
-            requireVote(true, leader.requestVote(node.server(), 3, LAST), "an equal log");
+            requireVote(false, RIVAL.requestVote(node.server(), 3, TermIndex.valueOf(1, 9)), "an older log");
+            requireVote(false, LEADER.requestVote(node.server(), 2, LAST), "an earlier term");
+            requireVote(false, LEADER.requestVote(node.server(), 3, TermIndex.valueOf(2, 0)), "a shorter log");
+            requireVote(false, RIVAL.requestVote(node.server(), 3, LAST), "an equal log and a lower priority");
+            requireVote(true, RIVAL.requestPreVote(node.server(), 3, TermIndex.valueOf(2, 9)), "a longer log");
+            requireVote(true, LEADER.requestVote(node.server(), 3, LAST), "an equal log");
             node.start();
             requireVote(
                     false,
-                    rival.requestVote(node.server(), 3, TermIndex.valueOf(2, 9)),
+                    RIVAL.requestVote(node.server(), 3, TermIndex.valueOf(2, 9)),
                     "a second candidate after a restart");
-            requireVote(true, leader.requestVote(node.server(), 3, LAST), "the same candidate after a restart");
-            requireVote(true, rival.requestVote(node.server(), 4, TermIndex.valueOf(3, 0)), "a newer log");
-            requireVote(false, rival.requestVote(node.server(), 5, TermIndex.valueOf(1, 0)), "an older log");
+            requireVote(true, LEADER.requestVote(node.server(), 3, LAST), "the same candidate after a restart");
+            requireVote(true, RIVAL.requestVote(node.server(), 4, TermIndex.valueOf(3, 0)), "a newer log");
+            requireVote(false, RIVAL.requestVote(node.server(), 5, TermIndex.valueOf(1, 0)), "an older log");
             node.start();
             requireEqual(node.division().getInfo().getCurrentTerm(), 5L, "the term after a restart");
         }
     }
 
-    void startAsListener() throws IOException {
+    static void startAsListener(Sandbox sandbox) throws IOException {
         RaftPeer self = RaftPeer.newBuilder(StandaloneServer.SELF)
                 .setStartupRole(RaftPeerRole.LISTENER)
                 .build();
-        try (StandaloneServer node = StandaloneServer.follower(scratch, self, leader.peer(), rival.peer())) {
+        try (StandaloneServer node = StandaloneServer.follower(sandbox, self, LEADER.peer(), RIVAL.peer())) {
             node.setFirstElectionTimeout("1ms");
             startWithLog(node);
             settle();
             requireEqual(node.division().getInfo().getCurrentRole(), RaftPeerRole.LISTENER, "the role of a listener");
             requireVote(
                     false,
-                    leader.requestPreVote(node.server(), 2, TermIndex.valueOf(2, 9)),
+                    LEADER.requestPreVote(node.server(), 2, TermIndex.valueOf(2, 9)),
                     "a candidate that asked a listener");
-            require(!leader.handOver(node.server(), LAST), "a listener accepted a transfer");
+            require(!LEADER.handOver(node.server(), LAST), "a listener accepted a transfer");
         }
     }
 
@@ -121,19 +116,19 @@ final class ProtocolChecks {
         require(
                 reply.getServerReply().getSuccess() == granted,
                 "a vote was " + (granted ? "denied" : "granted") + " for " + candidate);
-        require(!reply.getShouldShutdown(), "a member was told to shut down for " + candidate);
+        require(!reply.getShouldShutdown(), "a member got a shutdown request for " + candidate);
     }
 
-    void notifyInstallSnapshot() throws IOException {
+    static void notifyInstallSnapshot(Sandbox sandbox) throws IOException {
         TermIndex snapshot = TermIndex.valueOf(2, 9);
         LogEntryProto next = ScriptedPeer.entry(2, 10, 1);
-        try (StandaloneServer node = follower()) {
+        try (StandaloneServer node = follower(sandbox)) {
             startWithLog(node);
             requireNotification(node, next, InstallSnapshotResult.CONF_MISMATCH);
             node.set("log.appender.install.snapshot.enabled", false).start();
             ScriptedStateMachine machine = node.stateMachine();
             requireEqual(
-                    rival.notifyOfSnapshot(node.server(), 1, TermIndex.valueOf(1, 5)),
+                    RIVAL.notifyOfSnapshot(node.server(), 1, TermIndex.valueOf(1, 5)),
                     InstallSnapshotResult.NOT_LEADER,
                     "the result for a former leader");
 
@@ -164,21 +159,21 @@ final class ProtocolChecks {
         }
     }
 
-    private void requireNotification(StandaloneServer node, LogEntryProto first, InstallSnapshotResult expected)
+    private static void requireNotification(StandaloneServer node, LogEntryProto first, InstallSnapshotResult expected)
             throws IOException {
         settle();
         requireEqual(
-                leader.notifyOfSnapshot(node.server(), first.getTerm(), TermIndex.valueOf(first)),
+                LEADER.notifyOfSnapshot(node.server(), first.getTerm(), TermIndex.valueOf(first)),
                 expected,
                 "the result of a notification");
     }
 
-    void installSnapshotChunks() throws IOException {
+    static void installSnapshotChunks(Sandbox sandbox) throws IOException {
         TermIndex snapshot = TermIndex.valueOf(2, 9);
-        try (StandaloneServer node = follower()) {
+        try (StandaloneServer node = follower(sandbox)) {
             startWithLog(node);
             requireEqual(
-                    rival.sendChunk(node.server(), 1, chunk(snapshot, 0, "a")),
+                    RIVAL.sendChunk(node.server(), 1, chunk(snapshot, 0, "a")),
                     InstallSnapshotResult.NOT_LEADER,
                     "the result for a former leader");
             require(!installs(node, chunk(snapshot, 1, "b")), "a snapshot was installed without its first chunk");
@@ -198,7 +193,7 @@ final class ProtocolChecks {
             node.start();
             requireVote(
                     false,
-                    rival.requestVote(node.server(), 3, TermIndex.valueOf(2, 8)),
+                    RIVAL.requestVote(node.server(), 3, TermIndex.valueOf(2, 8)),
                     "a log that ends before the snapshot");
         }
     }
@@ -223,10 +218,10 @@ final class ProtocolChecks {
                         .setDone(index == 1));
     }
 
-    private boolean installs(StandaloneServer node, SnapshotChunkProto.Builder... chunks) {
+    private static boolean installs(StandaloneServer node, SnapshotChunkProto.Builder... chunks) {
         try {
             for (SnapshotChunkProto.Builder chunk : chunks) {
-                InstallSnapshotResult result = leader.sendChunk(node.server(), LAST.getTerm(), chunk);
+                InstallSnapshotResult result = LEADER.sendChunk(node.server(), LAST.getTerm(), chunk);
                 if (result != InstallSnapshotResult.SUCCESS && result != InstallSnapshotResult.ALREADY_INSTALLED) {
                     return false;
                 }
@@ -237,12 +232,12 @@ final class ProtocolChecks {
         }
     }
 
-    void awaitDataTruncate() throws IOException {
-        try (StandaloneServer node = follower()) {
+    static void awaitDataTruncate(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = follower(sandbox)) {
             startWithLog(node);
             node.stateMachine().dataTruncated = new CompletableFuture<>();
             var reply =
-                    rival.append(node.server(), 3, TermIndex.valueOf(1, 0), List.of(ScriptedPeer.entry(3, 1, 1)), 0);
+                    RIVAL.append(node.server(), 3, TermIndex.valueOf(1, 0), List.of(ScriptedPeer.entry(3, 1, 1)), 0);
             settle();
             boolean early = reply.isDone();
             node.stateMachine().dataTruncated.complete(null);
@@ -251,11 +246,11 @@ final class ProtocolChecks {
         }
     }
 
-    void notifyNoLeader() throws IOException {
+    static void notifyNoLeader(Sandbox sandbox) throws IOException {
         for (boolean overdue : List.of(false, true)) {
-            try (StandaloneServer node = follower()) {
+            try (StandaloneServer node = follower(sandbox)) {
                 node.setFirstElectionTimeout("10ms");
-                node.set("notification.no-leader.timeout", overdue ? "1ms" : "1min")
+                node.set("notification.no-LEADER.timeout", overdue ? "1ms" : "1min")
                         .start();
                 sleep(Duration.ofMillis(200));
                 requireEqual(
@@ -267,7 +262,7 @@ final class ProtocolChecks {
     }
 
     /** Starts a follower whose log ends with {@link #LAST}. */
-    private void startWithLog(StandaloneServer node) throws IOException {
+    private static void startWithLog(StandaloneServer node) throws IOException {
         node.start();
         requireEqual(
                 append(node, null, ScriptedPeer.entry(1, 0, 1), ScriptedPeer.entry(2, 1, 1)),
@@ -275,9 +270,9 @@ final class ProtocolChecks {
                 "the first append");
     }
 
-    private AppendResult append(StandaloneServer node, @Nullable TermIndex previous, LogEntryProto... entries)
+    private static AppendResult append(StandaloneServer node, @Nullable TermIndex previous, LogEntryProto... entries)
             throws IOException {
-        return leader.append(node.server(), LAST.getTerm(), previous, List.of(entries), RaftLog.INVALID_LOG_INDEX)
+        return LEADER.append(node.server(), LAST.getTerm(), previous, List.of(entries), RaftLog.INVALID_LOG_INDEX)
                 .join()
                 .getResult();
     }

@@ -62,13 +62,13 @@ final class RunbookChecks {
     private final RaftServer server;
     private final DirectClient client;
     private final OutageChecks outage;
-    private final StandaloneChecks standalone;
+    private final Sandbox sandbox;
 
-    RunbookChecks(RaftServer.Division division, StandaloneChecks standalone) {
-        this.standalone = standalone;
+    RunbookChecks(RaftServer.Division division, Sandbox sandbox) {
+        this.sandbox = sandbox;
         this.division = division;
         server = division.getRaftServer();
-        client = new DirectClient(server);
+        client = new DirectClient(division);
         outage = new OutageChecks(division, client);
     }
 
@@ -86,11 +86,11 @@ final class RunbookChecks {
             case "await-automatic-snapshot" -> awaitAutomaticSnapshot();
             case "create-snapshot" -> createSnapshot();
             case "await-purge" -> awaitPurge();
-            case "keep-members" -> expectSuccess(client.compareAndSet(voters(), voters()));
+            case "keep-members" -> expectSuccess(client.compareAndSet(client.voters(), client.voters()));
             case "compare-stale-members" ->
                 expectError(
                         SetConfigurationException.class,
-                        () -> client.compareAndSet(List.of(division.getPeer()), voters()));
+                        () -> client.compareAndSet(List.of(division.getPeer()), client.voters()));
             case "transfer-to-self" -> expectSuccess(client.transferTo(server.getId()));
             case "transfer-to-stranger" ->
                 expectError(TransferLeadershipException.class, () -> client.transferTo(RaftPeerId.valueOf("stranger")));
@@ -109,7 +109,7 @@ final class RunbookChecks {
             case "await-slowness" -> outage.awaitSlowness();
             case "stage-unreachable-peer" -> outage.stageUnreachablePeer();
             case "shut-down-stranger" -> outage.shutDownStranger();
-            default -> standalone.run(operation);
+            default -> StandaloneChecks.run(operation, sandbox);
         }
     }
 
@@ -153,7 +153,7 @@ final class RunbookChecks {
         }
     }
 
-    private List<CompletableFuture<RaftClientReply>> watchAllLevels(long index) throws IOException {
+    private List<CompletableFuture<RaftClientReply>> watchAllLevels(long index) {
         List<CompletableFuture<RaftClientReply>> watches = new ArrayList<>();
         for (ReplicationLevel level : LEVELS) {
             watches.add(client.submit(RaftClientRequest.watchRequestType(index, level)));
@@ -166,11 +166,11 @@ final class RunbookChecks {
                 new GroupInfoRequest(client.id(), server.getId(), RatisConfiguration.GROUP, client.nextCallId()));
         require(info.isRaftStorageHealthy(), "the storage is reported as unhealthy");
         requireEqual(info.getRoleInfoProto().getRole(), division.getInfo().getCurrentRole(), "the reported role");
-        requireEqual(Set.copyOf(info.getGroup().getPeers()), Set.copyOf(voters()), "the reported group");
+        requireEqual(Set.copyOf(info.getGroup().getPeers()), Set.copyOf(client.voters()), "the reported group");
         Map<String, Long> reported = new TreeMap<>();
         info.getCommitInfos()
                 .forEach(member -> reported.put(member.getServer().getId().toStringUtf8(), member.getCommitIndex()));
-        for (RaftPeer voter : voters()) {
+        for (RaftPeer voter : client.voters()) {
             long commit = reported.getOrDefault(voter.getId().toString(), -1L);
             require(
                     announcedCommitIndex() <= commit
@@ -222,7 +222,8 @@ final class RunbookChecks {
         expectError(
                 NotLeaderException.class,
                 () -> client.submit(client.request(RaftClientRequest.readRequestType(true), PING)));
-        RaftPeer suggested = expectError(NotLeaderException.class, () -> client.compareAndSet(voters(), voters()))
+        RaftPeer suggested = expectError(
+                        NotLeaderException.class, () -> client.compareAndSet(client.voters(), client.voters()))
                 .getSuggestedLeader();
         RaftPeerId leader = division.getInfo().getLeaderId();
         require(
@@ -316,7 +317,7 @@ final class RunbookChecks {
     }
 
     private List<RaftPeerId> followers() {
-        return voters().stream()
+        return client.voters().stream()
                 .map(RaftPeer::getId)
                 .filter(id -> !id.equals(server.getId()))
                 .toList();
@@ -331,9 +332,5 @@ final class RunbookChecks {
 
     private long snapshotIndex() {
         return SnapshotRules.latestIndex(division.getStateMachine());
-    }
-
-    private List<RaftPeer> voters() {
-        return List.copyOf(division.getRaftConf().getCurrentPeers());
     }
 }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -26,12 +25,11 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** A peer that exists only in a runbook. It calls a server directly, and responds only as a {@link ScriptedFollower}. Thread-safe. */
+/** A peer that exists only in a runbook. It calls a server directly, and responds only as a {@link ScriptedFollower}. Immutable. */
 final class ScriptedPeer {
     private static final String PREFIX = "scripted-";
 
     private final RaftPeer peer;
-    private final AtomicLong callIds = new AtomicLong();
 
     ScriptedPeer(String name, int priority) {
         peer = RaftPeer.newBuilder()
@@ -132,7 +130,6 @@ final class ScriptedPeer {
                 .setRequestorId(peer.getId().toByteString())
                 .setReplyId(server.getId().toByteString())
                 .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(RatisConfiguration.GROUP.toByteString()))
-                .setCallId(callIds.incrementAndGet())
                 .build();
     }
 }

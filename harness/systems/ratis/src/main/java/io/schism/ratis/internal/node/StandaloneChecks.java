@@ -1,63 +1,82 @@
 package io.schism.ratis.internal.node;
 
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
-/** Runs the operations of runbooks that need a {@link StandaloneServer}, by their names. Not thread-safe. */
-final class StandaloneChecks {
-    private final StorageChecks storage;
-    private final StateMachineChecks stateMachine;
-    private final ProtocolChecks protocol;
-    private final CandidateChecks candidate;
-    private final AppenderChecks appender;
+/** The runbooks whose operations each start a {@link StandaloneServer}. */
+public final class StandaloneChecks {
+    private static final Map<String, List<Operation>> RUNBOOKS = Map.of(
+            "storage",
+            List.of(
+                    new Operation("format-and-lock", StorageChecks::formatAndLock),
+                    new Operation("choose-directory", StorageChecks::chooseDirectory),
+                    new Operation("read-corrupt-segment", StorageChecks::readCorruptSegment),
+                    new Operation("reject-worker-settings", StorageChecks::rejectWorkerSettings),
+                    new Operation("evict-cache", StorageChecks::evictCache),
+                    new Operation("remove-group", StorageChecks::removeGroup),
+                    new Operation("snapshot-at-stop", StorageChecks::snapshotAtStop),
+                    new Operation("purge-log", StorageChecks::purgeLog)),
+            "state-machine",
+            List.of(
+                    new Operation("await-data-write-and-flush", StateMachineChecks::awaitDataWriteAndFlush),
+                    new Operation("exceed-data-sync-timeout", StateMachineChecks::exceedDataSyncTimeout),
+                    new Operation("exceed-pending-limits", StateMachineChecks::exceedPendingLimits),
+                    new Operation("exceed-read-timeout", StateMachineChecks::exceedReadTimeout),
+                    new Operation("fail-query-and-apply", StateMachineChecks::failQueryAndApply),
+                    new Operation("snapshot-after-apply", StateMachineChecks::snapshotAfterApply),
+                    new Operation("trigger-and-retain-snapshots", StateMachineChecks::triggerAndRetainSnapshots)),
+            "protocol",
+            List.of(
+                    new Operation("append-to-segment-cache", ProtocolChecks::appendToSegmentCache),
+                    new Operation("compose-appends", ProtocolChecks::composeAppends),
+                    new Operation("decide-votes", ProtocolChecks::decideVotes),
+                    new Operation("start-as-listener", ProtocolChecks::startAsListener),
+                    new Operation("await-data-truncate", ProtocolChecks::awaitDataTruncate),
+                    new Operation("notify-no-leader", ProtocolChecks::notifyNoLeader),
+                    new Operation("notify-install-snapshot", ProtocolChecks::notifyInstallSnapshot),
+                    new Operation("install-snapshot-chunks", ProtocolChecks::installSnapshotChunks)),
+            "election",
+            List.of(
+                    new Operation("count-vote-results", CandidateChecks::countVoteResults),
+                    new Operation("await-higher-priority", CandidateChecks::awaitHigherPriority),
+                    new Operation("end-first-election", CandidateChecks::endFirstElection),
+                    new Operation("pause-elections", CandidateChecks::pauseElections)),
+            "appender",
+            List.of(
+                    new Operation("reject-until-leader-ready", AppenderChecks::rejectUntilLeaderReady),
+                    new Operation("limit-follower-gap", AppenderChecks::limitFollowerGap),
+                    new Operation("change-senders-and-listeners", AppenderChecks::changeSendersAndListeners),
+                    new Operation("handle-notification-replies", AppenderChecks::handleNotificationReplies),
+                    new Operation("yield-to-highest-priority", AppenderChecks::yieldToHighestPriority),
+                    new Operation("extend-lease", AppenderChecks::extendLease),
+                    new Operation("fail-transfer", AppenderChecks::failTransfer),
+                    new Operation("limit-pending-appends-and-retries", AppenderChecks::limitPendingAppendsAndRetries)));
 
-    /** Creates checks that each begin by emptying a scratch directory. */
-    StandaloneChecks(Path scratch, ScriptedFollowers followers) {
-        storage = new StorageChecks(scratch);
-        stateMachine = new StateMachineChecks(scratch);
-        protocol = new ProtocolChecks(scratch);
-        candidate = new CandidateChecks(scratch, followers);
-        appender = new AppenderChecks(scratch, followers);
+    private record Operation(String name, Check check) {}
+
+    private interface Check {
+        void run(Sandbox sandbox) throws IOException;
     }
 
-    void run(String operation) throws IOException {
-        switch (operation) {
-            case "format-and-lock" -> storage.formatAndLock();
-            case "choose-directory" -> storage.chooseDirectory();
-            case "read-corrupt-segment" -> storage.readCorruptSegment();
-            case "reject-worker-settings" -> storage.rejectWorkerSettings();
-            case "evict-cache" -> storage.evictCache();
-            case "remove-group" -> storage.removeGroup();
-            case "snapshot-at-stop" -> storage.snapshotAtStop();
-            case "purge-log" -> storage.purgeLog();
-            case "await-data-write-and-flush" -> stateMachine.awaitDataWriteAndFlush();
-            case "time-out-data-sync" -> stateMachine.timeOutDataSync();
-            case "exceed-pending-limits" -> stateMachine.exceedPendingLimits();
-            case "time-out-read" -> stateMachine.timeOutRead();
-            case "fail-query-and-apply" -> stateMachine.failQueryAndApply();
-            case "snapshot-after-apply" -> stateMachine.snapshotAfterApply();
-            case "trigger-and-retain-snapshots" -> stateMachine.triggerAndRetainSnapshots();
-            case "append-to-segment-cache" -> protocol.appendToSegmentCache();
-            case "compose-appends" -> protocol.composeAppends();
-            case "decide-votes" -> protocol.decideVotes();
-            case "start-as-listener" -> protocol.startAsListener();
-            case "await-data-truncate" -> protocol.awaitDataTruncate();
-            case "notify-no-leader" -> protocol.notifyNoLeader();
-            case "notify-install-snapshot" -> protocol.notifyInstallSnapshot();
-            case "install-snapshot-chunks" -> protocol.installSnapshotChunks();
-            case "count-vote-results" -> candidate.countVoteResults();
-            case "await-higher-priority" -> candidate.awaitHigherPriority();
-            case "end-first-election" -> candidate.endFirstElection();
-            case "pause-elections" -> candidate.pauseElections();
-            case "reject-until-leader-ready" -> appender.rejectUntilLeaderReady();
-            case "limit-follower-gap" -> appender.limitFollowerGap();
-            case "change-senders-and-listeners" -> appender.changeSendersAndListeners();
-            case "handle-notification-replies" -> appender.handleNotificationReplies();
-            case "yield-to-highest-priority" -> appender.yieldToHighestPriority();
-            case "extend-lease" -> appender.extendLease();
-            case "fail-transfer" -> appender.failTransfer();
-            case "limit-pending-appends-and-retries" -> appender.limitPendingAppendsAndRetries();
-            default -> throw new IllegalArgumentException("unknown operation " + operation);
-        }
+    private StandaloneChecks() {}
+
+    /** Returns the names of each runbook's operations, in order. */
+    public static Map<String, List<String>> operations() {
+        Map<String, List<String>> names = new HashMap<>();
+        RUNBOOKS.forEach((runbook, operations) ->
+                names.put(runbook, operations.stream().map(Operation::name).toList()));
+        return names;
+    }
+
+    static void run(String name, Sandbox sandbox) throws IOException {
+        RUNBOOKS.values().stream()
+                .flatMap(List::stream)
+                .filter(operation -> operation.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("unknown operation " + name))
+                .check()
+                .run(sandbox);
     }
 }

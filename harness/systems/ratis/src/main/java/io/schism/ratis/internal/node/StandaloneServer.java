@@ -61,13 +61,13 @@ final class StandaloneServer implements AutoCloseable {
     }
 
     /** Empties a directory for the only member of a group, which leads as soon as it has started. */
-    static StandaloneServer leader(Path root) throws IOException {
-        return new StandaloneServer(root, List.of(SELF), "1ms");
+    static StandaloneServer leader(Sandbox sandbox) throws IOException {
+        return new StandaloneServer(sandbox.directory(), List.of(SELF), "1ms");
     }
 
     /** Empties a directory for a member that does not campaign. The members include {@link #SELF}. */
-    static StandaloneServer follower(Path root, RaftPeer... members) throws IOException {
-        return new StandaloneServer(root, List.of(members), "1min");
+    static StandaloneServer follower(Sandbox sandbox, RaftPeer... members) throws IOException {
+        return new StandaloneServer(sandbox.directory(), List.of(members), "1min");
     }
 
     /** Sets a property for the next start. The key omits {@code raft.server.}. */
@@ -96,7 +96,7 @@ final class StandaloneServer implements AutoCloseable {
         server = build(option, stateMachine);
         server.start();
         division = server.getDivision(RatisConfiguration.GROUP);
-        client = new DirectClient(server);
+        client = new DirectClient(division);
         await(
                 () -> members.size() > 1 || division.getInfo().isLeaderReady(),
                 "a single voter did not become the leader");
@@ -150,7 +150,7 @@ final class StandaloneServer implements AutoCloseable {
         return division.getRaftStorage().getStorageDir().getRoot().toPath();
     }
 
-    CompletableFuture<RaftClientReply> write(String command) throws IOException {
+    CompletableFuture<RaftClientReply> write(String command) {
         return client.submit(client.request(RaftClientRequest.writeRequestType(), Message.valueOf(command)));
     }
 

@@ -11,7 +11,6 @@ import static io.schism.ratis.internal.node.Expectations.succeeded;
 import io.schism.ratis.internal.node.ScriptedStateMachine.Event;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +25,7 @@ import org.apache.ratis.util.SizeInBytes;
 
 /**
  * The {@linkplain RunbookChecks operations} in which the state machine of a {@link StandaloneServer} is slow or fails.
- * Not thread-safe.
+ *
  */
 final class StateMachineChecks {
     private static final int PENDING_LIMIT = 3;
@@ -37,15 +36,11 @@ final class StateMachineChecks {
     /** Exceeds the buffer of a standalone server's log appender. */
     private static final int OVERSIZED_BYTES = 3_000;
 
-    private final Path scratch;
-
-    StateMachineChecks(Path scratch) {
-        this.scratch = scratch;
-    }
+    private StateMachineChecks() {}
 
     /** An entry is durable only with its state machine data. */
-    void awaitDataWriteAndFlush() throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+    static void awaitDataWriteAndFlush(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             node.start();
             node.stateMachine().dataWritten = new CompletableFuture<>();
             requireWriteAfter(node, node.stateMachine().dataWritten, "DataApi.write");
@@ -73,8 +68,8 @@ final class StateMachineChecks {
     }
 
     /** By default, a data sync is retried without end. With a limit, the log fails. */
-    void timeOutDataSync() throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+    static void exceedDataSyncTimeout(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             node.set("log.statemachine.data.sync.timeout", "1ms").start();
             requireWriteAfterFlush(node);
             node.set("log.statemachine.data.sync.timeout.retry", 0).start();
@@ -89,8 +84,8 @@ final class StateMachineChecks {
     }
 
     /** The second round fails unless the first has returned its permits. */
-    void exceedPendingLimits() throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+    static void exceedPendingLimits(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             node.set("write.element-limit", PENDING_LIMIT)
                     .set("write.byte-limit", "1MB")
                     .start();
@@ -117,8 +112,8 @@ final class StateMachineChecks {
     }
 
     /** A read that must see an uncommitted write of its client waits for it, and others do not. */
-    void timeOutRead() throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+    static void exceedReadTimeout(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             node.set("read.option", "LINEARIZABLE").set("read.timeout", "200ms").start();
             DirectClient client = node.client();
             CompletableFuture<Void> flush = new CompletableFuture<>();
@@ -139,8 +134,8 @@ final class StateMachineChecks {
     }
 
     /** A client retries after an exception, so an error of the state machine must arrive in a reply. */
-    void failQueryAndApply() throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+    static void failQueryAndApply(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             node.start();
             ScriptedStateMachine machine = node.stateMachine();
             machine.queryResult = CompletableFuture.failedFuture(new StateMachineException("invalid query"));
@@ -161,8 +156,8 @@ final class StateMachineChecks {
         }
     }
 
-    void triggerAndRetainSnapshots() throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+    static void triggerAndRetainSnapshots(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             node.set("snapshot.auto.trigger.enabled", true)
                     .set("snapshot.auto.trigger.threshold", SNAPSHOT_THRESHOLD)
                     .set("snapshot.retention.file.num", RETAINED_SNAPSHOTS)
@@ -184,8 +179,8 @@ final class StateMachineChecks {
         }
     }
 
-    void snapshotAfterApply() throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+    static void snapshotAfterApply(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             node.start();
             CompletableFuture<Message> result = new CompletableFuture<>();
             node.stateMachine().applyResult = result;

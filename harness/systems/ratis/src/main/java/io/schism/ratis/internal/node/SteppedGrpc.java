@@ -49,7 +49,7 @@ final class SteppedGrpc {
     /** An open stream waits this much longer for a response than a closed one, so that responses can be very late. */
     private static final int OPEN_STREAM_FACTOR = 15;
 
-    final ScriptedFollowers scripted = new ScriptedFollowers();
+    final Sandbox sandbox;
 
     private final EmbeddedNode.Context context;
     private final Duration resetAfter;
@@ -100,6 +100,7 @@ final class SteppedGrpc {
         this.resetAfter = resetAfter;
         this.context = context;
         this.decoder = decoder;
+        sandbox = new Sandbox(context.data().resolveSibling(context.name() + "-standalone"));
     }
 
     void addService(ServerServiceDefinition service) {
@@ -245,7 +246,7 @@ final class SteppedGrpc {
         /** Such a call is no message of the cluster. */
         private void callScriptedPeer(RaftRpcRequestProto header, Message request) {
             boolean last = !(request instanceof AppendEntriesRequestProto);
-            Optional<ScriptedFollower> peer = scripted.receiverOf(header);
+            Optional<ScriptedFollower> peer = sandbox.receiverOf(header);
             if (peer.isEmpty()) {
                 // Some builds retry without a delay, so an immediate error would keep the node busy forever.
                 closeAfter(resetAfter.toNanos(), RESET);

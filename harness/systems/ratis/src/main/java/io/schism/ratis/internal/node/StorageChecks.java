@@ -22,7 +22,7 @@ import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 
-/** The {@linkplain RunbookChecks operations} on the storage of a {@link StandaloneServer}. Not thread-safe. */
+/** The {@linkplain RunbookChecks operations} on the storage of a {@link StandaloneServer}. */
 final class StorageChecks {
     private static final String COMMAND = "checksummed";
 
@@ -31,14 +31,10 @@ final class StorageChecks {
 
     private static final int PRESERVED_ENTRIES = 10;
 
-    private final Path scratch;
+    private StorageChecks() {}
 
-    StorageChecks(Path scratch) {
-        this.scratch = scratch;
-    }
-
-    void formatAndLock() throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+    static void formatAndLock(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             node.start(StartupOption.FORMAT);
             fill(node);
             node.start();
@@ -50,10 +46,10 @@ final class StorageChecks {
         }
     }
 
-    void chooseDirectory() throws IOException {
-        Path used = scratch.resolve("used");
-        Path empty = scratch.resolve("empty");
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+    static void chooseDirectory(Sandbox sandbox) throws IOException {
+        Path used = sandbox.directory().resolve("used");
+        Path empty = sandbox.directory().resolve("empty");
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             Files.createDirectories(used.resolve("other"));
             node.set("storage.dir", used + "," + empty);
             node.requireRefusal(StartupOption.RECOVER, "no volume having its data");
@@ -69,8 +65,8 @@ final class StorageChecks {
     }
 
     /** A closed segment was synced, so no torn write can explain its damage. */
-    void readCorruptSegment() throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+    static void readCorruptSegment(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             node.start();
             fill(node);
             node.close();
@@ -105,8 +101,8 @@ final class StorageChecks {
         return copy;
     }
 
-    void rejectWorkerSettings() throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+    static void rejectWorkerSettings(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             node.set("log.async-flush.enabled", true)
                     .set("log.unsafe-flush.enabled", true)
                     .requireRefusal(StartupOption.RECOVER, "two flush modes");
@@ -114,8 +110,8 @@ final class StorageChecks {
     }
 
     /** An entry that was evicted is read from its segment again, and is then another object. */
-    void evictCache() throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+    static void evictCache(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             node.set("log.segment.cache.num.max", 2).start();
             RaftLog log = node.division().getRaftLog();
             Set<LogEntryProto> copies = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -132,15 +128,15 @@ final class StorageChecks {
         }
     }
 
-    void removeGroup() throws IOException {
-        removeGroup(false, false);
-        removeGroup(false, true);
-        removeGroup(true, false);
+    static void removeGroup(Sandbox sandbox) throws IOException {
+        removeGroup(sandbox, false, false);
+        removeGroup(sandbox, false, true);
+        removeGroup(sandbox, true, false);
     }
 
-    private void removeGroup(boolean deletes, boolean renames) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
-            Path removed = Files.createDirectories(scratch.resolve("removed"));
+    private static void removeGroup(Sandbox sandbox, boolean deletes, boolean renames) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+            Path removed = Files.createDirectories(sandbox.directory().resolve("removed"));
             node.set("removed.groups.dir", removed)
                     .set("snapshot.auto.trigger.enabled", true)
                     .set("snapshot.trigger-when-remove.enabled", renames)
@@ -164,8 +160,8 @@ final class StorageChecks {
         }
     }
 
-    void snapshotAtStop() throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+    static void snapshotAtStop(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             for (boolean enabled : List.of(false, true)) {
                 node.set("snapshot.auto.trigger.enabled", true)
                         .set("snapshot.trigger-when-stop.enabled", enabled)
@@ -179,8 +175,8 @@ final class StorageChecks {
         }
     }
 
-    void purgeLog() throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(scratch)) {
+    static void purgeLog(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             node.set("log.purge.gap", WRITES)
                     .set("log.purge.preservation.log.num", PRESERVED_ENTRIES)
                     .start();

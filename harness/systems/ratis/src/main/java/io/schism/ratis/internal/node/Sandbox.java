@@ -1,17 +1,27 @@
 package io.schism.ratis.internal.node;
 
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/** The {@linkplain ScriptedFollower scripted followers} in one node's process. Thread-safe. */
-final class ScriptedFollowers {
+/** The scratch directory and the scripted followers of one node's {@link StandaloneServer}. Thread-safe. */
+final class Sandbox {
+    private final Path directory;
     private final Map<ByteString, ScriptedFollower> byId = new ConcurrentHashMap<>();
 
+    Sandbox(Path directory) {
+        this.directory = directory;
+    }
+
+    Path directory() {
+        return directory;
+    }
+
     /** Creates a follower, which replaces any earlier one of that name. */
-    ScriptedFollower create(String name, int priority) {
+    ScriptedFollower createFollower(String name, int priority) {
         ScriptedFollower follower = new ScriptedFollower(new ScriptedPeer(name, priority));
         byId.put(follower.peer().getId().toByteString(), follower);
         return follower;

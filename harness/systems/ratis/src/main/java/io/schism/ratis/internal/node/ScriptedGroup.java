@@ -1,0 +1,72 @@
+package io.schism.ratis.internal.node;
+
+import static io.schism.ratis.internal.node.Expectations.await;
+import static io.schism.ratis.internal.node.Expectations.expectSuccess;
+import static io.schism.ratis.internal.node.Expectations.require;
+import static io.schism.ratis.internal.node.Expectations.settle;
+import static io.schism.ratis.internal.node.Expectations.succeeded;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.DivisionInfo;
+
+/** A {@link StandaloneServer} with two {@linkplain ScriptedFollower scripted followers}. Not thread-safe. */
+record ScriptedGroup(StandaloneServer node, ScriptedFollower first, ScriptedFollower second) implements AutoCloseable {
+    /** Creates a group with equal priorities. Its server has not started. */
+    static ScriptedGroup in(Sandbox sandbox) throws IOException {
+        return withPriorities(sandbox, 1, 1);
+    }
+
+    /** Like {@link #in}. The server has priority 1. */
+    static ScriptedGroup withPriorities(Sandbox sandbox, int ofFirst, int ofSecond) throws IOException {
+        ScriptedFollower first = sandbox.createFollower("first", ofFirst);
+        ScriptedFollower second = sandbox.createFollower("second", ofSecond);
+        return new ScriptedGroup(
+                StandaloneServer.follower(sandbox, StandaloneServer.SELF, first.peer(), second.peer()), first, second);
+    }
+
+    DivisionInfo info() {
+        return node.division().getInfo();
+    }
+
+    void elect() throws IOException {
+        node.start();
+        first.caller.nominate(node);
+        await(info()::isLeaderReady, "a leader did not become ready");
+    }
+
+    void write(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            expectSuccess(node.write("replicated"));
+            settle();
+        }
+    }
+
+    List<RaftPeer> voters() {
+        return List.of(StandaloneServer.SELF, first.peer(), second.peer());
+    }
+
+    void holdResponses() {
+        first.hold();
+        second.hold();
+    }
+
+    /** Requires a read to wait for the held responses, and releases them. */
+    void requireConfirmedRead(String occasion) throws IOException {
+        CompletableFuture<RaftClientReply> read = node.client().submit(RaftClientRequest.readRequestType());
+        settle();
+        require(!succeeded(read), "a leader served a read without a quorum " + occasion);
+        first.release();
+        second.release();
+        await(read::isDone, "a read got no response " + occasion);
+    }
+
+    @Override
+    public void close() throws IOException {
+        node.close();
+    }
+}
