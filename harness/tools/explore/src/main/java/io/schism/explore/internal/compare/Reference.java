@@ -10,6 +10,7 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.InternalErrors;
 import io.schism.explore.internal.engine.ParkTranslation;
+import io.schism.explore.internal.engine.Runbook;
 import io.schism.explore.internal.engine.SetupOptions;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.StoreLimits;
@@ -102,7 +103,8 @@ public final class Reference implements AutoCloseable {
         }
 
         static boolean halts(Anomaly anomaly) {
-            return anomaly.systemFailure().filter(HALTS::contains).isPresent();
+            return anomaly.systemFailure().filter(HALTS::contains).isPresent()
+                    || anomaly.equals(Runbook.WRONG_RESPONSE);
         }
     }
 

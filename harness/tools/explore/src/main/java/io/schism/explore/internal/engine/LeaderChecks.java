@@ -1,5 +1,6 @@
 package io.schism.explore.internal.engine;
 
+import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Guarantee;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -35,6 +36,11 @@ final class LeaderChecks {
         this.stepper = stepper;
         cluster = stepper.cluster;
         period = QUIET_TIMEOUTS * (int) cluster.servers.electionTimeout().dividedBy(cluster.servers.tick());
+    }
+
+    /** Returns whether the election timeout is at most {@link #MAX_ELECTION_TICKS}. */
+    static boolean timesOutSoon(LockStep.Servers servers) {
+        return servers.electionTimeout().dividedBy(servers.tick()) <= MAX_ELECTION_TICKS;
     }
 
     /** Isolates the leader with a pending write and read, and reconnects it once the others have served a write. */

@@ -4,6 +4,7 @@ import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Task;
 import io.schism.api.system.LockStep.Task.Option;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -21,6 +22,10 @@ import java.util.Optional;
  * unnoticed. Single-use.
  */
 public final class Runbook {
+    /** The anomaly of a task whose only attempt has failed. It ends the episode. */
+    public static final Anomaly WRONG_RESPONSE =
+            SystemFailure.IMPOSSIBLE_RESPONSE.anomaly(StallKind.RUNBOOK.signature());
+
     /** Outlasts the background work for which a task may wait, such as a change of the storage version. */
     private static final int MAX_ATTEMPTS = 30;
 
@@ -64,9 +69,8 @@ public final class Runbook {
 
     /** Returns whether a cluster suits a runbook. A partitioned member must time out within the rounds of a task. */
     public static boolean canRun(List<Task> tasks, LockStep.Servers servers, int voters) {
-        long electionTicks = servers.electionTimeout().dividedBy(servers.tick());
         return tasks.stream().noneMatch(Runbook::needsPartition)
-                || (voters == VOTERS_OF_PARTITION && electionTicks <= LeaderChecks.MAX_ELECTION_TICKS);
+                || (voters == VOTERS_OF_PARTITION && LeaderChecks.timesOutSoon(servers));
     }
 
     private static boolean needsPartition(Task task) {
@@ -106,17 +110,26 @@ public final class Runbook {
             }
         }
         if (!stepper.ended() && attempts.stream().noneMatch(Invocation::succeeded)) {
-            rounds.reportStall(
-                    StallKind.RUNBOOK,
-                    attempts.isEmpty()
-                            ? voters.stream().map(SteppedNode::name).toList()
-                            : List.of(attempts.get(attempts.size() - 1).node),
-                    "the runbook " + name + " did not get past "
-                            + (task.request() instanceof Request.Append
-                                    ? "a write"
-                                    : SteppedClients.name(task.request()))
-                            + (task.atLeader() ? " at the leader" : " at a follower")
-                            + OwedRequests.lastError(attempts));
+            report(task, attempts, rounds);
+        }
+    }
+
+    private void report(Task task, List<Invocation> attempts, FairRounds rounds) throws IOException {
+        List<Node> nodes = attempts.isEmpty()
+                ? voters.stream().map(SteppedNode::name).toList()
+                : List.of(attempts.get(attempts.size() - 1).node);
+        String request = (task.request() instanceof Request.Append ? "a write" : SteppedClients.name(task.request()))
+                + (task.atLeader() ? " at the leader" : " at a follower")
+                + OwedRequests.lastError(attempts);
+        if (task.options().contains(Option.ONCE) && !attempts.isEmpty() && !isPending(attempts)) {
+            cluster.failures.add(cluster.log.failure(
+                    SystemFailure.IMPOSSIBLE_RESPONSE,
+                    StallKind.RUNBOOK.signature(),
+                    nodes.get(0),
+                    "the runbook " + name + " failed in " + request,
+                    List.of()));
+        } else {
+            rounds.reportStall(StallKind.RUNBOOK, nodes, "the runbook " + name + " did not get past " + request);
         }
     }
 

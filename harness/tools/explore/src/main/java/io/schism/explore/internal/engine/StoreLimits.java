@@ -115,7 +115,7 @@ public final class StoreLimits {
                             servers.guarantees().contains(LockStep.Guarantee.FAILS_OVER),
                             "the guarantee FAILS_OVER, which this system lacks with these settings; remove it")
                     .or(() -> unless(
-                            servers.electionTimeout().dividedBy(servers.tick()) <= LeaderChecks.MAX_ELECTION_TICKS,
+                            LeaderChecks.timesOutSoon(servers),
                             "an election timeout of at most " + LeaderChecks.MAX_ELECTION_TICKS
                                     + " heartbeat intervals; shorten it"));
         } else if (step.callId() > 0 && kind.store()) {
