@@ -34,6 +34,9 @@ final class ElectionCheck {
     private final Stepper stepper;
     private final SteppedCluster cluster;
 
+    /** Whether the candidate has received a rejection in its latest campaign. */
+    private boolean rejected;
+
     ElectionCheck(Stepper stepper) {
         this.stepper = stepper;
         cluster = stepper.cluster;
@@ -69,7 +72,10 @@ final class ElectionCheck {
                 }
             }
             Set<Node> votes = campaign(candidate.name());
-            if (candidate.leads() || stepper.ended()) {
+            if (stepper.ended()) {
+                return;
+            } else if (candidate.leads()) {
+                cluster.log.waived += rejected ? 0 : 1;
                 return;
             }
             if (votes.size() >= supporters.size() && ++ignored == MAX_IGNORED_MAJORITIES) {
@@ -89,6 +95,7 @@ final class ElectionCheck {
     /** Delivers the messages of one campaign, rejections before grants, and returns who granted its last request. */
     private Set<Node> campaign(Node candidate) throws IOException {
         stepper.perform(ScheduleStep.of(StepKind.TIMEOUT, candidate));
+        rejected = false;
         Set<Node> votes = new HashSet<>();
         for (int i = 0; i < MAX_DELIVERIES; i++) {
             Optional<Held> next = cluster.messages.all().stream()
@@ -99,6 +106,7 @@ final class ElectionCheck {
             } else if (isGrant(next.get())) {
                 votes.add(next.get().message().from());
             } else {
+                rejected |= hasType(next.get(), RESPONSES);
                 votes.remove(next.get().message().to());
             }
         }
