@@ -10,6 +10,8 @@ import java.util.random.RandomGenerator;
 
 /** The tours of membership changes. Single-use. */
 final class MembershipTours extends TourPolicy {
+    private static final int TICKS_TO_JOIN = 3;
+
     MembershipTours(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
     }
@@ -28,6 +30,27 @@ final class MembershipTours extends TourPolicy {
                         flow();
                     });
         }
+    }
+
+    /** A member that has missed an addition must catch up from the new member, which it does not know yet. */
+    void followUnknownLeader() throws IOException {
+        step(StepKind.CHECK_STABILITY, "");
+        Node former = leader();
+        Node lagging = follower();
+        Node newcomer = ClusterShape.node(cluster.nodeCount() + 1);
+        inOrder(() -> {
+            network.isolate(Set.of(lagging));
+            apply(StepKind.ADD_VOTER, former, newcomer);
+            flow();
+            apply(StepKind.JOIN, newcomer);
+            for (int i = 0; i < TICKS_TO_JOIN; i++) {
+                apply(StepKind.TICK, former);
+                flow();
+            }
+            apply(StepKind.TRANSFER, former, newcomer);
+            flow();
+            network.isolate(Set.of());
+        });
     }
 
     private void add(Node newcomer) throws IOException {

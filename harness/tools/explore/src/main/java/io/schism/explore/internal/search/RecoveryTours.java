@@ -95,19 +95,18 @@ final class RecoveryTours extends TourPolicy {
         injectAtEachSite(fault, during(FileSite.Stage.REWRITE), () -> {});
     }
 
-    /** Also interrupts the recovery from each of those crashes. */
-    void interruptTruncating() throws IOException {
+    /** Also interrupts the recovery from each of those faults. */
+    void interruptTruncating(StepKind fault) throws IOException {
         strand(leader());
-        injectAtEachSite(
-                StepKind.CRASH_AT, during(FileSite.Stage.REWRITE).or(during(FileSite.Stage.RECOVERY)), () -> {});
+        injectAtEachSite(fault, during(FileSite.Stage.REWRITE).or(during(FileSite.Stage.RECOVERY)), () -> {});
     }
 
     /** Interrupts the local work of maintenance requests. The entries that some of them append are like any others. */
-    void interruptMaintenance() throws IOException {
+    void interruptMaintenance(StepKind fault) throws IOException {
         write();
         Node follower = follower();
         AtomicBoolean maintaining = new AtomicBoolean();
-        injectAtEachSite(StepKind.CRASH_AT, site -> maintaining.get(), () -> {
+        injectAtEachSite(fault, site -> maintaining.get(), () -> {
             maintaining.set(true);
             maintainAll(follower);
             maintaining.set(false);

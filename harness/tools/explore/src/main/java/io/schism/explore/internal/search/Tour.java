@@ -110,6 +110,8 @@ public final class Tour {
                         MembershipTours::addLearners, "member configuration cluster learner listener promote staging"),
                 family.tour(MembershipTours::replaceLeader, "member configuration cluster join bootstrap remove"),
                 family.tour(MembershipTours::shrinkAndGrow, "member configuration cluster single quorum remove"),
+                family.tour(
+                        MembershipTours::followUnknownLeader, "member configuration peer remote transport pipeline"),
                 family.tour(MembershipTours::loseChange, "member configuration truncate pending")));
         if (servers instanceof EmbeddedServers library
                 && library.supports(new Request.Replace(ClusterShape.node(1), ClusterShape.node(2)))) {
@@ -127,9 +129,13 @@ public final class Tour {
                 family.tour(policy -> policy.interruptAppending(StepKind.FAIL_AT), "wal log save encode sync fail"),
                 family.tour(policy -> policy.interruptInstalling(StepKind.CRASH_AT), "snapshot install recover"),
                 family.tour(policy -> policy.interruptInstalling(StepKind.FAIL_AT), "snapshot install save fail"),
-                family.tour(RecoveryTours::interruptTruncating, "truncate recover metadata open")));
+                family.tour(policy -> policy.interruptTruncating(StepKind.CRASH_AT), "truncate recover metadata open"),
+                family.tour(policy -> policy.interruptTruncating(StepKind.FAIL_AT), "truncate recover open fail")));
         if (!servers.maintenance().isEmpty()) {
-            tours.add(family.tour(RecoveryTours::interruptMaintenance, String.join(" ", servers.maintenance())));
+            for (StepKind fault : List.of(StepKind.CRASH_AT, StepKind.FAIL_AT)) {
+                tours.add(family.tour(
+                        policy -> policy.interruptMaintenance(fault), String.join(" ", servers.maintenance())));
+            }
         }
         return tours;
     }
