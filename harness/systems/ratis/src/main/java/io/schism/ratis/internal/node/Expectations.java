@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +32,10 @@ final class Expectations {
 
     interface Submission {
         CompletableFuture<RaftClientReply> submit() throws IOException;
+    }
+
+    interface Condition {
+        boolean holds() throws IOException;
     }
 
     private Expectations() {}
@@ -65,9 +68,9 @@ final class Expectations {
     }
 
     /** Waits for a condition that the server's own threads must bring about. */
-    static void await(BooleanSupplier condition, String violation) throws IOException {
+    static void await(Condition condition, String violation) throws IOException {
         long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
+        while (!condition.holds()) {
             require(System.nanoTime() - start < PATIENCE.toNanos(), violation);
             sleep(POLL_INTERVAL);
         }

@@ -62,7 +62,7 @@ final class FollowerModel {
                 int from = random.nextInt(log.size());
                 compareLog(from, Math.min(log.size(), from + MAX_BATCH));
             }
-            node.stop();
+            node.close();
         }
     }
 

@@ -4,11 +4,9 @@ import static io.schism.ratis.internal.node.Expectations.await;
 import static io.schism.ratis.internal.node.Expectations.require;
 import static io.schism.ratis.internal.node.Expectations.requireEqual;
 import static io.schism.ratis.internal.node.Expectations.settle;
-import static io.schism.ratis.internal.node.Expectations.sleep;
 
 import io.schism.ratis.internal.node.ScriptedStateMachine.Event;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -189,7 +187,6 @@ final class ProtocolChecks {
             require(
                     installs(node, chunk(snapshot, 0, "a"), chunk(snapshot, 1, "b")),
                     "a repeated snapshot was rejected");
-            node.stop();
             node.start();
             requireVote(
                     false,
@@ -247,17 +244,26 @@ final class ProtocolChecks {
     }
 
     static void notifyNoLeader(Sandbox sandbox) throws IOException {
-        for (boolean overdue : List.of(false, true)) {
-            try (StandaloneServer node = follower(sandbox)) {
-                node.setFirstElectionTimeout("10ms");
-                node.set("notification.no-LEADER.timeout", overdue ? "1ms" : "1min")
-                        .start();
-                sleep(Duration.ofMillis(200));
-                requireEqual(
-                        node.stateMachine().events.contains(Event.NO_LEADER),
-                        overdue,
-                        "whether notifyExtendedNoLeader was called");
-            }
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            StandaloneServer node = group.node();
+            group.first().vote = ScriptedFollower.Vote.DENY;
+            group.second().vote = ScriptedFollower.Vote.DENY;
+            node.setFirstElectionTimeout("10ms");
+            node.set("rpc.timeout.min", "200ms").set("rpc.timeout.max", "300ms").start();
+            await(
+                    () -> !group.first().takeRequests(Object.class).isEmpty(),
+                    "a follower without a leader did not campaign");
+            require(
+                    !node.stateMachine().events.contains(Event.NO_LEADER),
+                    "notifyExtendedNoLeader was called before its timeout");
+            node.set("notification.no-leader.timeout", "1ms").start();
+            List<Enum<?>> events = node.stateMachine().events;
+            await(() -> events.contains(Event.NO_LEADER), "notifyExtendedNoLeader is missing after a start");
+            group.append(1).join();
+            events.clear();
+            await(
+                    () -> events.contains(Event.NO_LEADER),
+                    "notifyExtendedNoLeader is missing after the loss of a leader");
         }
     }
 

@@ -22,12 +22,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 
 /** Responds to the requests of a {@link StandaloneServer}, like a follower that stores nothing. Thread-safe. */
 final class ScriptedFollower {
-    /** How much later the term of {@link Vote#LATER_TERM} is. */
+    /** How much later the term of {@link #inLaterTerm} and {@link Vote#LATER_TERM} is. */
     static final int TERMS_AHEAD = 5;
 
     final ScriptedPeer caller;
 
     volatile boolean reachable = true;
+    volatile boolean inLaterTerm;
     volatile Vote vote = Vote.GRANT;
     volatile InstallSnapshotResult installation = InstallSnapshotResult.SNAPSHOT_UNAVAILABLE;
 
@@ -104,6 +105,13 @@ final class ScriptedFollower {
     }
 
     private Message append(AppendEntriesRequestProto request, RaftRpcReplyProto.Builder reply) {
+        if (inLaterTerm) {
+            return AppendEntriesReplyProto.newBuilder()
+                    .setServerReply(reply.setSuccess(false))
+                    .setTerm(request.getLeaderTerm() + TERMS_AHEAD)
+                    .setResult(AppendResult.NOT_LEADER)
+                    .build();
+        }
         int count = request.getEntriesCount();
         boolean matches = !request.hasPreviousLog() || request.getPreviousLog().getIndex() < nextIndex;
         long match = matches && count > 0 ? request.getEntries(count - 1).getIndex() : RaftLog.INVALID_LOG_INDEX;

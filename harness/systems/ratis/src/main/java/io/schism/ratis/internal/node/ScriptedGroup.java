@@ -9,10 +9,13 @@ import static io.schism.ratis.internal.node.Expectations.succeeded;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.raftlog.RaftLog;
 
 /** A {@link StandaloneServer} with two {@linkplain ScriptedFollower scripted followers}. Not thread-safe. */
 record ScriptedGroup(StandaloneServer node, ScriptedFollower first, ScriptedFollower second) implements AutoCloseable {
@@ -44,6 +47,15 @@ record ScriptedGroup(StandaloneServer node, ScriptedFollower first, ScriptedFoll
             expectSuccess(node.write("replicated"));
             settle();
         }
+    }
+
+    /** Sends the server its next entry as a leader would, and commits nothing. The result is whether it was acknowledged. */
+    CompletableFuture<Boolean> append(int bytes) throws IOException {
+        RaftLog log = node.division().getRaftLog();
+        List<LogEntryProto> entry = List.of(ScriptedPeer.entry(1, log.getNextIndex(), bytes));
+        return first.caller
+                .append(node.server(), 1, log.getLastEntryTermIndex(), entry, RaftLog.INVALID_LOG_INDEX)
+                .handle((reply, error) -> error == null && reply.getResult() == AppendResult.SUCCESS);
     }
 
     List<RaftPeer> voters() {

@@ -47,6 +47,9 @@ final class ScriptedStateMachine extends BaseStateMachine {
     volatile CompletableFuture<Void> dataTruncated = CompletableFuture.allOf();
     volatile CompletableFuture<@Nullable TermIndex> fetched = new CompletableFuture<>();
 
+    /** Whether {@link #applyTransaction} and {@link #takeSnapshot} throw. */
+    volatile boolean broken;
+
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
 
     enum Event {
@@ -88,6 +91,9 @@ final class ScriptedStateMachine extends BaseStateMachine {
     @Override
     public long takeSnapshot() throws IOException {
         events.add(Event.SNAPSHOT_TAKEN);
+        if (broken) {
+            throw new IOException("scripted failure");
+        }
         return writeSnapshot(getLastAppliedTermIndex()).getIndex();
     }
 
@@ -112,6 +118,9 @@ final class ScriptedStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        if (broken) {
+            throw new UnsupportedOperationException("scripted failure");
+        }
         LogEntryProto entry = transaction.getLogEntry();
         applied.add(TermIndex.valueOf(entry));
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());

@@ -1,6 +1,7 @@
 package io.schism.ratis.internal.node;
 
 import static io.schism.ratis.internal.node.Expectations.await;
+import static io.schism.ratis.internal.node.Expectations.expectSuccess;
 import static io.schism.ratis.internal.node.Expectations.require;
 
 import io.schism.results.spi.file.DirectoryTree;
@@ -33,6 +34,10 @@ final class StandaloneServer implements AutoCloseable {
             .build();
 
     static final int SEGMENT_BYTES = 256;
+    static final String COMMAND = "checksummed";
+
+    /** Fills several segments. */
+    static final int WRITES = 24;
 
     private static final Map<String, String> SMALL_SIZES = Map.of(
             "log.appender.buffer.byte-limit", "2KB",
@@ -150,23 +155,41 @@ final class StandaloneServer implements AutoCloseable {
         return division.getRaftStorage().getStorageDir().getRoot().toPath();
     }
 
+    /** Returns the first log segment whose file name matches a regular expression. */
+    Path segment(String name) throws IOException {
+        return DirectoryTree.entries(directory().resolve("current")).stream()
+                .filter(file -> file.getFileName().toString().matches(name))
+                .findFirst()
+                .orElseThrow(() -> new Expectations.Violation("no log segment is named " + name));
+    }
+
+    /** Commits {@link #WRITES} commands. */
+    void fill() throws IOException {
+        for (int i = 0; i < WRITES; i++) {
+            expectSuccess(write(COMMAND));
+        }
+    }
+
     CompletableFuture<RaftClientReply> write(String command) {
         return client.submit(client.request(RaftClientRequest.writeRequestType(), Message.valueOf(command)));
     }
 
-    /** Stops the server, and requires that it has closed its files. Only Linux lists them. */
-    void stop() throws IOException {
-        close();
-        for (Path descriptor : DirectoryTree.entries(Path.of("/proc/self/fd"))) {
-            Path file = descriptor.toFile().getCanonicalFile().toPath();
-            require(!file.startsWith(root), file.getFileName() + " is still open after the server has closed");
-        }
-    }
-
+    /** Stops the server, and requires it to close its files. One that has begun to close itself may take a moment. */
     @Override
     public void close() throws IOException {
         if (server != null) {
             server.close();
+            await(() -> !hasOpenFiles(), "a file is still open after its server has closed");
         }
+    }
+
+    /** Returns false except on Linux, which lists them. */
+    private boolean hasOpenFiles() throws IOException {
+        for (Path descriptor : DirectoryTree.entries(Path.of("/proc/self/fd"))) {
+            if (descriptor.toFile().getCanonicalFile().toPath().startsWith(root)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

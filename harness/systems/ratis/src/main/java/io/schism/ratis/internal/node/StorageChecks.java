@@ -4,7 +4,8 @@ import static io.schism.ratis.internal.node.Expectations.await;
 import static io.schism.ratis.internal.node.Expectations.expectSuccess;
 import static io.schism.ratis.internal.node.Expectations.require;
 import static io.schism.ratis.internal.node.Expectations.requireEqual;
-import static io.schism.ratis.internal.node.Expectations.settle;
+import static io.schism.ratis.internal.node.StandaloneServer.COMMAND;
+import static io.schism.ratis.internal.node.StandaloneServer.WRITES;
 
 import io.schism.ratis.internal.node.ScriptedStateMachine.Event;
 import io.schism.results.spi.file.DirectoryTree;
@@ -13,21 +14,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 
 /** The {@linkplain RunbookChecks operations} on the storage of a {@link StandaloneServer}. */
 final class StorageChecks {
-    private static final String COMMAND = "checksummed";
-
-    /** Fills several segments. */
-    private static final int WRITES = 24;
 
     private static final int PRESERVED_ENTRIES = 10;
 
@@ -36,10 +29,10 @@ final class StorageChecks {
     static void formatAndLock(Sandbox sandbox) throws IOException {
         try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             node.start(StartupOption.FORMAT);
-            fill(node);
+            node.fill();
             node.start();
             requireEqual(node.stateMachine().applied.size(), WRITES, "the number of recovered commands");
-            node.stop();
+            node.close();
             node.requireRefusal(StartupOption.FORMAT, "existing data");
             node.start();
             node.requireRefusal(StartupOption.RECOVER, "a running server in its directory");
@@ -68,12 +61,9 @@ final class StorageChecks {
     static void readCorruptSegment(Sandbox sandbox) throws IOException {
         try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
             node.start();
-            fill(node);
+            node.fill();
             node.close();
-            Path segment = DirectoryTree.entries(node.directory().resolve("current")).stream()
-                    .filter(file -> file.getFileName().toString().matches("log_[1-9]-\\d+"))
-                    .findFirst()
-                    .orElseThrow(() -> new Expectations.Violation("the log did not roll at its maximum segment size"));
+            Path segment = node.segment("log_[1-9]-\\d+");
             byte[] intact = Files.readAllBytes(segment);
             require(intact.length <= StandaloneServer.SEGMENT_BYTES, "a segment exceeds its maximum size");
             Files.write(segment, Arrays.copyOf(intact, intact.length / 2));
@@ -109,22 +99,19 @@ final class StorageChecks {
         }
     }
 
-    /** An entry that was evicted is read from its segment again, and is then another object. */
-    static void evictCache(Sandbox sandbox) throws IOException {
+    /** With this policy, a server keeps the entries before a damaged one. */
+    static void applyCorruptionPolicy(Sandbox sandbox) throws IOException {
         try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
-            node.set("log.segment.cache.num.max", 2).start();
-            RaftLog log = node.division().getRaftLog();
-            Set<LogEntryProto> copies = Collections.newSetFromMap(new IdentityHashMap<>());
-            copies.add(log.get(0));
-            fill(node);
-            fill(node);
-            settle();
-            require(copies.add(log.get(0)), "appending did not evict the oldest segment from a full cache");
-            for (long index = 0; index < log.getNextIndex(); index++) {
-                log.get(index);
-            }
-            settle();
-            require(copies.add(log.get(0)), "reading did not evict the oldest segment from a full cache");
+            node.set("log.segment.size.max", "4KB").start();
+            expectSuccess(node.write("intact"));
+            node.fill();
+            node.close();
+            Path segment = node.segment("log_inprogress_0");
+            byte[] intact = Files.readAllBytes(segment);
+            Files.write(segment, flip(intact, new String(intact, StandardCharsets.ISO_8859_1).indexOf(COMMAND)));
+            node.requireRefusal(StartupOption.RECOVER, "a wrong checksum amid its open segment");
+            node.set("log.corruption.policy", "WARN_AND_RETURN").start();
+            requireEqual(node.stateMachine().applied.size(), 1, "the number of commands before the damage");
         }
     }
 
@@ -167,7 +154,7 @@ final class StorageChecks {
                         .set("snapshot.trigger-when-stop.enabled", enabled)
                         .start();
                 expectSuccess(node.write(COMMAND));
-                node.stop();
+                node.close();
                 List<Enum<?>> events = node.stateMachine().events;
                 require(events.contains(Event.CLOSED), "the server did not close its state machine");
                 requireEqual(events.contains(Event.SNAPSHOT_TAKEN), enabled, "whether a shutdown took a snapshot");
@@ -181,21 +168,15 @@ final class StorageChecks {
                     .set("log.purge.preservation.log.num", PRESERVED_ENTRIES)
                     .start();
             RaftLog log = node.division().getRaftLog();
-            fill(node);
+            node.fill();
             log.purge(expectSuccess(node.client().snapshot(1)).getLogIndex()).join();
             requireEqual(log.getStartIndex(), 0L, "the first index after a purge within the gap");
-            fill(node);
+            node.fill();
             long snapshot = expectSuccess(node.client().snapshot(1)).getLogIndex();
             await(() -> log.getStartIndex() > WRITES, "a snapshot beyond the purge gap did not purge the log");
             require(
                     log.get(snapshot - PRESERVED_ENTRIES + 1) != null,
                     "a purge removed an entry that it must preserve");
-        }
-    }
-
-    private static void fill(StandaloneServer node) throws IOException {
-        for (int i = 0; i < WRITES; i++) {
-            expectSuccess(node.write(COMMAND));
         }
     }
 }

@@ -3,7 +3,9 @@ package io.schism.explore.internal.process;
 import static io.schism.explore.internal.process.VirtualProcess.NEVER;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -33,6 +35,16 @@ public final class ThreadCalls {
     @Replaces
     public static StackTraceElement[] getStackTrace(Thread thread) {
         return thread.equals(currentThread()) ? new Throwable().getStackTrace() : thread.getStackTrace();
+    }
+
+    /** Lists only the threads of the calling node, as its own JVM would. */
+    @Replaces(Thread.class)
+    public static Map<Thread, StackTraceElement[]> getAllStackTraces() {
+        Strand caller = Strand.require();
+        Map<Thread, StackTraceElement[]> traces = new LinkedHashMap<>();
+        traces.put(caller.identity, getStackTrace(caller.identity));
+        caller.process.waiting.forEach(strand -> traces.put(strand.identity, getStackTrace(strand.identity)));
+        return traces;
     }
 
     @Replaces

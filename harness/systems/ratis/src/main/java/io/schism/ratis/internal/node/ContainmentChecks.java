@@ -1,0 +1,166 @@
+package io.schism.ratis.internal.node;
+
+import static io.schism.ratis.internal.node.Expectations.await;
+import static io.schism.ratis.internal.node.Expectations.expectError;
+import static io.schism.ratis.internal.node.Expectations.expectSuccess;
+import static io.schism.ratis.internal.node.Expectations.require;
+import static io.schism.ratis.internal.node.Expectations.requireEqual;
+import static io.schism.ratis.internal.node.Expectations.settle;
+import static io.schism.ratis.internal.node.Expectations.succeeded;
+
+import io.schism.ratis.internal.node.ScriptedStateMachine.Event;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.util.LifeCycle;
+
+/** The {@linkplain RunbookChecks operations} in which a {@link StandaloneServer} must contain a failure. */
+final class ContainmentChecks {
+    private static final int QUEUED_WRITES = 3;
+
+    /** Exceeds the second after which a blocked append checks whether the log worker is alive. */
+    private static final Duration LONG_FLUSH = Duration.ofMillis(2_000);
+
+    private ContainmentChecks() {}
+
+    /** Skipping the entry would leave this replica with another state than its peers. */
+    static void stopUpdaterAfterException(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+            node.start();
+            node.stateMachine().broken = true;
+            CompletableFuture<RaftClientReply> write = node.write("fatal");
+            await(
+                    () -> node.division().getInfo().getLifeCycleState() == LifeCycle.State.CLOSED,
+                    "a server did not close after applyTransaction had thrown");
+            require(node.stateMachine().events.contains(Event.CLOSED), "a failed state machine was not closed");
+            require(!succeeded(write), "a write succeeded although applyTransaction threw");
+            node.start();
+            requireEqual(node.stateMachine().applied.size(), 1, "the number of commands after a restart");
+        }
+    }
+
+    static void failSnapshot(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+            node.set("log.purge.gap", 1)
+                    .set("log.purge.upto.snapshot.index", true)
+                    .start();
+            node.fill();
+            node.stateMachine().broken = true;
+            CompletableFuture<RaftClientReply> snapshot = node.client().snapshot(1);
+            await(() -> node.stateMachine().events.contains(Event.SNAPSHOT_TAKEN), "takeSnapshot was not called");
+            require(!succeeded(snapshot), "a snapshot request succeeded although takeSnapshot threw");
+            requireEqual(node.division().getRaftLog().getStartIndex(), 0L, "the first index after a failed snapshot");
+            node.stateMachine().broken = false;
+            expectSuccess(node.write("next"));
+        }
+    }
+
+    /** A later entry that succeeded would acknowledge the failed one too. */
+    static void failLogWorker(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            group.node().start();
+            ScriptedStateMachine machine = group.node().stateMachine();
+            group.append(1).join();
+            machine.dataFlushed = CompletableFuture.failedFuture(new IOException("the disk has failed"));
+            var unused = group.append(1);
+            await(() -> machine.events.contains(Event.LOG_FAILED), "notifyLogFailed is missing after a failed flush");
+            machine.dataFlushed = CompletableFuture.allOf();
+            CompletableFuture<Boolean> later = group.append(1);
+            settle();
+            require(!later.getNow(false), "a follower acknowledged an entry after its log had failed");
+        }
+    }
+
+    /** A full queue must delay entries, and neither drop them nor end the server. */
+    static void fillTaskQueue(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+            node.set("log.queue.element-limit", 1).start();
+            node.stateMachine().dataFlushed =
+                    new CompletableFuture<Void>().completeOnTimeout(null, LONG_FLUSH.toMillis(), TimeUnit.MILLISECONDS);
+            List<CompletableFuture<RaftClientReply>> writes = new ArrayList<>();
+            for (int i = 0; i < QUEUED_WRITES; i++) {
+                writes.add(node.write("queued"));
+                settle();
+            }
+            for (CompletableFuture<RaftClientReply> write : writes) {
+                expectSuccess(write);
+            }
+        }
+    }
+
+    static void stepDownForLaterTerm(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            group.elect();
+            long term = group.info().getCurrentTerm();
+            group.holdResponses();
+            CompletableFuture<RaftClientReply> write = group.node().write("pending");
+            CompletableFuture<RaftClientReply> change = group.node().client().prefer(StandaloneServer.SELF.getId(), 2);
+            settle();
+            group.second().inLaterTerm = true;
+            group.second().release();
+            expectError(NotLeaderException.class, () -> write);
+            expectError(NotLeaderException.class, () -> change);
+            group.node().start();
+            requireEqual(
+                    group.info().getCurrentTerm(),
+                    term + ScriptedFollower.TERMS_AHEAD,
+                    "the stored term of a deposed leader");
+        }
+    }
+
+    /** Takes a server through every role. A thread may notice its end only after an election timeout. */
+    static void shutDownThreads(Sandbox sandbox) throws IOException {
+        Set<Thread> earlier = Thread.getAllStackTraces().keySet();
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            group.node().set("rpc.timeout.min", "1s").set("rpc.timeout.max", "1100ms");
+            group.elect();
+            group.first().caller.nominate(group.node());
+            group.holdResponses();
+            group.first().caller.nominate(group.node());
+            group.node().close();
+            group.first().release();
+            group.second().release();
+            group.elect();
+            group.node().start();
+        }
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            // Ratis names its threads after their server.
+            if (!earlier.contains(thread)
+                    && thread.getName().startsWith(StandaloneServer.SELF.getId().toString())) {
+                await(() -> !thread.isAlive(), "the thread " + thread.getName() + " outlived its server");
+            }
+        }
+    }
+
+    static void waitForFailedReply(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            group.node().start();
+            requireBlockingError(group.node(), NotLeaderException.class);
+            group.elect();
+            group.node().stateMachine().applyResult =
+                    CompletableFuture.failedFuture(new IOException("invalid command"));
+            requireBlockingError(group.node(), StateMachineException.class);
+        }
+    }
+
+    private static void requireBlockingError(StandaloneServer node, Class<? extends IOException> error)
+            throws IOException {
+        for (ReplicationLevel level : List.of(ReplicationLevel.MAJORITY, ReplicationLevel.ALL)) {
+            RaftClientRequest write = node.client()
+                    .request(RaftClientRequest.writeRequestType(level), Message.valueOf("invalid"))
+                    .build();
+            expectError(
+                    error, () -> CompletableFuture.completedFuture(node.server().submitClientRequest(write)));
+        }
+    }
+}
