@@ -13,9 +13,10 @@ import java.util.List;
  *
  * @param flags further command-line flags, which override the usual ones
  * @param corrupted a text in the WAL of the scratch directory, in which one bit is flipped; empty for none
+ * @param missing the paths to remove from the scratch directory
  */
-record AlteredStart(Data data, List<String> flags, String corrupted, Peers peers) {
-    static final AlteredStart NONE = new AlteredStart(Data.OWN, List.of(), "", Peers.HEALTHY);
+record AlteredStart(Data data, List<String> flags, String corrupted, List<String> missing, Peers peers) {
+    static final AlteredStart NONE = new AlteredStart(Data.OWN, List.of(), "", List.of(), Peers.HEALTHY);
 
     /** The data directory from which the member starts. */
     enum Data {
@@ -34,7 +35,9 @@ record AlteredStart(Data data, List<String> flags, String corrupted, Peers peers
         /** They report other hashes than its own. */
         DIVERGED,
         /** They say that it has been removed from the cluster. */
-        REJECTING
+        REJECTING,
+        /** They run a much later version. */
+        INCOMPATIBLE
     }
 
     /** Prepares the data of a member that is down, and returns the flags to append to its usual ones. */
@@ -47,6 +50,9 @@ record AlteredStart(Data data, List<String> flags, String corrupted, Peers peers
         }
         if (data == Data.COPY) {
             DirectoryTree.copy(own, scratch);
+        }
+        for (String path : missing) {
+            DirectoryTree.remove(scratch.resolve(path));
         }
         if (!corrupted.isEmpty()) {
             flipBit(scratch.resolve("member/wal"));

@@ -108,8 +108,8 @@ public final class EtcdDriver implements LockStep.Driver {
         this.version = version;
         this.voters = voters;
         this.host = host;
-        faults = new PeerFaults(version);
         runbooks = new RunbookClient(host.directory().resolve("scratch"));
+        faults = new PeerFaults(version, runbooks::peersOf);
         store = new SteppedEtcdStore(
                 (node, method, receiver) -> client(node).call(method, receiver), serializable, checkedIssues);
         for (Node voter : voters) {
@@ -175,7 +175,6 @@ public final class EtcdDriver implements LockStep.Driver {
         if (start.data() == AlteredStart.Data.EMPTY) {
             memberList = Optional.of(memberList(running.get(0)));
         }
-        faults.setRemoved(node, start.peers() == AlteredStart.Peers.REJECTING);
         arguments.addAll(start.prepare(host.dataDirectory(node), runbooks.scratch()));
         host.launch(node, new LaunchSpec(arguments, program.launch().environment()), program.variables());
         return true;
@@ -269,8 +268,9 @@ public final class EtcdDriver implements LockStep.Driver {
             sent(link, path.equals("/raft") ? message : message.slice(Long.BYTES, (int) message.getLong()), payload);
             status = HttpResponseStatus.NO_CONTENT;
         } else if (path.equals("/version")) {
+            String seen = faults.versionSeenBy(host.reacting());
             body = "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
-                    .formatted(version, version.replaceFirst("^(\\d+\\.\\d+).*", "$1.0"));
+                    .formatted(seen, seen.replaceFirst("^(\\d+\\.\\d+).*", "$1.0"));
         } else if (path.equals("/raft/probing")) {
             body = "{\"OK\":true}";
         } else if (path.equals("/members") && memberList.isPresent()) {

@@ -1,6 +1,7 @@
 package io.schism.etcd.internal.raft;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Task;
 import io.schism.api.system.LockStep.Task.Option;
@@ -24,7 +25,8 @@ import java.util.stream.Stream;
 
 /** The runbooks in {@code runbooks.yaml} that one version of etcd supports. Immutable. */
 public final class EtcdRunbooks {
-    private static final JsonNode DEFINITIONS = load();
+    private static final JsonNode DEFINITIONS = load("runbooks.yaml");
+    private static final JsonNode REQUESTS = load("requests.yaml");
     private static final Task RESTART = new Task(new Request.ShutDown(), false);
     private static final Pattern BYTES = Pattern.compile("<([a-z0-9]+)>");
 
@@ -45,6 +47,7 @@ public final class EtcdRunbooks {
     /** What a check queries. In lowercase, these are its keys in the YAML file. */
     enum Target {
         POST,
+        GET,
         PEER,
         WATCH,
         LIST;
@@ -90,8 +93,8 @@ public final class EtcdRunbooks {
         return texts;
     }
 
-    private static JsonNode load() {
-        try (InputStream in = EtcdRunbooks.class.getResourceAsStream("runbooks.yaml")) {
+    private static JsonNode load(String resource) {
+        try (InputStream in = EtcdRunbooks.class.getResourceAsStream(resource)) {
             String yaml = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
             return GatewayCall.JSON.valueToTree(InputValue.parse(yaml).toJson());
         } catch (IOException e) {
@@ -110,6 +113,10 @@ public final class EtcdRunbooks {
             List<Task> inner = new ArrayList<>();
             task.path("partitioned").forEach(each -> inner.addAll(tasksOf(each, version)));
             return inner.stream().map(each -> each.with(Option.PARTITIONED)).toList();
+        } else if (task.has("each")) {
+            return textsOf(task.path("each")).stream()
+                    .flatMap(name -> tasksOf(withRequest(task, name), version).stream())
+                    .toList();
         }
         Request request = new Request.Maintain(task.path("name").asText());
         if (checks.containsKey(request) || starts.containsKey(request)) {
@@ -128,11 +135,20 @@ public final class EtcdRunbooks {
                 Duration.ofSeconds(task.path("after-seconds").asLong())));
     }
 
+    /** Returns a copy of a task with one request of {@code requests.yaml} in place of its list. */
+    private static JsonNode withRequest(JsonNode task, String request) {
+        ObjectNode copy = task.deepCopy();
+        copy.remove("each");
+        copy.setAll((ObjectNode) REQUESTS.required(request));
+        return copy.put("name", request + "-" + task.path("name").asText());
+    }
+
     private static AlteredStart parseStart(JsonNode task) {
         return new AlteredStart(
                 AlteredStart.Data.valueOf(task.path("start").asText().toUpperCase(Locale.ROOT)),
                 textsOf(task.path("flags")),
                 task.path("corrupt").asText(),
+                textsOf(task.path("without")),
                 AlteredStart.Peers.valueOf(task.path("peers").asText("healthy").toUpperCase(Locale.ROOT)));
     }
 
@@ -161,7 +177,7 @@ public final class EtcdRunbooks {
                 WrongHash.valueOf(task.path("wrong-hash").asText("none").toUpperCase(Locale.ROOT)));
     }
 
-    /** The gateway reads the requests of a stream one after the other from its body. */
+    /** Returns the JSON body. That of a watch is the concatenation of its requests. */
     private static String bodyOf(JsonNode task) {
         if (task.has("watch")) {
             StringBuilder requests = new StringBuilder();

@@ -1,6 +1,7 @@
 package io.schism.etcd.internal.raft;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.schism.etcd.internal.raft.AlteredStart.Peers;
 import io.schism.etcd.internal.raft.UnixSockets.Connection;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Fails the requests between members that a runbook has separated. Not thread-safe. */
 final class PeerFaults {
@@ -19,19 +21,21 @@ final class PeerFaults {
             new Rejection(HttpResponseStatus.PRECONDITION_FAILED, "incompatible version"));
 
     private static final Rejection OF_REMOVAL = new Rejection(HttpResponseStatus.GONE, "removed member");
+    private static final String FUTURE_VERSION = "9.0.0";
 
     private final String version;
     private final Set<Node> partitioned = new HashSet<>();
-    private final Set<Node> removed = new HashSet<>();
+    private final Function<Node, Peers> peersOf;
 
-    /** The members whose first snapshot after a partition is still to be lost, so that the leader must send another. */
+    /** The members whose partition has ended. The next snapshot for each is dropped, so the leader must retry. */
     private final Set<Node> losingSnapshot = new HashSet<>();
 
     private int failures;
 
     private record Rejection(HttpResponseStatus status, String body) {}
 
-    PeerFaults(String version) {
+    PeerFaults(String version, Function<Node, Peers> peersOf) {
+        this.peersOf = peersOf;
         this.version = version;
     }
 
@@ -43,17 +47,14 @@ final class PeerFaults {
         }
     }
 
-    void setRemoved(Node member, boolean rejected) {
-        if (rejected) {
-            removed.add(member);
-        } else {
-            removed.remove(member);
-        }
+    /** Returns the release that a member's peers claim to run. */
+    String versionSeenBy(Node member) {
+        return peersOf.apply(member) == Peers.INCOMPATIBLE ? FUTURE_VERSION : version;
     }
 
     /** Rejects a request or closes its connection if a fault affects it, and returns whether one did. */
     boolean fail(Node sender, Node receiver, String path, Connection connection) throws IOException {
-        if (removed.contains(sender) && path.startsWith("/raft/stream/")) {
+        if (peersOf.apply(sender) == Peers.REJECTING && path.startsWith("/raft/stream/")) {
             reject(connection, OF_REMOVAL);
         } else if (partitioned.contains(sender) != partitioned.contains(receiver)) {
             int turn = failures++ % (OF_PARTITION.size() + 1);

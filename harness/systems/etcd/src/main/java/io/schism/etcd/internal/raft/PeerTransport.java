@@ -91,6 +91,11 @@ final class PeerTransport {
                 .filter(inbound -> !isConnected(inbound))
                 .findFirst()
                 .ifPresent(down -> broken.put("peer-streams", "a stream to or from " + down.from() + " is down"));
+        connectedLinksOf(node).stream()
+                .filter(link -> link.to().equals(node) && !members.contains(link.from()))
+                .findFirst()
+                .ifPresent(stale -> broken.put(
+                        "removed-peers", "a stream from " + stale.from() + ", which is no member, is still open"));
         return broken;
     }
 

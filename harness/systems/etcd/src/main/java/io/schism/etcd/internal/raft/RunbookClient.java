@@ -45,9 +45,7 @@ final class RunbookClient {
 
     private WrongHash altered = WrongHash.NONE;
 
-    /** The member that gets altered hashes from all of its peers. */
-    private Optional<Node> seemsDiverged = Optional.empty();
-
+    private final Map<Node, AlteredStart> latestStarts = new HashMap<>();
     private AlteredStart nextStart = AlteredStart.NONE;
 
     /** Creates a client whose {@linkplain AlteredStart altered starts} use a directory that does not exist yet. */
@@ -67,8 +65,13 @@ final class RunbookClient {
     AlteredStart takeStart(Node member) {
         AlteredStart start = nextStart;
         nextStart = AlteredStart.NONE;
-        seemsDiverged = start.peers() == AlteredStart.Peers.DIVERGED ? Optional.of(member) : Optional.empty();
+        latestStarts.put(member, start);
         return start;
+    }
+
+    /** Returns how the peers appear to a member until its next start. */
+    AlteredStart.Peers peersOf(Node member) {
+        return latestStarts.getOrDefault(member, AlteredStart.NONE).peers();
     }
 
     /** Verifies the sorted names of the files in a part of the scratch directory. */
@@ -93,7 +96,9 @@ final class RunbookClient {
         Map<String, String> headers = new HashMap<>();
         check.headers().forEach((name, value) -> headers.put(name, expand(value)));
         String body = check.body().equals("\"bulk\"") ? bulkTransaction() : expand(check.body());
-        if (check.target() != Target.PEER) {
+        if (check.target() == Target.GET) {
+            return HttpCodecs.request(HttpMethod.GET, check.path(), headers, new byte[0]);
+        } else if (check.target() != Target.PEER) {
             return new GatewayCall(check.path(), body).encode(headers);
         }
         headers.putIfAbsent("X-Etcd-Cluster-ID", clusterId);
@@ -174,7 +179,7 @@ final class RunbookClient {
 
     /** Returns a member's HTTP response as its peer gets it: with one bit of its hash flipped, if a task asks for that. */
     ByteBuffer relayed(Node sender, Node receiver, ByteBuffer response) {
-        boolean diverged = seemsDiverged.equals(Optional.of(receiver));
+        boolean diverged = peersOf(receiver) == AlteredStart.Peers.DIVERGED;
         if (!diverged && !seemsCorrupt.equals(Optional.of(sender))) {
             return response;
         }

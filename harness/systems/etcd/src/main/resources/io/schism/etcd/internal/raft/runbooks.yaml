@@ -7,6 +7,8 @@
 #   name    unique among all tasks and the operations of `maintain`
 #   at      `leader`; by default, a follower gets the request
 #   post    the path below /v3/
+#   each    instead, requests of requests.yaml; each becomes a task, whose name begins with that of its request
+#   get     instead, a path on the client port
 #   peer    instead, the method and the path of a request to the peer port; `expect` then sees the HTTP head too
 #   watch   instead, the requests of a watch stream, which is closed once its responses contain `expect`
 #   list    instead, a part of the scratch directory, whose file names are the response
@@ -26,7 +28,9 @@
 #   start   its `own` data directory, or the scratch directory: as a `copy` of that, `empty`, or unchanged (`scratch`)
 #   flags   further command-line flags
 #   corrupt a text in the WAL of the scratch directory, in which one bit is flipped
-#   peers   `diverged` peers report other hashes, and `rejecting` ones say that it has been removed
+#   without paths to remove from the scratch directory
+#   peers   `diverged` peers report other hashes, `incompatible` ones a later version, and
+#           `rejecting` ones say that it has been removed
 #   refused it must exit, and then starts as usual
 #
 # During the tasks below `partitioned`, one follower is cut off from its peers, and gets the requests for a follower.
@@ -254,6 +258,19 @@
       post: kv/txn
       body: {success: [request_range: {key: <key>}, request_put: {key: <key>, value: <three>}]}
       expect: '"response_range":\{"header":\{"revision":("\d+")}.*"mod_revision":\1'
+    - name: report-nested-revisions
+      post: kv/txn
+      body:
+        success:
+          - request_put: {key: <other>}
+          - request_delete_range: {key: <key>}
+          - request_delete_range: {key: <absent>}
+          - request_range: {key: <other>}
+      expect: '"revision":("\d+")(.*?"header":\{"revision":\1){4}'
+    - name: report-unchanged-revision
+      post: kv/txn
+      body: {success: [request_delete_range: {key: <absent>}]}
+      expect: '"revision":("\d+").*"header":\{"revision":\1'
     - name: delete
       post: kv/deleterange
       body: {key: <key>}
@@ -346,6 +363,9 @@
     - name: notify-after-closed-streams
       post: kv/txn
       body: {success: [request_delete_range: {key: <watched>}, request_delete_range: {key: <w>, range_end: <x>}]}
+    - name: release-cancelled-watchers
+      get: /metrics
+      expect: '(?s)^(?!.*\netcd_debugging_mvcc_(slow_watcher|watcher|watch_stream)_total [^0]).*etcd_server_has_leader 1'
     - name: compact-first-revision
       post: kv/compaction
       body: {revision: $SECOND, physical: true}
@@ -385,6 +405,10 @@
       post: lease/grant
       body: {ID: 8, TTL: 9000000001}
       expect: 'too large lease TTL'
+    - name: raise-to-min-ttl
+      post: lease/grant
+      body: {TTL: 0}
+      expect: '"TTL":"[1-9]\d?"'
     - name: attach
       post: kv/put
       body: {key: <leased>, lease: 7}
@@ -447,21 +471,14 @@
     - name: list-raised-alarms
       post: maintenance/alarm
       expect: '"alarm":"NOSPACE"'
-    - name: put-without-space
-      post: kv/put
-      body: {key: <key>}
+    - name: without-space
+      each: [put, put-txn, else-txn, grant]
       expect: 'space exceeded'
-    - name: transaction-without-space
-      post: kv/txn
-      body: {failure: [request_put: {key: <key>}]}
-      expect: 'space exceeded'
-    - name: grant-without-space
-      post: lease/grant
-      body: {TTL: 9999}
-      expect: 'space exceeded'
-    - name: delete-without-space
-      post: kv/txn
-      body: {success: [request_delete_range: {key: <key>}]}
+    - name: despite-quota-alarm
+      each: [range, range-txn, delete, delete-txn, list-leases]
+    - name: report-alarm-as-unhealthy
+      get: /health
+      expect: '"health":"false"'
     - name: disarm-no-space
       post: maintenance/alarm
       body: {action: DEACTIVATE, memberID: 1, alarm: NOSPACE}
@@ -470,13 +487,8 @@
       post: maintenance/alarm
       body: {action: ACTIVATE, memberID: 1, alarm: CORRUPT}
       expect: '"alarm":"CORRUPT"'
-    - name: put-while-corrupt
-      post: kv/put
-      body: {key: <key>}
-      expect: 'corrupt cluster'
-    - name: delete-while-corrupt
-      post: kv/deleterange
-      body: {key: <key>}
+    - name: while-corrupt
+      each: [put, delete, put-txn, compaction, grant, revoke]
       expect: 'corrupt cluster'
     - name: disarm-corrupt
       post: maintenance/alarm
@@ -489,6 +501,9 @@
     - name: put-after-alarms
       post: kv/put
       body: {key: <key>}
+    - name: report-health
+      get: /health
+      expect: '"health":"true"'
 
 - name: downgrade
   since-minor: 6
@@ -609,9 +624,16 @@
           post: lease/timetolive
           body: {ID: 13}
           expect: 'timed out|no leader|deadline exceeded'
-        - name: read-serializable-without-leader
-          post: kv/range
-          body: {key: <lost>, serializable: true}
+        - name: without-quorum
+          each: [range-txn, list-members]
+          expect: 'timed out|no leader|deadline exceeded'
+          once: true
+        - name: with-short-deadline
+          each: [put-txn, delete, compaction, grant, revoke, renew, time-to-live, update-member, promote-member, list-alarms]
+          headers: {Grpc-Timeout: 100m}
+          expect: 'timed out|no leader|(?i:deadline ?exceeded)|dropped|cancel'
+        - name: from-local-state
+          each: [serializable-range, serializable-txn, list-local-members, status, hash]
           once: true
         - name: remove-member-of-active-quorum
           at: leader
@@ -664,6 +686,27 @@
       flags:
         - --initial-cluster=n1=unix://peer-n1:1,n2=unix://peer-n2:1,n3=unix://stranger:1
         - --initial-cluster-state=existing
+      refused: true
+    - name: join-incompatible-cluster
+      start: empty
+      flags: [--initial-cluster-state=existing]
+      peers: incompatible
+      refused: true
+    - name: join-without-remote-peers
+      start: empty
+      flags:
+        - --name=other
+        - --initial-advertise-peer-urls=unix://other:1
+        - --initial-cluster=other=unix://other:1,absent=unix://absent:1
+        - --initial-cluster-state=existing
+      refused: true
+    - name: bootstrap-with-unlisted-name
+      start: empty
+      flags: [--name=other]
+      refused: true
+    - name: join-with-unlisted-name
+      start: empty
+      flags: [--name=other, --initial-cluster-state=existing]
       refused: true
     - name: dial-as-removed-member
       start: own
@@ -806,6 +849,70 @@
       body: {key: <kept>}
       expect: '"<one>"'
 
+# The only member of a new cluster starts with flags that the real members lack.
+- name: limits
+  not-with: [wal-dir, auto-compaction-retention, max-learners]
+  since-minor: 6
+  tasks:
+    - partitioned:
+        - name: bootstrap-new-cluster
+          start: empty
+          flags:
+            - --name=alone
+            - --initial-advertise-peer-urls=unix://alone:1
+            - --initial-cluster=alone=unix://alone:1
+            - --initial-cluster-state=new
+            - --snapshot-count=1000
+        - name: grant-before-backend-is-lost
+          post: lease/grant
+          body: {ID: 11, TTL: 9999}
+          expect: '"header"|already exists'
+        - name: before-backend-is-lost
+          each: [put, attach]
+        - name: replay-wal-into-missing-database-file
+          start: scratch
+          without: [member/snap/db]
+          flags:
+            - --snapshot-count=1000
+            - --max-learners=2
+            - --max-request-bytes=1000000
+            - --auto-compaction-mode=revision
+            - --auto-compaction-retention=1
+        - name: after-replay
+          each: [time-to-live]
+          expect: '"<attached>"'
+        - name: exceed-max-request-bytes
+          post: kv/put
+          body: {key: <large>, value: $LARGE}
+          expect: 'request is too large'
+        - name: await-automatic-compaction
+          post: kv/range
+          body: {key: <private>, revision: 1}
+          after-seconds: 301
+          expect: 'has been compacted'
+        - name: add-first-learner
+          post: cluster/member/add
+          body: {peerURLs: ["unix://absent:1"], isLearner: true}
+          expect: '"isLearner":true|Peer URLs already exists'
+        - name: add-second-learner
+          post: cluster/member/add
+          body: {peerURLs: ["unix://absent:2"], isLearner: true}
+          expect: '"isLearner":true|Peer URLs already exists'
+        - name: invert-feature-gates
+          start: scratch
+          flags: [--max-learners=2, "--feature-gates=AllAlpha=true,AllBeta=false"]
+        - name: with-inverted-feature-gates
+          each: [renew, time-to-live]
+          expect: '"TTL":"\d{4,}"'
+        - name: without-shared-buffer
+          each: [put-txn, range-txn, revoke]
+        - name: validate-max-learners-at-start
+          start: scratch
+          refused: true
+    - name: put-after-limits
+      post: kv/put
+      body: {key: <key>}
+
 # etcd commits, restores and defragments in batches of 10,000 records.
 - name: bulk
   not-with: [max-txn-ops, max-request-bytes, quota-backend-bytes, auto-compaction-retention]
@@ -873,14 +980,13 @@
       post: auth/enable
       expect: '"header"|user name is empty'
     - restart
-    - name: read-anonymously
-      post: kv/range
-      body: {key: <public>}
+    - name: anonymously
+      each: [range, serializable-txn, put, delete, grant, renew, revoke, time-to-live, list-leases, list-members, remove-member]
       expect: 'user name is empty'
-    - name: grant-anonymously
-      post: lease/grant
-      body: {TTL: 9999}
-      expect: 'user name is empty'
+    - name: with-invalid-token
+      each: [range, range-txn, put, grant, renew, revoke, time-to-live, list-leases, list-members, remove-member]
+      token: invalid.1
+      expect: 'invalid auth token'
     - name: use-old-password
       post: auth/authenticate
       body: {name: reader, password: first}
@@ -904,14 +1010,15 @@
       body: {ID: 11}
       token: $READER
       expect: '"grantedTTL"'
-    - name: read-private
-      post: kv/range
-      body: {key: <private>}
+    - name: without-permission
+      each: [range, serializable-range, comparison, range-txn, delete-txn, else-txn, nested-txn, renew, revoke,
+        time-to-live, list-leases]
       token: $READER
       expect: 'permission denied'
-    - name: read-private-in-transaction
-      post: kv/txn
-      body: {success: [request_range: {key: <private>}]}
+    - name: without-admin-permission
+      each: [add-member, update-member, promote-member, remove-member, list-users, get-user, add-user, delete-user,
+        change-password, grant-role, revoke-role, list-roles, get-role, add-role, delete-role, grant-permission,
+        revoke-permission, disable-auth]
       token: $READER
       expect: 'permission denied'
     - name: put-as-reader
@@ -927,34 +1034,6 @@
     - name: delete-as-reader
       post: kv/deleterange
       body: {key: <public>}
-      token: $READER
-      expect: 'permission denied'
-    - name: list-private-keys
-      post: lease/timetolive
-      body: {ID: 11, keys: true}
-      token: $READER
-      expect: 'permission denied'
-    - name: list-private-leases
-      post: lease/leases
-      token: $READER
-      expect: 'permission denied'
-    - name: keep-private-alive
-      post: lease/keepalive
-      body: {ID: 11}
-      token: $READER
-      expect: 'permission denied'
-    - name: revoke-private
-      post: lease/revoke
-      body: {ID: 11}
-      token: $READER
-      expect: 'permission denied'
-    - name: list-users-as-reader
-      post: auth/user/list
-      token: $READER
-      expect: 'permission denied'
-    - name: remove-member-as-reader
-      post: cluster/member/remove
-      body: {ID: 1}
       token: $READER
       expect: 'permission denied'
     - name: keep-private-alive-at-leader
@@ -994,6 +1073,13 @@
       post: auth/user/list
       token: $ROOT
       expect: '"reader","root"'
+    - name: as-root
+      each: [list-roles, list-members, status, list-alarms]
+      token: $ROOT
+    - name: with-unknown-name
+      each: [delete-user, grant-role, revoke-role, get-role, delete-role, grant-permission, revoke-permission]
+      token: $ROOT
+      expect: 'name not found'
     - name: get-reader
       post: auth/user/get
       body: {name: reader}
