@@ -32,6 +32,12 @@ final class FairRounds {
     /** The number of steps after which an exchange is a message loop. A healthy cluster takes fewer in all rounds. */
     private static final int MAX_STEPS = 10_000;
 
+    /** A round without throttling delivers many times as many messages. */
+    private static final int MAX_BACKLOG_OF_LOOP = 100;
+
+    /** A node in a busy loop can send far more messages than throttled rounds deliver. */
+    private static final int MAX_MESSAGES = 10_000;
+
     /** After this many attempts, a node keeps its turn to time out for {@link #LONG_TURN} attempts. */
     private static final int SHORT_TURNS = 20;
 
@@ -41,7 +47,11 @@ final class FairRounds {
     private final SteppedCluster cluster;
     private final Map<Node, Long> logOffsets = new HashMap<>();
     private final long budget;
+    private final long sentBefore;
     private int congestedRounds;
+
+    /** Whether a round without throttling has only repeated earlier messages, and has still not ended their exchange. */
+    private boolean futile;
 
     /** The time at which each round began. */
     private final List<Long> starts = new ArrayList<>();
@@ -64,6 +74,7 @@ final class FairRounds {
             stepper.perform(ScheduleStep.of(StepKind.SYNC, node.name()));
         }
         budget = stepper.performed() + MAX_STEPS;
+        sentBefore = cluster.messages.sent();
     }
 
     /** Returns rounds in which the links stay cut. */
@@ -82,7 +93,11 @@ final class FairRounds {
         if (count() == MAX_ROUNDS || loops()) {
             return false;
         }
-        if (congestedRounds >= MAX_CONGESTED_ROUNDS) {
+        boolean unthrottled = congestedRounds >= MAX_CONGESTED_ROUNDS;
+        long novel = cluster.messages.novelty.count();
+        // A long backlog may hold the chunks of a snapshot, whose responses are all alike.
+        boolean backlogged = cluster.messages.all().size() > MAX_BACKLOG_OF_LOOP;
+        if (unthrottled) {
             stepper.delivery.unthrottle();
         }
         starts.add(cluster.log.now());
@@ -90,13 +105,16 @@ final class FairRounds {
             stepper.perform(ScheduleStep.of(tick, node.name()));
             stepper.drain();
         }
-        congestedRounds += cluster.messages.all().isEmpty() ? 0 : 1;
+        boolean congested = !cluster.messages.all().isEmpty();
+        congestedRounds += congested ? 1 : 0;
+        futile = unthrottled && !backlogged && congested && cluster.messages.novelty.count() == novel;
         return !stepper.ended();
     }
 
     /** Returns whether an endless exchange of messages has ended the rounds early. */
     boolean loops() {
-        return count() < MAX_ROUNDS && stepper.performed() >= budget;
+        boolean flooded = count() >= MAX_CONGESTED_ROUNDS && cluster.messages.sent() - sentBefore >= MAX_MESSAGES;
+        return count() < MAX_ROUNDS && (futile || flooded || stepper.performed() >= budget);
     }
 
     /** Returns the number of rounds so far. */

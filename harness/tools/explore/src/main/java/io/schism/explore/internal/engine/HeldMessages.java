@@ -16,6 +16,8 @@ import java.util.Set;
 
 /** The messages that have been sent and not delivered. Not thread-safe. */
 public final class HeldMessages {
+    final MessageNovelty novelty = new MessageNovelty();
+
     private final List<Held> waiting = new ArrayList<>();
 
     /** The waiting and the discarded messages, by kind and link. A schedule records no discard, so its steps count both. */
@@ -55,6 +57,7 @@ public final class HeldMessages {
     void add(Message message, long sentTime) {
         Held held = new Held(count++, message, sentTime);
         if (!isCut(held)) {
+            novelty.add(message);
             waiting.add(held);
             on(message.kind(), List.of(message.from(), message.to())).add(held);
         }
@@ -108,6 +111,7 @@ public final class HeldMessages {
     void clear() {
         waiting.clear();
         undelivered.clear();
+        novelty.forget();
     }
 
     private List<Held> on(String kind, List<Node> link) {
