@@ -17,6 +17,8 @@ final class NodeExits {
     private static final Pattern EXHAUSTED =
             Pattern.compile("(?i)no space left on device|cannot allocate memory|out of memory|too many open files");
 
+    private static final String GO_RUNTIME_ERROR = "panic: runtime error";
+
     private NodeExits() {}
 
     /**
@@ -34,7 +36,7 @@ final class NodeExits {
         if (status == SteppedCluster.KILLED || EXHAUSTED.matcher(message).find()) {
             throw machineFailure(message);
         }
-        if (node.impaired || (node.mustRefuse && status <= 1)) {
+        if (explainedByIoError(node, message) || (node.mustRefuse && status <= 1)) {
             recordStop(log, node);
         } else if (node.terminating && (status == 0 || status == TERMINATED)) {
             node.stopped = true;
@@ -84,7 +86,7 @@ final class NodeExits {
         }
         cluster.kill(node);
         cluster.log.reacted("exits");
-        if (node.impaired) {
+        if (explainedByIoError(node, message)) {
             recordStop(cluster.log, node);
             return;
         }
@@ -94,6 +96,11 @@ final class NodeExits {
                 node.name(),
                 message,
                 fatal.get().lines()));
+    }
+
+    /** A node may give up after an I/O error. One that dereferences nil, for example, has ignored the error instead. */
+    private static boolean explainedByIoError(SteppedNode node, String exit) {
+        return node.impaired && !exit.contains(GO_RUNTIME_ERROR);
     }
 
     private static SystemFailure kindOf(SteppedNode node) {
