@@ -101,6 +101,11 @@ public interface LockStep extends VariedSettings {
             /** The first attempt must succeed. For an operation that does not depend on the state of the cluster. */
             ONCE,
             /**
+             * Like {@link #ONCE}, for a {@link Request.Maintain} that affects neither the cluster nor other tasks. A wrong
+             * response is named after its operation, and the runbook continues, so that an old failure hides no new one.
+             */
+            ISOLATED,
+            /**
              * One follower is partitioned from its peers, and gets the request unless the leader does. The partition
              * lasts until a task without this option. The runbook then needs exactly three voters, and an election
              * timeout of at most ten ticks.

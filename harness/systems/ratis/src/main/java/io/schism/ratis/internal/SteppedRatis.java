@@ -118,7 +118,7 @@ final class SteppedRatis implements EmbeddedServers {
     /** Returns tasks that run on a server of their own, so that another attempt would have the same result. */
     private static List<Task> standalone(List<String> operations) {
         return operations.stream()
-                .map(operation -> atFollower(operation).with(Option.ONCE))
+                .map(operation -> atFollower(operation).with(Option.ISOLATED))
                 .toList();
     }
 

@@ -87,7 +87,7 @@ final class EpisodeCheck {
     }
 
     private static CheckResult systemHealth(SteppedCluster cluster) {
-        List<Evidence> evidence = Stream.concat(cluster.brokenInvariants.stream(), cluster.failures.stream())
+        List<Evidence> evidence = Stream.concat(cluster.nonfatalFailures.stream(), cluster.failures.stream())
                 .map(Incident.Failed::evidence)
                 .toList();
         int shutdowns = cluster.log.shutdowns;

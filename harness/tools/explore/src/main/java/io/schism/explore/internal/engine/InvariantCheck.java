@@ -90,7 +90,7 @@ final class InvariantCheck {
 
     private void report(Broken broken) {
         broken.node().reportedInvariants.add(broken.invariant());
-        cluster.brokenInvariants.add(cluster.log.failure(
+        cluster.nonfatalFailures.add(cluster.log.failure(
                 SystemFailure.BROKEN_INVARIANT,
                 broken.invariant(),
                 broken.node().name(),

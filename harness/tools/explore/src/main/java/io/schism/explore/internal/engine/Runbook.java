@@ -10,6 +10,7 @@ import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
+import io.schism.results.Incident;
 import io.schism.results.Incident.StallKind;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import java.util.Optional;
  * unnoticed. Single-use.
  */
 public final class Runbook {
-    /** The anomaly of a task whose only attempt has failed. It ends the episode. */
+    /** The anomaly of a failed task with {@link Option#ONCE}. It ends the episode. */
     public static final Anomaly WRONG_RESPONSE =
             SystemFailure.IMPOSSIBLE_RESPONSE.anomaly(StallKind.RUNBOOK.signature());
 
@@ -121,20 +122,26 @@ public final class Runbook {
         String request = (task.request() instanceof Request.Append ? "a write" : SteppedClients.name(task.request()))
                 + (task.atLeader() ? " at the leader" : " at a follower")
                 + OwedRequests.lastError(attempts);
-        if (task.options().contains(Option.ONCE) && !attempts.isEmpty() && !isPending(attempts)) {
-            cluster.failures.add(cluster.log.failure(
-                    SystemFailure.IMPOSSIBLE_RESPONSE,
-                    StallKind.RUNBOOK.signature(),
-                    nodes.get(0),
-                    "the runbook " + name + " failed in " + request,
-                    List.of()));
-        } else {
+        if (maxAttempts(task) > 1 || attempts.isEmpty() || isPending(attempts)) {
             rounds.reportStall(StallKind.RUNBOOK, nodes, "the runbook " + name + " did not get past " + request);
+        } else if (task.options().contains(Option.ISOLATED) && task.request() instanceof Request.Maintain maintain) {
+            cluster.nonfatalFailures.add(wrongResponse(maintain.operation(), nodes.get(0), request));
+        } else {
+            cluster.failures.add(wrongResponse(StallKind.RUNBOOK.signature(), nodes.get(0), request));
         }
     }
 
+    private Incident.Failed wrongResponse(String signature, Node node, String request) {
+        return cluster.log.failure(
+                SystemFailure.IMPOSSIBLE_RESPONSE,
+                signature,
+                node,
+                "the runbook " + name + " failed in " + request,
+                List.of());
+    }
+
     private static int maxAttempts(Task task) {
-        return task.options().contains(Option.ONCE) ? 1 : MAX_ATTEMPTS;
+        return task.options().contains(Option.ONCE) || task.options().contains(Option.ISOLATED) ? 1 : MAX_ATTEMPTS;
     }
 
     /** Sends the request unless an attempt is pending or has succeeded, and returns whether the task is complete. */

@@ -59,7 +59,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     final List<Incident.Failed> failures = new ArrayList<>();
 
     /** Unlike the {@link #failures}, these do not end the episode, so one that the reference shares hides nothing. */
-    final List<Incident.Failed> brokenInvariants = new ArrayList<>();
+    final List<Incident.Failed> nonfatalFailures = new ArrayList<>();
 
     final List<Invocation> invocations = new ArrayList<>();
     final LineRecorder changedLines;
