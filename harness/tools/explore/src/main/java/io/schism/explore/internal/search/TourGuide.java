@@ -31,20 +31,17 @@ public final class TourGuide implements SearchGuide {
     /** How many tours at most precede the first random episode. */
     private static final int MAX_OPENING = 26;
 
-    /** The tours of a library are cheap, and it has many settings, so they dominate for this many rounds. */
+    /** The tours of a library are cheap, and it has many settings, so they dominate for this many rounds instead of one. */
     private static final int EARLY_ROUNDS = 2;
 
     /** During those rounds, one in this many episodes is random. */
     private static final int EARLY_INTERVAL = 4;
 
-    /** Otherwise, one in this many episodes after the opening is a tour, until each has been played. */
-    private static final int FIRST_ROUND_INTERVAL = 2;
-
     /** From then on, one in this many episodes is a tour. */
     private static final int INTERVAL = 5;
 
     /** How many tours and values of settings are preferred for their names. Weaker matches are mostly accidental. */
-    private static final int RELEVANT = 5;
+    private static final int RELEVANT = 6;
 
     /** The weight of a tour that has run a changed line, and of a value that is named like the change. */
     private static final int PREFERENCE = 4;
@@ -91,7 +88,7 @@ public final class TourGuide implements SearchGuide {
     public TourGuide(EpisodePool pool, OptionalInt chosenVoters) {
         this.pool = pool;
         LockStep.Servers servers = pool.servers(forTour(pool.settingSpace().usual()));
-        earlyRounds = servers instanceof EmbeddedServers ? EARLY_ROUNDS : 0;
+        earlyRounds = servers instanceof EmbeddedServers ? EARLY_ROUNDS : 1;
         tours = Tour.allOf(servers, chosenVoters, pool.disksUnsupportedReason().isEmpty()).stream()
                 .map(tour -> new Progress(tour, false))
                 .collect(Collectors.toCollection(ArrayList::new));
@@ -170,7 +167,7 @@ public final class TourGuide implements SearchGuide {
         if (played < earlyRounds * tours.size()) {
             return episodes % EARLY_INTERVAL != 0;
         }
-        return episodes % (played < tours.size() ? FIRST_ROUND_INTERVAL : INTERVAL) == 0;
+        return episodes % INTERVAL == 0;
     }
 
     private Map<String, String> forTour(Map<String, String> chosen) {
