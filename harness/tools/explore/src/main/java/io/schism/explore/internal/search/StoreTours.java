@@ -21,8 +21,8 @@ final class StoreTours extends TourPolicy {
 
     private static final int BURST_REPLICATED = 12;
 
-    /** More than the 128 responses that etcd buffers for a stream, so that one write leaves some watches behind. */
-    private static final int CROWD = 140;
+    /** Over twice the 128 responses that etcd buffers for a stream, so that even a retry leaves some watches behind. */
+    private static final int CROWD = 270;
 
     private final StoreTraffic traffic;
 
@@ -81,10 +81,16 @@ final class StoreTours extends TourPolicy {
     }
 
     private void crowdWatchStream() throws IOException {
-        String watch = RequestText.format(new Changes(0, new WatchOptions(KeyRange.prefix("k"), false, 0)));
+        // The watches begin in the past, so they overflow the stream while they catch up too.
+        long from = traffic.latestRevision() + 1;
+        for (int i = 0; i < BURST_OF_WRITES; i++) {
+            traffic.write(leader());
+        }
+        String watch = RequestText.format(new Changes(from, new WatchOptions(KeyRange.prefix("k"), false, 0)));
         for (int i = 0; i < CROWD; i++) {
             cluster.apply(ScheduleStep.of(StepKind.REQUEST, leader()).with(watch));
         }
+        step(StepKind.SETTLE, "");
         for (int i = 0; i < BURST_OF_WRITES; i++) {
             traffic.write(leader());
             apply(anyOf(List.of(StepKind.CANCEL, StepKind.PROGRESS, StepKind.TICK)), leader());

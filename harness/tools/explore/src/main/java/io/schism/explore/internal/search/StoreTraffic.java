@@ -178,6 +178,13 @@ final class StoreTraffic {
         }
     }
 
+    long latestRevision() {
+        return store.exchanges().stream()
+                .mapToLong(exchange -> exchange.response().revision())
+                .max()
+                .orElse(0);
+    }
+
     void write(Node node) throws IOException {
         send(node, Family.WRITE);
     }
