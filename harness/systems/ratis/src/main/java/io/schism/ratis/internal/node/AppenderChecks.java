@@ -25,6 +25,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
+import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * The {@linkplain RunbookChecks operations} in which a {@link StandaloneServer} leads {@linkplain ScriptedFollower
@@ -36,6 +37,10 @@ final class AppenderChecks {
 
     /** More than half of a lease with the minimum timeout of 1 s. */
     private static final Duration HALF_A_LEASE = Duration.ofMillis(500);
+
+    private static final String QUICK_RETRIES = "1ms,1000";
+    private static final Duration APPEND_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration APPEND_INTERVAL = Duration.ofMillis(400);
 
     private AppenderChecks() {}
 
@@ -87,6 +92,7 @@ final class AppenderChecks {
             DirectClient client = group.node().client();
             expectSuccess(client.setMembers(group.voters().subList(0, 2), List.of()));
             requireEqual(appendsDuringWrites(group), 0L, "the number of appends to a removed follower");
+            await(group.second().openCalls::isEmpty, "a stream to a removed follower stays open");
             expectSuccess(client.setMembers(group.voters(), List.of()));
             for (String name : List.of("listener", "replacement")) {
                 RaftPeer listener = RaftPeer.newBuilder(
@@ -194,6 +200,80 @@ final class AppenderChecks {
             settle();
             expectError(LeaderNotReadyException.class, () -> node.client().submit(RaftClientRequest.readRequestType()));
             expectError(LeaderNotReadyException.class, () -> node.write("early"));
+        }
+    }
+
+    static void resetNextIndexForInconsistency(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            group.node().set("log.appender.retry.policy", QUICK_RETRIES);
+            group.elect();
+            group.write(2);
+            group.second().forgetFrom(0);
+            group.requireCatchUp("after it had lost its log");
+        }
+    }
+
+    static void installSnapshotWithoutPrevious(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            group.node().set("log.appender.retry.policy", QUICK_RETRIES);
+            group.node().set("log.purge.gap", 1).set("log.purge.upto.snapshot.index", true);
+            group.elect();
+            group.node().fill();
+            expectSuccess(group.node().client().snapshot(1));
+            RaftLog log = group.node().division().getRaftLog();
+            await(() -> log.getStartIndex() > 0, "a snapshot did not purge the log");
+            group.requireCatchUp("after a purge");
+            long start = log.getStartIndex();
+            for (long next : List.of(start - 1, start, start + 1)) {
+                group.second().forgetFrom(next);
+                group.requireCatchUp("from index " + next + " with a log that starts at " + start);
+            }
+        }
+    }
+
+    static void exceedAppendRequestTimeout(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(group.node().properties(), 1);
+            group.node()
+                    .set("log.appender.retry.policy", QUICK_RETRIES)
+                    .set("rpc.request.timeout", APPEND_TIMEOUT.toMillis() + "ms");
+            group.elect();
+            group.requireCatchUp("after an election");
+            group.second().hold();
+            group.write(1);
+            group.second().dropHeldRequests();
+            sleep(APPEND_TIMEOUT.multipliedBy(2));
+            group.requireCatchUp("after an append had timed out");
+        }
+    }
+
+    static void restartAppenderDaemon(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            group.node()
+                    .set("log.appender.retry.policy", QUICK_RETRIES)
+                    .set("log.statemachine.data.caching.enabled", true);
+            group.elect();
+            group.node().stateMachine().failsNextRead.set(true);
+            group.requireCatchUp("after DataApi.read had failed once");
+        }
+    }
+
+    static void sleepRemainingWaitTime(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            group.node()
+                    .set("log.appender.retry.policy", QUICK_RETRIES)
+                    .set("log.appender.wait-time.min", APPEND_INTERVAL.toMillis() + "ms");
+            group.node().start();
+            group.first().caller.nominate(group.node());
+            sleep(APPEND_INTERVAL.multipliedBy(2));
+            await(group.info()::isLeaderReady, "a leader did not become ready");
+            long start = System.nanoTime();
+            for (int i = 0; i < WRITES / 2; i++) {
+                expectSuccess(group.node().write("paced"));
+            }
+            require(
+                    System.nanoTime() - start >= APPEND_INTERVAL.toNanos(),
+                    "a leader ignored the minimum time between appends");
         }
     }
 }

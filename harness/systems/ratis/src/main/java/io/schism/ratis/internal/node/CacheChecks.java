@@ -127,4 +127,16 @@ final class CacheChecks {
                     "the retry cache keeps an expired response");
         }
     }
+
+    static void evictCacheBySize(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+            node.set(MAX_SEGMENTS, WRITES)
+                    .set("log.segment.cache.size.max", 2 * StandaloneServer.SEGMENT_BYTES)
+                    .start();
+            RaftLog log = node.division().getRaftLog();
+            LogEntryProto appended = log.get(0);
+            node.fill();
+            requireEvicted(log, appended, "beyond its size limit");
+        }
+    }
 }

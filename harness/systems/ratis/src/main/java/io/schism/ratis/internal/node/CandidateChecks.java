@@ -13,9 +13,14 @@ import static org.apache.ratis.proto.RaftProtos.RaftPeerRole.LEADER;
 import io.schism.ratis.internal.node.ScriptedFollower.Vote;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.raftlog.RaftLog;
 
 /** The {@linkplain RunbookChecks operations} in which a {@link StandaloneServer} campaigns. */
 final class CandidateChecks {
@@ -96,5 +101,60 @@ final class CandidateChecks {
             expectSuccess(group.node().client().pauseElections(false));
             campaign(group, Vote.GRANT, LEADER, Vote.GRANT, LEADER);
         }
+    }
+
+    /** A candidate needs both majorities, unless it was the single voter and is adding a second one. */
+    static void countJointVotesAndSingleMode(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            group.node().start();
+            List<RaftPeer> alone = List.of(StandaloneServer.SELF);
+            List<RaftPeer> withFirst =
+                    List.of(StandaloneServer.SELF, group.first().peer());
+            List<RaftPeer> withSecond =
+                    List.of(StandaloneServer.SELF, group.second().peer());
+            appendJointVoters(group, group.voters(), withSecond);
+            campaign(group, Vote.DENY, CANDIDATE, Vote.GRANT, LEADER);
+            appendJointVoters(group, withFirst, withSecond);
+            campaign(group, Vote.GRANT, CANDIDATE, Vote.GRANT, LEADER);
+            appendJointVoters(group, withSecond, withFirst);
+            campaign(group, Vote.GRANT, CANDIDATE, Vote.GRANT, LEADER);
+            group.first().reachable = false;
+            group.second().reachable = false;
+            require(!winsJointly(group, withFirst, withSecond), "one of two voters won without votes");
+            require(!winsJointly(group, List.of(group.first().peer()), withFirst), "a newcomer won without votes");
+            require(!winsJointly(group, alone, group.voters()), "one of three new voters won without votes");
+            require(winsJointly(group, alone, withFirst), "a single voter lost while it was adding a second one");
+        }
+    }
+
+    private static boolean winsJointly(ScriptedGroup group, List<RaftPeer> old, List<RaftPeer> next)
+            throws IOException {
+        appendJointVoters(group, old, next);
+        group.first().caller.nominate(group.node());
+        return group.info().isLeader();
+    }
+
+    /** Sends the server a joint configuration as the leader of a new term. */
+    private static void appendJointVoters(ScriptedGroup group, List<RaftPeer> old, List<RaftPeer> next)
+            throws IOException {
+        RaftLog log = group.node().division().getRaftLog();
+        LogEntryProto entry = LogEntryProto.newBuilder()
+                .setTerm(group.info().getCurrentTerm() + 1)
+                .setIndex(log.getNextIndex())
+                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                        .addAllOldPeers(
+                                old.stream().map(RaftPeer::getRaftPeerProto).toList())
+                        .addAllPeers(
+                                next.stream().map(RaftPeer::getRaftPeerProto).toList()))
+                .build();
+        group.first()
+                .caller
+                .append(
+                        group.node().server(),
+                        entry.getTerm(),
+                        log.getLastEntryTermIndex(),
+                        List.of(entry),
+                        RaftLog.INVALID_LOG_INDEX)
+                .join();
     }
 }

@@ -128,8 +128,7 @@ final class ContainmentChecks {
             group.holdResponses();
             group.first().caller.nominate(group.node());
             group.node().close();
-            group.first().release();
-            group.second().release();
+            group.releaseResponses();
             group.elect();
             group.node().start();
         }

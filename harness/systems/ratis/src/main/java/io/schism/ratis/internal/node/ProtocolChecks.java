@@ -6,9 +6,11 @@ import static io.schism.ratis.internal.node.Expectations.requireEqual;
 import static io.schism.ratis.internal.node.Expectations.settle;
 
 import io.schism.ratis.internal.node.ScriptedStateMachine.Event;
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
@@ -187,6 +189,13 @@ final class ProtocolChecks {
             require(
                     installs(node, chunk(snapshot, 0, "a"), chunk(snapshot, 1, "b")),
                     "a repeated snapshot was rejected");
+            require(
+                    node.stateMachine().getLatestSnapshot().getFiles().get(0).getFileDigest() != null,
+                    "an installed snapshot has no digest");
+            require(
+                    DirectoryTree.entries(node.directory()).stream()
+                            .noneMatch(file -> file.getFileName().toString().startsWith("sm.")),
+                    "an installation kept the snapshots that it replaced");
             node.start();
             requireVote(
                     false,
@@ -281,5 +290,23 @@ final class ProtocolChecks {
         return LEADER.append(node.server(), LAST.getTerm(), previous, List.of(entries), RaftLog.INVALID_LOG_INDEX)
                 .join()
                 .getResult();
+    }
+
+    static void notifyStateMachineOfUnknownLeader(Sandbox sandbox) throws IOException {
+        List<RaftPeer> voters = List.of(StandaloneServer.SELF, RIVAL.peer(), LEADER.peer());
+        try (StandaloneServer node = StandaloneServer.follower(sandbox, StandaloneServer.SELF, RIVAL.peer())) {
+            node.set("log.appender.install.snapshot.enabled", false).start();
+            LEADER.notifyWithVoters(node.server(), LAST, voters);
+            LEADER.notifyWithVoters(node.server(), LAST, voters);
+            settle();
+            requireEqual(
+                    node.stateMachine().downloadSources,
+                    List.of(LEADER.peer().getAddress()),
+                    "the list of sources for a snapshot");
+            requireEqual(
+                    node.division().getInfo().getLeaderId(), LEADER.peer().getId(), "the leader after a notification");
+            requireEqual(
+                    Set.copyOf(node.client().voters()), Set.copyOf(voters), "the configuration after a notification");
+        }
     }
 }

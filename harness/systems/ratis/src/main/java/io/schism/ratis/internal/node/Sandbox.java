@@ -30,4 +30,8 @@ final class Sandbox {
     Optional<ScriptedFollower> receiverOf(RaftRpcRequestProto header) {
         return Optional.ofNullable(byId.get(header.getReplyId()));
     }
+
+    void endCall(long id) {
+        byId.values().forEach(follower -> follower.openCalls.remove(id));
+    }
 }

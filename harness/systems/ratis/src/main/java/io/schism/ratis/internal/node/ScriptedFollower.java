@@ -2,7 +2,9 @@ package io.schism.ratis.internal.node;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -27,8 +29,15 @@ final class ScriptedFollower {
 
     final ScriptedPeer caller;
 
+    /** The IDs of the calls in which the server may still send requests. */
+    final Set<Long> openCalls = ConcurrentHashMap.newKeySet();
+
     volatile boolean reachable = true;
     volatile boolean inLaterTerm;
+
+    /** The next request with this entry causes a {@link #hold}. */
+    volatile long holdAtIndex = RaftLog.INVALID_LOG_INDEX;
+
     volatile Vote vote = Vote.GRANT;
     volatile InstallSnapshotResult installation = InstallSnapshotResult.SNAPSHOT_UNAVAILABLE;
 
@@ -74,6 +83,11 @@ final class ScriptedFollower {
     /** Passes on the responses in the order of their requests, and returns false if it is unreachable. */
     synchronized boolean serve(RaftRpcRequestProto header, Message request, Consumer<Message> client) {
         requests.add(request);
+        if (request instanceof AppendEntriesRequestProto batch
+                && batch.getEntriesList().stream().anyMatch(entry -> entry.getIndex() == holdAtIndex)) {
+            holdAtIndex = RaftLog.INVALID_LOG_INDEX;
+            hold();
+        }
         if (reachable) {
             lastResponse = lastResponse.thenRun(() -> client.accept(responseTo(header, request)));
         }
@@ -91,6 +105,8 @@ final class ScriptedFollower {
             return append(append, reply);
         } else if (request instanceof RequestVoteRequestProto candidacy) {
             return decide(candidacy, reply);
+        } else if (request instanceof InstallSnapshotRequestProto snapshot && snapshot.hasSnapshotChunk()) {
+            return installChunk(snapshot, reply);
         } else if (request instanceof InstallSnapshotRequestProto notification) {
             // An installed snapshot covers only the first entry.
             nextIndex = installation == InstallSnapshotResult.SNAPSHOT_UNAVAILABLE ? nextIndex : 1;
@@ -137,5 +153,30 @@ final class ScriptedFollower {
                     TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX).toProto());
         }
         return response.build();
+    }
+
+    synchronized long nextIndex() {
+        return nextIndex;
+    }
+
+    /** Loses the entries from an index on, as if its disk had been replaced. */
+    synchronized void forgetFrom(long index) {
+        nextIndex = index;
+    }
+
+    /** Loses the requests since {@link #hold}, and responds to later ones. */
+    synchronized void dropHeldRequests() {
+        lastResponse = CompletableFuture.allOf();
+    }
+
+    /** Installs a snapshot that has a single chunk. */
+    private Message installChunk(InstallSnapshotRequestProto request, RaftRpcReplyProto.Builder reply) {
+        nextIndex = request.getSnapshotChunk().getTermIndex().getIndex() + 1;
+        return InstallSnapshotReplyProto.newBuilder()
+                .setServerReply(reply)
+                .setTerm(request.getLeaderTerm())
+                .setResult(InstallSnapshotResult.SUCCESS)
+                .setRequestIndex(request.getSnapshotChunk().getRequestIndex())
+                .build();
     }
 }

@@ -67,14 +67,25 @@ record ScriptedGroup(StandaloneServer node, ScriptedFollower first, ScriptedFoll
         second.hold();
     }
 
+    void releaseResponses() {
+        first.release();
+        second.release();
+    }
+
     /** Requires a read to wait for the held responses, and releases them. */
     void requireConfirmedRead(String occasion) throws IOException {
         CompletableFuture<RaftClientReply> read = node.client().submit(RaftClientRequest.readRequestType());
         settle();
         require(!succeeded(read), "a leader served a read without a quorum " + occasion);
-        first.release();
-        second.release();
+        releaseResponses();
         await(read::isDone, "a read got no response " + occasion);
+    }
+
+    /** Commits a command, and requires both followers to get the whole log. */
+    void requireCatchUp(String occasion) throws IOException {
+        write(1);
+        long next = node.division().getRaftLog().getNextIndex();
+        await(() -> first.nextIndex() == next && second.nextIndex() == next, "a follower did not catch up " + occasion);
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.Notificatio
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -131,5 +132,19 @@ final class ScriptedPeer {
                 .setReplyId(server.getId().toByteString())
                 .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(RatisConfiguration.GROUP.toByteString()))
                 .build();
+    }
+
+    /** Like {@link #notifyOfSnapshot}, with the voters that the entry before the leader's log has configured. */
+    void notifyWithVoters(RaftServer server, TermIndex firstInLog, List<RaftPeer> voters) throws IOException {
+        var configuration = RaftConfigurationProto.newBuilder();
+        voters.forEach(voter -> configuration.addPeers(voter.getRaftPeerProto()));
+        server.installSnapshot(InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(header(server))
+                .setLeaderTerm(firstInLog.getTerm())
+                .setNotification(NotificationProto.newBuilder().setFirstAvailableTermIndex(firstInLog.toProto()))
+                .setLastRaftConfigurationLogEntryProto(LogEntryProto.newBuilder()
+                        .setIndex(firstInLog.getIndex() - 1)
+                        .setConfigurationEntry(configuration))
+                .build());
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -14,6 +15,7 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -43,12 +45,24 @@ final class ScriptedStateMachine extends BaseStateMachine {
     volatile CompletableFuture<Message> applyResult = CompletableFuture.completedFuture(Message.EMPTY);
     volatile CompletableFuture<Message> queryResult = CompletableFuture.completedFuture(Message.EMPTY);
     volatile CompletableFuture<Void> dataWritten = CompletableFuture.allOf();
+    volatile CompletableFuture<Void> streamLinked = CompletableFuture.allOf();
     volatile CompletableFuture<Void> dataFlushed = CompletableFuture.allOf();
     volatile CompletableFuture<Void> dataTruncated = CompletableFuture.allOf();
     volatile CompletableFuture<@Nullable TermIndex> fetched = new CompletableFuture<>();
 
     /** Whether {@link #applyTransaction} and {@link #takeSnapshot} throw. */
     volatile boolean broken;
+
+    /** What {@link #preAppendTransaction} throws. */
+    volatile @Nullable StateMachineException veto;
+
+    /** The leader's address in each call of {@link #notifyInstallSnapshotFromLeader}. */
+    final List<String> downloadSources = new CopyOnWriteArrayList<>();
+
+    final AtomicBoolean failsNextRead = new AtomicBoolean();
+
+    /** Whether entries omit their command, which makes a large one cheap. */
+    volatile boolean omitsCommands;
 
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
 
@@ -111,7 +125,7 @@ final class ScriptedStateMachine extends BaseStateMachine {
         return TransactionContext.newBuilder()
                 .setStateMachine(this)
                 .setClientRequest(request)
-                .setLogData(request.getMessage().getContent())
+                .setLogData(omitsCommands ? DATA : request.getMessage().getContent())
                 .setStateMachineData(DATA)
                 .build();
     }
@@ -139,6 +153,9 @@ final class ScriptedStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<ByteString> read(LogEntryProto entry) {
+        if (failsNextRead.getAndSet(false)) {
+            return CompletableFuture.failedFuture(new IOException("scripted failure"));
+        }
         return CompletableFuture.completedFuture(DATA);
     }
 
@@ -155,6 +172,7 @@ final class ScriptedStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<@Nullable TermIndex> notifyInstallSnapshotFromLeader(
             RoleInfoProto role, TermIndex firstInLog) {
+        downloadSources.add(role.getFollowerInfo().getLeaderInfo().getId().getAddress());
         return fetched;
     }
 
@@ -181,5 +199,19 @@ final class ScriptedStateMachine extends BaseStateMachine {
     @Override
     public void close() {
         events.add(Event.CLOSED);
+    }
+
+    @Override
+    public CompletableFuture<?> link(@Nullable DataStream stream, LogEntryProto entry) {
+        return streamLinked;
+    }
+
+    @Override
+    public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
+        StateMachineException error = veto;
+        if (error != null) {
+            throw error;
+        }
+        return transaction;
     }
 }

@@ -198,6 +198,8 @@ final class SteppedGrpc {
         private ClientCall.Listener<R> listener = new ClientCall.Listener<>() {};
         private String to = "";
         private boolean established;
+        private boolean halfClosed;
+        private boolean answered;
         private long requests;
         private long responses;
 
@@ -247,6 +249,7 @@ final class SteppedGrpc {
         private void callScriptedPeer(RaftRpcRequestProto header, Message request) {
             boolean last = !(request instanceof AppendEntriesRequestProto);
             Optional<ScriptedFollower> peer = sandbox.receiverOf(header);
+            peer.ifPresent(follower -> follower.openCalls.add(id));
             if (peer.isEmpty()) {
                 // Some builds retry without a delay, so an immediate error would keep the node busy forever.
                 closeAfter(resetAfter.toNanos(), RESET);
@@ -276,13 +279,15 @@ final class SteppedGrpc {
             established = true;
             responses++;
             callbacks.execute(() -> listener.onMessage((R) response.body()));
-            if (response.last()) {
+            answered |= response.last();
+            if (answered && halfClosed) {
                 close(Status.OK, new Metadata());
             }
         }
 
         void close(Status status, Metadata trailers) {
             if (outgoing.remove(id) != null) {
+                sandbox.endCall(id);
                 callbacks.execute(() -> listener.onClose(status, trailers));
             }
         }
@@ -301,6 +306,11 @@ final class SteppedGrpc {
          */
         @Override
         public void halfClose() {
+            halfClosed = true;
+            sandbox.endCall(id);
+            if (answered) {
+                close(Status.OK, new Metadata());
+            }
             if (options.getDeadline() == null) {
                 closeAfter(resetAfter.toNanos(), RESET);
             }
@@ -313,7 +323,7 @@ final class SteppedGrpc {
         private final Meaning meaning;
         private final ServerCall.Listener<Q> listener;
 
-        /** The response of a unary call, which gRPC sends only when the server closes the call. */
+        /** The last response, which ends the call, and so is sent only when the server closes it. */
         private @Nullable Message buffered;
 
         private String kind = "";
@@ -359,7 +369,7 @@ final class SteppedGrpc {
 
         @Override
         public void sendMessage(R response) {
-            if (method.getType() == MethodDescriptor.MethodType.UNARY) {
+            if (last) {
                 buffered = (Message) response;
             } else {
                 send((Message) response);

@@ -50,6 +50,7 @@ final class StorageChecks {
             require(
                     node.directory().startsWith(empty),
                     "a new group did not get the volume with the fewest directories");
+            node.requireRefusal(StartupOption.RECOVER, "a running server that has formatted its directory");
             node.close();
             node.set("storage.free-space.min", "1000TB").requireRefusal(StartupOption.RECOVER, "too little free space");
             DirectoryTree.copy(node.directory(), used.resolve(node.directory().getFileName()));

@@ -1,0 +1,316 @@
+package io.schism.ratis.internal.node;
+
+import static io.schism.ratis.internal.node.Expectations.await;
+import static io.schism.ratis.internal.node.Expectations.expectError;
+import static io.schism.ratis.internal.node.Expectations.expectSuccess;
+import static io.schism.ratis.internal.node.Expectations.require;
+import static io.schism.ratis.internal.node.Expectations.requireEqual;
+import static io.schism.ratis.internal.node.Expectations.settle;
+import static io.schism.ratis.internal.node.Expectations.sleep;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.LogInfoProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.GroupInfoReply;
+import org.apache.ratis.protocol.GroupInfoRequest;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.ReadIndexException;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RetryCache;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/** The {@linkplain RunbookChecks operations} on how a {@link StandaloneServer} admits and serves requests. */
+final class DivisionChecks {
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+    private static final long SNAPSHOT_TIMEOUT_MS = 50;
+    private static final TermIndex SHORT_LOG = TermIndex.valueOf(1, 0);
+    private static final TermIndex LONG_LOG = TermIndex.valueOf(9, 9);
+
+    private DivisionChecks() {}
+
+    /** Entries that are still being written match only their own terms, and repeating them does not store them. */
+    static void checkInconsistentAppendEntries(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            StandaloneServer node = group.node();
+            node.set("log.segment.size.max", "8KB").start();
+            group.append(1).join();
+            List<LogEntryProto> batch =
+                    List.of(ScriptedPeer.entry(1, 1, 1), ScriptedPeer.entry(2, 2, 1), ScriptedPeer.entry(2, 3, 1));
+            List<CompletableFuture<AppendEntriesReplyProto>> copies = new ArrayList<>();
+            node.stateMachine().dataFlushed = new CompletableFuture<>();
+            try {
+                for (int i = 0; i < 2; i++) {
+                    copies.add(group.first()
+                            .caller
+                            .append(node.server(), 2, TermIndex.valueOf(1, 0), batch, RaftLog.INVALID_LOG_INDEX));
+                    settle();
+                    require(!copies.get(i).isDone(), "an append ended before its entries were flushed");
+                }
+                for (TermIndex absent : List.of(
+                        TermIndex.valueOf(3, 0),
+                        TermIndex.valueOf(2, 1),
+                        TermIndex.valueOf(1, 2),
+                        TermIndex.valueOf(3, 3),
+                        TermIndex.valueOf(2, 4),
+                        TermIndex.valueOf(2, 5))) {
+                    var reply = group.second()
+                            .caller
+                            .append(node.server(), 3, absent, List.of(), RaftLog.INVALID_LOG_INDEX);
+                    requireEqual(reply.join().getResult(), AppendResult.INCONSISTENCY, "the result after " + absent);
+                }
+            } finally {
+                node.stateMachine().dataFlushed.complete(null);
+            }
+            copies.forEach(CompletableFuture::join);
+        }
+    }
+
+    /** A live leader is safe from rivals, and none of these candidates may get a shutdown request. */
+    static void recognizeCandidate(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            StandaloneServer node = group.node();
+            ScriptedPeer rival = group.second().caller;
+            node.set("rpc.timeout.min", ELECTION_TIMEOUT.toMillis() + "ms").start();
+            settle();
+            requirePreVote(node, new ScriptedPeer("stranger", 1), LONG_LOG, false, "a stranger");
+            group.append(1).join();
+            sleep(ELECTION_TIMEOUT.multipliedBy(2));
+            requirePreVote(node, rival, LONG_LOG, true, "the rival of a silent leader");
+
+            node.set("rpc.timeout.min", "1min");
+            group.elect();
+            requirePreVote(node, rival, LONG_LOG, false, "the rival of a leader with a quorum");
+            requirePreVote(node, rival, SHORT_LOG, false, "a member that lags");
+            ScriptedFollower joining = sandbox.createFollower("joining", 1);
+            joining.hold();
+            List<RaftPeer> voters = new ArrayList<>(group.voters());
+            voters.add(joining.peer());
+            var unused = node.client().setMembers(voters, List.of());
+            settle();
+            requirePreVote(node, joining.caller, SHORT_LOG, false, "a peer that is being added");
+        }
+        try (ScriptedGroup group = ScriptedGroup.withPriorities(sandbox, 0, 0)) {
+            group.node().start();
+            for (TermIndex last : List.of(SHORT_LOG, LONG_LOG)) {
+                requirePreVote(group.node(), group.first().caller, last, true, "a log that beats an empty one");
+            }
+        }
+    }
+
+    private static void requirePreVote(
+            StandaloneServer node, ScriptedPeer candidate, TermIndex last, boolean granted, String who)
+            throws IOException {
+        RequestVoteReplyProto reply = candidate.requestPreVote(node.server(), last.getTerm(), last);
+        requireEqual(reply.getServerReply().getSuccess(), granted, "the pre-vote for " + who);
+        require(!reply.getShouldShutdown(), who + " got a shutdown request");
+    }
+
+    static void waitAfterLostMajorityHeartbeats(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            group.node()
+                    .set("rpc.timeout.min", "1s")
+                    .set("rpc.timeout.max", "1100ms")
+                    .set("sleep.deviation.threshold", "1min")
+                    .set("leaderelection.leader.step-down.wait-time", "1min");
+            group.elect();
+            group.holdResponses();
+            var unused = group.first().takeRequests(Object.class);
+            sleep(ELECTION_TIMEOUT);
+            await(() -> !group.info().isLeader(), "a leader without a quorum did not step down");
+            sleep(ELECTION_TIMEOUT.multipliedBy(2));
+            require(
+                    group.first().takeRequests(RequestVoteRequestProto.class).isEmpty(),
+                    "a former leader campaigned within its step-down wait time");
+        }
+    }
+
+    /** A write that was rejected and then truncated runs once when it is retried. */
+    static void queryCacheAfterTruncatedLogEntry(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            group.elect();
+            StandaloneServer node = group.node();
+            DirectClient client = node.client();
+            RaftClientRequest.Builder write = client.emptyWrite();
+            node.stateMachine().veto = new StateMachineException("vetoed", false);
+            expectError(StateMachineException.class, () -> client.submit(write));
+            settle();
+            require(group.info().isLeader(), "a leader stepped down without leaderShouldStepDown");
+            node.stateMachine().veto = null;
+
+            TermIndex last = node.division().getRaftLog().getLastEntryTermIndex();
+            group.holdResponses();
+            CompletableFuture<RaftClientReply> truncated = client.submit(write);
+            settle();
+            LogEntryProto replacement = ScriptedPeer.entry(last.getTerm() + 1, last.getIndex() + 1, 1);
+            group.first()
+                    .caller
+                    .append(node.server(), replacement.getTerm(), last, List.of(replacement), 0)
+                    .join();
+            expectError(NotLeaderException.class, () -> truncated);
+            group.releaseResponses();
+            group.first().caller.nominate(node);
+            await(group.info()::isLeaderReady, "a former leader did not become ready");
+
+            group.holdResponses();
+            CompletableFuture<RaftClientReply> retry = client.submit(write);
+            CompletableFuture<RaftClientReply> concurrent = client.submit(write);
+            group.releaseResponses();
+            requireEqual(
+                    expectSuccess(concurrent).getLogIndex(),
+                    expectSuccess(retry).getLogIndex(),
+                    "the index of a concurrent retry");
+
+            node.stateMachine().veto = new StateMachineException("vetoed", true);
+            expectError(StateMachineException.class, () -> node.write("vetoed"));
+            await(() -> !group.info().isLeader(), "a leader ignored leaderShouldStepDown");
+        }
+    }
+
+    static void takeSnapshotAsync(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+            node.set("snapshot.creation.gap", 2).start();
+            DirectClient client = node.client();
+            ScriptedStateMachine machine = node.stateMachine();
+            expectSuccess(node.write("first"));
+            machine.broken = true;
+            CompletableFuture<RaftClientReply> failed = node.server()
+                    .snapshotManagementAsync(SnapshotManagementRequest.newCreate(
+                            client.id(),
+                            node.server().getId(),
+                            RatisConfiguration.GROUP,
+                            client.nextCallId(),
+                            SNAPSHOT_TIMEOUT_MS,
+                            1));
+            await(failed::isDone, "a snapshot request outlasted its timeout");
+            settle();
+            machine.broken = false;
+
+            machine.applyResult = new CompletableFuture<>();
+            CompletableFuture<RaftClientReply> write = node.write("slow");
+            settle();
+            List<CompletableFuture<RaftClientReply>> requests = List.of(client.snapshot(1), client.snapshot(1));
+            machine.applyResult.complete(Message.EMPTY);
+            long index = expectSuccess(write).getLogIndex();
+            for (CompletableFuture<RaftClientReply> request : requests) {
+                requireEqual(expectSuccess(request).getLogIndex(), index, "the index of a concurrent snapshot");
+            }
+            for (long expected : List.of(index, index + 2)) {
+                expectSuccess(node.write("counted"));
+                requireEqual(
+                        expectSuccess(client.snapshot(0)).getLogIndex(),
+                        expected,
+                        "the index of a snapshot with the configured creation gap");
+            }
+        }
+    }
+
+    static void reportLogInfoAndStatistics(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            StandaloneServer node = group.node();
+            node.set("retrycache.statistics.expirytime", "1ms").start();
+            require(!groupInfo(node).getLogInfoProto().hasLastEntry(), "an empty log reports an entry");
+            group.elect();
+            RetryCache cache = node.division().getRetryCache();
+            long cached = cache.getStatistics().size();
+            RaftClientRequest.Builder write = node.client().emptyWrite();
+            expectSuccess(node.client().submit(write));
+            expectSuccess(node.client().submit(write));
+            expectSuccess(node.client().snapshot(1));
+            settle();
+            RetryCache.Statistics statistics = cache.getStatistics();
+            requireEqual(statistics.size(), cached + 1, "the size of the retry cache");
+            require(statistics.hitCount() > 0 && statistics.hitRate() > 0, "the retry cache reports no hit");
+            require(statistics.missCount() > 0 && statistics.missRate() > 0, "the retry cache reports no miss");
+
+            TermIndex last = node.division().getRaftLog().getLastEntryTermIndex();
+            LogInfoProto log = groupInfo(node).getLogInfoProto();
+            for (TermIndexProto reported :
+                    List.of(log.getApplied(), log.getCommitted(), log.getLastEntry(), log.getLastSnapshot())) {
+                requireEqual(TermIndex.valueOf(reported), last, "a position in the log information");
+            }
+            await(
+                    () -> Arrays.equals(
+                            group.info().getFollowerMatchIndices(), new long[] {last.getIndex(), last.getIndex()}),
+                    "the reported match indexes differ from the acknowledged ones");
+            expectSuccess(node.client().transferTo(null));
+            requireEqual(
+                    groupInfo(node).getCommitInfos().size(), group.voters().size(), "the number of commit indexes");
+        }
+    }
+
+    private static GroupInfoReply groupInfo(StandaloneServer node) throws IOException {
+        return node.server()
+                .getGroupInfo(new GroupInfoRequest(
+                        node.client().id(),
+                        node.server().getId(),
+                        RatisConfiguration.GROUP,
+                        node.client().nextCallId()));
+    }
+
+    /** A client chooses its next step by the type of an error. */
+    static void replyWithReadException(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            StandaloneServer node = group.node();
+            node.set("read.option", "LINEARIZABLE").start();
+            RaftServer server = node.server();
+            DirectClient client = node.client();
+            expectError(ReadIndexException.class, () -> client.submit(RaftClientRequest.readRequestType()));
+            expectError(
+                    NotLeaderException.class,
+                    () -> client.submit(RaftClientRequest.messageStreamRequestType(1, 0, true)));
+            expectError(
+                    NotLeaderException.class,
+                    () -> CompletableFuture.completedFuture(server.setConfiguration(new SetConfigurationRequest(
+                            client.id(),
+                            server.getId(),
+                            RatisConfiguration.GROUP,
+                            client.nextCallId(),
+                            group.voters()))));
+            expectError(
+                    NotLeaderException.class,
+                    () -> CompletableFuture.completedFuture(server.transferLeadership(new TransferLeadershipRequest(
+                            client.id(),
+                            server.getId(),
+                            RatisConfiguration.GROUP,
+                            client.nextCallId(),
+                            server.getId(),
+                            LocalServer.TRANSFER_TIMEOUT_MS))));
+        }
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+            node.set("read.option", "LINEARIZABLE").start();
+            node.stateMachine().queryResult = CompletableFuture.failedFuture(new EOFException("scripted failure"));
+            expectError(EOFException.class, () -> submitBlocking(node, RaftClientRequest.readRequestType()));
+            node.division().close();
+            expectError(
+                    ServerNotReadyException.class,
+                    () -> submitBlocking(node, RaftClientRequest.staleReadRequestType(0)));
+        }
+    }
+
+    private static CompletableFuture<RaftClientReply> submitBlocking(StandaloneServer node, RaftClientRequest.Type type)
+            throws IOException {
+        return CompletableFuture.completedFuture(node.server()
+                .submitClientRequest(node.client().request(type, Message.EMPTY).build()));
+    }
+}
