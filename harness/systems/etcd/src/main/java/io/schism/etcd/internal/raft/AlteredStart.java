@@ -15,8 +15,15 @@ import java.util.List;
  * @param corrupted a text in the WAL of the scratch directory, in which one bit is flipped; empty for none
  * @param missing the paths to remove from the scratch directory
  */
-record AlteredStart(Data data, List<String> flags, String corrupted, List<String> missing, Peers peers) {
-    static final AlteredStart NONE = new AlteredStart(Data.OWN, List.of(), "", List.of(), Peers.HEALTHY);
+record AlteredStart(Data data, List<String> flags, String corrupted, WalTail tail, List<String> missing, Peers peers) {
+    static final AlteredStart NONE =
+            new AlteredStart(Data.OWN, List.of(), "", WalTail.INTACT, List.of(), Peers.HEALTHY);
+
+    private static final List<String> OF_NEW_CLUSTER = List.of(
+            "--name=alone",
+            "--initial-advertise-peer-urls=unix://alone:1",
+            "--initial-cluster=alone=unix://alone:1",
+            "--initial-cluster-state=new");
 
     /** The data directory from which the member starts. */
     enum Data {
@@ -26,12 +33,18 @@ record AlteredStart(Data data, List<String> flags, String corrupted, List<String
         /** The scratch directory, as the last start has left it. */
         SCRATCH,
         /** The scratch directory, without any data. */
-        EMPTY
+        EMPTY,
+        /** Like {@link #EMPTY}, as the only member of a new cluster. */
+        ALONE
     }
 
     /** How the peers appear to the member. */
     enum Peers {
         HEALTHY,
+        /** They run a much earlier version. */
+        OUTDATED,
+        /** They say that a downgrade from its version has begun. */
+        DOWNGRADING,
         /** They report other hashes than its own. */
         DIVERGED,
         /** They say that it has been removed from the cluster. */
@@ -54,10 +67,14 @@ record AlteredStart(Data data, List<String> flags, String corrupted, List<String
         for (String path : missing) {
             DirectoryTree.remove(scratch.resolve(path));
         }
+        tail.appendTo(scratch.resolve("member/wal"));
         if (!corrupted.isEmpty()) {
             flipBit(scratch.resolve("member/wal"));
         }
         List<String> all = new ArrayList<>(flags);
+        if (data == Data.ALONE) {
+            all.addAll(OF_NEW_CLUSTER);
+        }
         all.add("--data-dir=" + scratch);
         return all;
     }

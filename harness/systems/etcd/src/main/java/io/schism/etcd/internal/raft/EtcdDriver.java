@@ -71,6 +71,7 @@ public final class EtcdDriver implements LockStep.Driver {
     private final Map<Node, UnixGrpcClient> clients = new HashMap<>();
     private final RunbookClient runbooks;
     private final PeerFaults faults;
+    private final Bystander bystander = new Bystander();
     private final SteppedStore store;
 
     private String clusterId = "";
@@ -112,6 +113,7 @@ public final class EtcdDriver implements LockStep.Driver {
         faults = new PeerFaults(version, runbooks::peersOf);
         store = new SteppedEtcdStore(
                 (node, method, receiver) -> client(node).call(method, receiver), serializable, checkedIssues);
+        sockets.listen(host.directory().resolve(Bystander.SOCKET), () -> HttpCodecs.requestReceiver(bystander::serve));
         for (Node voter : voters) {
             advertise(voter);
         }
@@ -245,7 +247,11 @@ public final class EtcdDriver implements LockStep.Driver {
             byte[] copy = HttpCodecs.request(
                     request.method(),
                     path,
-                    Map.of("X-Etcd-Cluster-ID", clusterId),
+                    Map.of(
+                            "X-Etcd-Cluster-ID",
+                            clusterId,
+                            "Authorization",
+                            request.headers().get("Authorization", "")),
                     ByteBufUtil.getBytes(request.content()));
             host.sent(new Message(
                     relayed,
@@ -271,6 +277,8 @@ public final class EtcdDriver implements LockStep.Driver {
             String seen = faults.versionSeenBy(host.reacting());
             body = "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
                     .formatted(seen, seen.replaceFirst("^(\\d+\\.\\d+).*", "$1.0"));
+        } else if (path.equals("/downgrade/enabled")) {
+            body = String.valueOf(runbooks.peersOf(host.reacting()) == AlteredStart.Peers.DOWNGRADING);
         } else if (path.equals("/raft/probing")) {
             body = "{\"OK\":true}";
         } else if (path.equals("/members") && memberList.isPresent()) {
@@ -450,6 +458,8 @@ public final class EtcdDriver implements LockStep.Driver {
             response.accept(new Response(Optional.empty(), List.of()));
         } else if (check.isPresent() && check.get().target() == Target.LIST) {
             response.accept(runbooks.list(check.get()));
+        } else if (check.isPresent() && check.get().target() == Target.HEARD) {
+            response.accept(runbooks.verify(check.get(), bystander.addressees()));
         } else if (check.isPresent()) {
             sockets.connect(
                     node,

@@ -50,18 +50,12 @@ public final class EtcdRunbooks {
         GET,
         PEER,
         WATCH,
+        HEARD,
         LIST;
 
         String key() {
             return name().toLowerCase(Locale.ROOT);
         }
-    }
-
-    /** Which of a member's hashes reach its peers altered. */
-    enum WrongHash {
-        NONE,
-        LATEST,
-        COMPACTED
     }
 
     /**
@@ -148,6 +142,7 @@ public final class EtcdRunbooks {
                 AlteredStart.Data.valueOf(task.path("start").asText().toUpperCase(Locale.ROOT)),
                 textsOf(task.path("flags")),
                 task.path("corrupt").asText(),
+                WalTail.valueOf(task.path("tail").asText("intact").toUpperCase(Locale.ROOT)),
                 textsOf(task.path("without")),
                 AlteredStart.Peers.valueOf(task.path("peers").asText("healthy").toUpperCase(Locale.ROOT)));
     }

@@ -17,11 +17,13 @@ final class PeerFaults {
     /** What a proxy or another cluster at a peer's address would return. A member must outlast each of them. */
     private static final List<Rejection> OF_PARTITION = List.of(
             new Rejection(HttpResponseStatus.BAD_GATEWAY, "bad gateway"),
+            new Rejection(HttpResponseStatus.PRECONDITION_FAILED, "to field mismatch"),
             new Rejection(HttpResponseStatus.PRECONDITION_FAILED, "cluster ID mismatch"),
             new Rejection(HttpResponseStatus.PRECONDITION_FAILED, "incompatible version"));
 
     private static final Rejection OF_REMOVAL = new Rejection(HttpResponseStatus.GONE, "removed member");
     private static final String FUTURE_VERSION = "9.0.0";
+    private static final String OUTDATED_VERSION = "2.3.0";
 
     private final String version;
     private final Set<Node> partitioned = new HashSet<>();
@@ -49,7 +51,11 @@ final class PeerFaults {
 
     /** Returns the release that a member's peers claim to run. */
     String versionSeenBy(Node member) {
-        return peersOf.apply(member) == Peers.INCOMPATIBLE ? FUTURE_VERSION : version;
+        return switch (peersOf.apply(member)) {
+            case INCOMPATIBLE -> FUTURE_VERSION;
+            case OUTDATED -> OUTDATED_VERSION;
+            default -> version;
+        };
     }
 
     /** Rejects a request or closes its connection if a fault affects it, and returns whether one did. */

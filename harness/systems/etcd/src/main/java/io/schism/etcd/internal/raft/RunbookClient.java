@@ -5,7 +5,6 @@ import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.LockStep.Response;
 import io.schism.etcd.internal.raft.EtcdRunbooks.Check;
 import io.schism.etcd.internal.raft.EtcdRunbooks.Target;
-import io.schism.etcd.internal.raft.EtcdRunbooks.WrongHash;
 import io.schism.nemesis.control.Node;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
@@ -27,9 +26,6 @@ import java.util.stream.IntStream;
 /** Encodes and verifies the requests of one cluster's {@link EtcdRunbooks}, and keeps their variables. Not thread-safe. */
 final class RunbookClient {
     private static final Pattern VARIABLE = Pattern.compile("\\$([A-Z]+)");
-    private static final Pattern LAST_DIGIT_OF_HASH = Pattern.compile("(\"hash\":\\d*)(\\d)");
-
-    private static final Pattern HASH_OF_LATEST = Pattern.compile("\"revision\":(\\d+)\\b.*\"hash_revision\":\\1\\b");
 
     /** Exceeds an empty database, even with pages of 64 KiB. */
     private static final int LARGE_BYTES = 1_200_000;
@@ -103,6 +99,9 @@ final class RunbookClient {
         }
         headers.putIfAbsent("X-Etcd-Cluster-ID", clusterId);
         String[] methodAndPath = expand(check.path()).split(" ", 2);
+        if (body.equals("\"heartbeat\"")) {
+            return HttpCodecs.request(HttpMethod.POST, methodAndPath[1], headers, Bystander.staleHeartbeat(headers));
+        }
         return HttpCodecs.request(
                 HttpMethod.valueOf(methodAndPath[0]), methodAndPath[1], headers, body.getBytes(StandardCharsets.UTF_8));
     }
@@ -177,19 +176,14 @@ final class RunbookClient {
                 .replaceAll(name -> Matcher.quoteReplacement(variables.getOrDefault(name.group(1), name.group())));
     }
 
-    /** Returns a member's HTTP response as its peer gets it: with one bit of its hash flipped, if a task asks for that. */
+    /** Returns a member's HTTP response as its peer gets it: with a wrong hash or revision, if a task asks for that. */
     ByteBuffer relayed(Node sender, Node receiver, ByteBuffer response) {
-        boolean diverged = peersOf(receiver) == AlteredStart.Peers.DIVERGED;
-        if (!diverged && !seemsCorrupt.equals(Optional.of(sender))) {
-            return response;
+        String text = StandardCharsets.ISO_8859_1.decode(response).toString();
+        if (peersOf(receiver) == AlteredStart.Peers.DIVERGED) {
+            text = WrongHash.LATEST.alter(sender, WrongHash.COMPACTED.alter(sender, text));
+        } else if (altered == WrongHash.SCATTERED || seemsCorrupt.equals(Optional.of(sender))) {
+            text = altered.alter(sender, text);
         }
-        CharSequence text = StandardCharsets.ISO_8859_1.decode(response.duplicate());
-        WrongHash kind = HASH_OF_LATEST.matcher(text).find() ? WrongHash.LATEST : WrongHash.COMPACTED;
-        if (!diverged && kind != altered) {
-            return response;
-        }
-        return StandardCharsets.ISO_8859_1.encode(LAST_DIGIT_OF_HASH
-                .matcher(text)
-                .replaceFirst(hash -> hash.group(1) + (Integer.parseInt(hash.group(2)) ^ 1)));
+        return StandardCharsets.ISO_8859_1.encode(text);
     }
 }

@@ -12,12 +12,14 @@
 #   peer    instead, the method and the path of a request to the peer port; `expect` then sees the HTTP head too
 #   watch   instead, the requests of a watch stream, which is closed once its responses contain `expect`
 #   list    instead, a part of the scratch directory, whose file names are the response
+#   heard   instead, `bystander`; the response is the member IDs for which unix://bystander:1 has received messages
 #   once    the first response must be the expected one
 #   after-seconds
 #           how far the clock of the receiver jumps first
 #   headers further HTTP headers
 #   body    $ID and $URL are the member ID and the peer URL of the receiver
 #           `bulk` is a transaction that puts 3,600 keys, and $LARGE a value of 1.2 MB
+#           `heartbeat` is a stale heartbeat from X-Server-From to X-Raft-To
 #   token   the authentication token
 #   expect  a regular expression that the response or the error must contain; by default, a response header
 #   save    the name of a variable for later tasks, which gets the first group of that expression
@@ -26,17 +28,20 @@
 # A task with `start` restarts a follower in another way, until its next restart:
 #
 #   start   its `own` data directory, or the scratch directory: as a `copy` of that, `empty`, or unchanged (`scratch`)
+#           `alone` is like `empty`, as the only member of a new cluster
 #   flags   further command-line flags
 #   corrupt a text in the WAL of the scratch directory, in which one bit is flipped
+#   tail    a `holed`, `blank`, `truncated` or `garbled` record to append to the WAL of the scratch directory
 #   without paths to remove from the scratch directory
-#   peers   `diverged` peers report other hashes, `incompatible` ones a later version, and
-#           `rejecting` ones say that it has been removed
+#   peers   `diverged` peers report other hashes, `incompatible` ones a later version, `outdated` ones an earlier one,
+#           `downgrading` ones a downgrade, and `rejecting` ones that it has been removed
 #   refused it must exit, and then starts as usual
 #
 # During the tasks below `partitioned`, one follower is cut off from its peers, and gets the requests for a follower.
 #
 # During a task with `wrong-hash`, the peers of its first receiver get altered hashes from it: those of the `latest`
-# revision, or of a `compacted` one. $CORRUPT is its ID.
+# revision, or of a `compacted` one. $CORRUPT is its ID. With `ahead` and `overcompacted`, it reports a future revision
+# as its latest or its compacted one. With `scattered`, no two members agree on the hash of a compacted revision.
 #
 # <text> stands for its Base64 form, and $CURRENT and $PREVIOUS for minor versions. A request is repeated until it gets
 # the expected response, so that must allow for an earlier attempt that took effect.
@@ -254,6 +259,13 @@
           - request_txn: {success: [request_txn: {success: [request_txn: {}]}]}
           - request_txn: {compare: [{key: <key>, target: VERSION, version: 0}], failure: [request_range: {key: <key>}]}
       expect: '"value":"<three>"'
+    - name: check-txn-after-nested-transactions
+      post: kv/txn
+      body:
+        success:
+          - request_txn: {success: [request_txn: {}]}
+          - request_txn: {compare: [{key: <key>, target: VERSION, version: 0}], failure: [request_put: {key: <key>, lease: 999999}]}
+      expect: 'lease not found'
     - name: read-before-writing
       post: kv/txn
       body: {success: [request_range: {key: <key>}, request_put: {key: <key>, value: <three>}]}
@@ -357,6 +369,14 @@
         - create_request: {key: <watched>, watch_id: 2, start_revision: $FIRST}
         - cancel_request: {watch_id: 1}
       expect: '(?s)"watch_id":"1","canceled"'
+    - name: cancel-unknown-watcher-and-reuse-id
+      watch:
+        - cancel_request: {watch_id: 9}
+        - create_request: {key: <watched>, watch_id: 1}
+        - cancel_request: {watch_id: 1}
+        - create_request: {key: <watched>, watch_id: 1}
+        - progress_request: {}
+      expect: '(?s)^(?=.*"watch_id":"-1"}).*"watch_id":"1","canceled".*"watch_id":"1","created"'
     - name: close-stream-after-events
       watch: [create_request: {key: <watched>, start_revision: $FIRST}]
       expect: '(?s)"<one>".*"<two>"'
@@ -386,6 +406,10 @@
       post: maintenance/hashkv
       body: {revision: 1000000}
       expect: 'future revision'
+    - name: serve-hash-to-other-cluster
+      peer: GET /members/hashkv
+      headers: {X-Etcd-Cluster-ID: 1}
+      expect: '^HTTP/1.. 412'
 
 - name: leases
   tasks:
@@ -461,6 +485,164 @@
       post: lease/leases
       expect: '^(?!.*"ID":"9").*"header"'
 
+# A new cluster has known revisions. Members of different versions compare their hashes, so those are fixed too.
+- name: history
+  not-with: [wal-dir, auto-compaction-retention, max-txn-ops, compaction-sleep-interval]
+  since-minor: 6
+  tasks:
+    - partitioned:
+        - name: start-with-slow-compaction
+          start: alone
+          flags:
+            - --compaction-batch-limit=1
+            - --compaction-sleep-interval=1h
+            - --watch-progress-notify-interval=100ms
+        - name: of-empty-index
+          each: [range]
+        - name: request-progress-of-idle-watcher
+          watch: [create_request: {key: <idle>, watch_id: 3, progress_notify: true}]
+          expect: '"revision":"1"[^}]*},"watch_id":"3"}'
+        - name: put-generations
+          post: kv/txn
+          body: {success: [request_put: {key: <a>}, request_put: {key: <b>}, request_put: {key: <c>}, request_put: {key: <d>}]}
+        - name: supersede-revision
+          post: kv/put
+          body: {key: <a>}
+        - name: tombstone-below-compaction
+          post: kv/deleterange
+          body: {key: <b>}
+        - name: tombstone-at-compaction
+          post: kv/deleterange
+          body: {key: <c>}
+        - name: put-above-compaction
+          post: kv/put
+          body: {key: <e>}
+        - name: tombstone-above-compaction
+          post: kv/deleterange
+          body: {key: <d>}
+        - name: schedule-compaction
+          post: kv/compaction
+          body: {revision: 5}
+          expect: '"header"|has been compacted'
+        - name: hash-by-rev-what-index-keeps
+          post: maintenance/hashkv
+          body: {revision: 6}
+          after-seconds: 5
+          expect: '"revision":"7".*"hash":1905823584,"compact_revision":"5"'
+        - name: grant-to-refresh
+          post: lease/grant
+          body: {ID: 21, TTL: 1000}
+          expect: '"header"|already exists'
+        - name: grant-to-expire
+          post: lease/grant
+          body: {ID: 22, TTL: 1200}
+          expect: '"header"|already exists'
+        - name: grant-to-promote
+          post: lease/grant
+          body: {ID: 23, TTL: 9999}
+          expect: '"header"|already exists'
+        - name: grant-max-ttl
+          post: lease/grant
+          body: {ID: 11, TTL: 9000000000}
+          expect: '"header"|already exists'
+        - name: restore-scheduled-compaction
+          start: scratch
+          flags: [--compaction-batch-limit=2, --feature-gates=LeaseCheckpoint=true]
+        - name: await-compact-barrier
+          post: kv/compaction
+          body: {revision: 5, physical: true}
+          expect: 'has been compacted'
+        - name: with-scheduled-checkpoint
+          each: [revoke]
+          expect: '"header"|lease not found'
+        - name: compact-in-batches
+          post: kv/compaction
+          body: {revision: 6, physical: true}
+          expect: '"header"|has been compacted'
+        - name: hash-physically-compacted-backend
+          post: maintenance/hash
+          expect: '"revision":"7".*"hash":(\d+)'
+          save: PHYSICAL
+        - name: leave-nothing-to-compact
+          post: maintenance/hash
+          after-seconds: 1
+          expect: '"hash":$PHYSICAL\b'
+        - name: report-stored-compaction-hash
+          post: maintenance/hashkv
+          body: {revision: 6}
+          expect: '"revision":"7".*"hash":1905823584,'
+        - name: update-head-of-lease-queue
+          post: lease/keepalive
+          body: {ID: 21}
+          after-seconds: 800
+          expect: '"TTL":"1000"'
+        - name: find-expired-behind-refreshed-lease
+          post: lease/leases
+          after-seconds: 500
+          expect: '^(?!.*"ID":"22").*"ID":"21"'
+        - name: grant-unregistered-id
+          post: lease/grant
+          body: {ID: 22, TTL: 100}
+          after-seconds: 10
+          expect: '"header"|already exists'
+        - name: expire-lease-registered-again
+          post: lease/leases
+          after-seconds: 110
+          expect: '^(?!.*"ID":"22").*"ID":"21"'
+        - name: restore-tombstone-and-checkpoints
+          start: scratch
+          flags: [--feature-gates=LeaseCheckpoint=true]
+        - name: keep-checkpoint-of-promoted-lessor
+          post: lease/timetolive
+          body: {ID: 23}
+          expect: '"TTL":"8\d{3}"'
+        - restart
+    - name: put-after-history
+      post: kv/put
+      body: {key: <key>}
+
+# Any member that runs out of space raises the alarm, even if no client talks to it.
+- name: quota
+  since-minor: 6
+  tasks:
+    - name: start-quota-applier
+      start: own
+      flags: [--quota-backend-bytes=1]
+    - name: beyond-quota-of-applier
+      at: leader
+      each: [put]
+      expect: '"header"|space exceeded'
+    - name: await-alarm-of-applied-put
+      post: maintenance/alarm
+      expect: '"memberID":"$ID","alarm":"NOSPACE"'
+    - name: disarm-alarm-of-applied-put
+      post: maintenance/alarm
+      body: {action: DEACTIVATE, memberID: $ID, alarm: NOSPACE}
+      expect: '^\{(}|"header"|"alarms")'
+    - name: beyond-quota-of-applier
+      at: leader
+      each: [put-txn]
+      expect: '"header"|space exceeded'
+    - name: await-alarm-of-applied-put-txn
+      post: maintenance/alarm
+      expect: '"memberID":"$ID","alarm":"NOSPACE"'
+    - name: disarm-alarm-of-applied-put-txn
+      post: maintenance/alarm
+      body: {action: DEACTIVATE, memberID: $ID, alarm: NOSPACE}
+      expect: '^\{(}|"header"|"alarms")'
+    - name: beyond-quota-of-applier
+      at: leader
+      each: [grant]
+      expect: '"header"|space exceeded'
+    - name: await-alarm-of-applied-grant
+      post: maintenance/alarm
+      expect: '"memberID":"$ID","alarm":"NOSPACE"'
+    - restart
+    - name: disarm-alarm-of-applied-grant
+      post: maintenance/alarm
+      body: {action: DEACTIVATE, memberID: $ID, alarm: NOSPACE}
+      expect: '^\{(}|"header"|"alarms")'
+
 - name: alarms
   tasks:
     - name: raise-no-space
@@ -512,6 +694,10 @@
       post: maintenance/downgrade
       body: {action: VALIDATE, version: "3.0"}
       expect: 'invalid downgrade target'
+    - name: convert-malformed-cluster-version
+      post: maintenance/downgrade
+      body: {action: VALIDATE, version: malformed}
+      expect: 'wrong downgrade target version format'
     - name: validate-downgrade
       post: maintenance/downgrade
       body: {action: VALIDATE, version: $PREVIOUS}
@@ -559,6 +745,36 @@
       post: maintenance/alarm
       body: {action: DEACTIVATE, memberID: $CORRUPT, alarm: CORRUPT}
       expect: '^\{(}|"header"|"alarms")'
+    - name: periodic-check-of-revision
+      post: maintenance/alarm
+      expect: '"alarms":\[\{"memberID":"$CORRUPT","alarm":"CORRUPT"}]'
+      wrong-hash: ahead
+    - name: disarm-revision-alarm
+      post: maintenance/alarm
+      body: {action: DEACTIVATE, memberID: $CORRUPT, alarm: CORRUPT}
+      expect: '^\{(}|"header"|"alarms")'
+    - name: periodic-check-of-compact-revision
+      post: maintenance/alarm
+      expect: '"alarms":\[\{"memberID":"$CORRUPT","alarm":"CORRUPT"}]'
+      wrong-hash: overcompacted
+    - name: disarm-compact-revision-alarm
+      post: maintenance/alarm
+      body: {action: DEACTIVATE, memberID: $CORRUPT, alarm: CORRUPT}
+      expect: '^\{(}|"header"|"alarms")'
+    - name: put-before-consistent-hash
+      post: kv/put
+      body: {key: <key>}
+      expect: '"revision":"(\d+)"'
+      save: CONSISTENT
+    - name: compact-with-consistent-hash
+      post: kv/compaction
+      body: {revision: $CONSISTENT, physical: true}
+      expect: '"header"|has been compacted'
+    - name: pass-unchecked-revisions
+      at: leader
+      post: maintenance/alarm
+      after-seconds: 3
+      expect: '^\{("header":\{[^}]*})?}'
     - name: put-after-corruption
       post: kv/put
       body: {key: <key>}
@@ -576,6 +792,14 @@
       post: maintenance/alarm
       expect: '"alarms":\[\{"memberID":"$CORRUPT","alarm":"CORRUPT"}]'
       wrong-hash: compacted
+    - name: check-peer-hashes-without-quorum
+      post: maintenance/alarm
+      expect: '^(?!(.*"memberID"){2}).*\{"alarm":"CORRUPT"}'
+      wrong-hash: scattered
+    - name: disarm-alarm-of-whole-cluster
+      post: maintenance/alarm
+      body: {action: DEACTIVATE, alarm: CORRUPT}
+      expect: '^\{(}|"header"|"alarms")'
     - name: disarm-compaction-alarm
       post: maintenance/alarm
       body: {action: DEACTIVATE, memberID: $CORRUPT, alarm: CORRUPT}
@@ -635,12 +859,31 @@
         - name: from-local-state
           each: [serializable-range, serializable-txn, list-local-members, status, hash]
           once: true
+        - name: serve-serializable-failure-branch
+          post: kv/txn
+          body: {failure: [request_range: {key: <lost>, serializable: true}]}
+          once: true
+        - name: linearize-failure-branch
+          post: kv/txn
+          headers: {Grpc-Timeout: 100m}
+          body: {compare: [{key: <absent>, target: VERSION, version: 1}], failure: [request_range: {key: <lost>}]}
+          expect: 'timed out|no leader|(?i:deadline ?exceeded)|cancel'
         - name: remove-member-of-active-quorum
           at: leader
           post: cluster/member/remove
           body: {ID: $ID}
           expect: 'unhealthy cluster'
           once: true
+        - name: remove-inactive-member
+          at: leader
+          post: cluster/member/remove
+          body: {ID: 1}
+          expect: 'member not found'
+        - name: add-role-that-follower-misses
+          at: leader
+          post: auth/role/add
+          body: {name: missed}
+          expect: '"header"|already exists'
         - name: add-voter-beside-inactive-member
           at: leader
           post: cluster/member/add
@@ -673,6 +916,9 @@
       post: kv/range
       body: {key: <missed>}
       expect: '"<last>"'
+    - name: apply-snapshot-to-auth-store
+      post: auth/role/get
+      body: {role: missed}
 
 - name: startup
   not-with: [wal-dir]
@@ -691,6 +937,16 @@
       start: empty
       flags: [--initial-cluster-state=existing]
       peers: incompatible
+      refused: true
+    - name: join-below-allowed-version-range
+      start: empty
+      flags: [--initial-cluster-state=existing]
+      peers: outdated
+      refused: true
+    - name: join-with-downgrade-enabled
+      start: empty
+      flags: [--initial-cluster-state=existing]
+      peers: downgrading
       refused: true
     - name: join-without-remote-peers
       start: empty
@@ -856,12 +1112,8 @@
   tasks:
     - partitioned:
         - name: bootstrap-new-cluster
-          start: empty
+          start: alone
           flags:
-            - --name=alone
-            - --initial-advertise-peer-urls=unix://alone:1
-            - --initial-cluster=alone=unix://alone:1
-            - --initial-cluster-state=new
             - --snapshot-count=1000
         - name: grant-before-backend-is-lost
           post: lease/grant
@@ -876,6 +1128,7 @@
             - --snapshot-count=1000
             - --max-learners=2
             - --max-request-bytes=1000000
+            - --quota-backend-bytes=-1
             - --auto-compaction-mode=revision
             - --auto-compaction-retention=1
         - name: after-replay
@@ -912,6 +1165,55 @@
     - name: put-after-limits
       post: kv/put
       body: {key: <key>}
+
+- name: repair
+  not-with: [wal-dir, auto-compaction-retention]
+  since-minor: 6
+  tasks:
+    - partitioned:
+        - name: bootstrap-before-repair
+          start: alone
+          flags:
+            - --snapshot-count=1000
+            - --strict-reconfig-check=false
+        - name: put-before-repair
+          post: kv/put
+          body: {key: <kept>, value: <one>}
+        - name: lose-quorum-to-absent-voter
+          post: cluster/member/add
+          body: {peerURLs: ["unix://absent:1"]}
+        - name: put-uncommitted-entry
+          post: kv/put
+          body: {key: <kept>, value: <two>}
+          expect: '"code":\d'
+        - name: force-new-cluster-from-committed-entries
+          start: scratch
+          flags: [--force-new-cluster]
+        - name: after-regaining-quorum
+          each: [put]
+        - name: repair-torn-entry-with-missing-sector
+          start: scratch
+          tail: holed
+        - name: after-missing-sector
+          each: [put]
+        - name: decode-record-of-zeros
+          start: scratch
+          tail: blank
+        - name: after-record-of-zeros
+          each: [put]
+        - name: decode-record-beyond-end-of-file
+          start: scratch
+          tail: truncated
+        - name: read-after-repairs
+          post: kv/range
+          body: {key: <kept>}
+          expect: '"<one>"'
+        - name: decode-garbled-record
+          start: scratch
+          tail: garbled
+          refused: true
+    - name: after-repair
+      each: [range]
 
 # etcd commits, restores and defragments in batches of 10,000 records.
 - name: bulk
@@ -1010,6 +1312,13 @@
       body: {ID: 11}
       token: $READER
       expect: '"grantedTTL"'
+    - name: require-auth-info-for-time-to-live
+      post: lease/timetolive
+      body: {ID: 11}
+      expect: 'user name is empty'
+    - name: checked-as-admin
+      each: [time-to-live]
+      token: $ROOT
     - name: without-permission
       each: [range, serializable-range, comparison, range-txn, delete-txn, else-txn, nested-txn, renew, revoke,
         time-to-live, list-leases]
@@ -1065,6 +1374,9 @@
       body: {ID: 11}
       token: $READER
       expect: '"header"|lease not found'
+    - name: checked-for-missing-lease
+      each: [renew, time-to-live]
+      token: $READER
     - name: auth-status
       post: auth/status
       token: $ROOT
@@ -1076,6 +1388,10 @@
     - name: as-root
       each: [list-roles, list-members, status, list-alarms]
       token: $ROOT
+    - name: over-http-with-token
+      each: [promote-member]
+      token: $ROOT
+      expect: 'member not found'
     - name: with-unknown-name
       each: [delete-user, grant-role, revoke-role, get-role, delete-role, grant-permission, revoke-permission]
       token: $ROOT
@@ -1119,5 +1435,91 @@
       post: auth/disable
       token: $ROOT
     - name: put-after-auth
+      post: kv/put
+      body: {key: <key>}
+
+# The only member of a new cluster gains and loses peers that never start.
+- name: peers
+  not-with: [wal-dir, max-learners]
+  since-minor: 6
+  tasks:
+    - name: report-cluster-id
+      post: cluster/member/list
+      expect: '"cluster_id":"(\d+)"'
+      save: HOME
+    - partitioned:
+        - name: bootstrap-cluster-from-urls-map
+          start: alone
+          flags:
+            - --strict-reconfig-check=true
+            - --enable-pprof
+        - name: generate-id-of-other-cluster
+          post: kv/put
+          body: {key: <key>}
+          expect: '"cluster_id":"(?!$HOME")(\d+)"'
+          save: CLUSTER
+        - name: compute-member-id
+          post: cluster/member/list
+          expect: '"ID":"(\d+)","name":"alone"'
+          save: LONE
+        - name: add-peer
+          post: cluster/member/add
+          body: {peerURLs: ["unix://absent:1"], isLearner: true}
+          expect: '"isLearner":true|Peer URLs already exists'
+        - name: list-added-peer
+          post: cluster/member/list
+          expect: '"ID":"(\d+)"[^}]*"isLearner":true'
+          save: MOVED
+        - name: update-peer
+          post: cluster/member/update
+          body: {ID: $MOVED, peerURLs: ["unix://bystander:1"]}
+        - name: post-pipeline-to-updated-url
+          heard: bystander
+          expect: '\b$MOVED\b'
+        - name: serve-stream-for-other-member
+          peer: GET /raft/stream/message/$HEXMOVED
+          headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Raft-To: 1}
+          expect: '^HTTP/1.. 412'
+        - name: remove-peer
+          post: cluster/member/remove
+          body: {ID: $MOVED}
+          expect: '"members"|member not found'
+        - name: stop-peer-pipeline-and-stream-writers
+          get: '/debug/pprof/goroutine?debug=1'
+          expect: '(?s)^goroutine profile(?!.*rafthttp\.\S*(?i:peer|pipeline|stream))'
+        - name: add-remote-from-request
+          peer: POST /raft
+          headers:
+            X-Server-Version: $CURRENT.0
+            X-Etcd-Cluster-ID: $HEXCLUSTER
+            X-Server-From: 1
+            X-Raft-To: $HEXLONE
+            X-PeerURLs: "unix://bystander:1"
+          body: heartbeat
+          expect: '^HTTP/1.. 204'
+        - name: send-to-remote
+          heard: bystander
+          expect: '\b1\b'
+        - name: add-voting-member-at-former-url
+          post: cluster/member/add
+          body: {peerURLs: ["unix://absent:1"]}
+          after-seconds: 1
+          expect: '"member":\{"ID":"(\d+)"'
+          save: UNSTARTED
+        - name: refuse-to-add-voting-member
+          post: cluster/member/add
+          body: {peerURLs: ["unix://absent:2"]}
+          expect: 'not enough started members'
+        - name: refuse-to-remove-started-voting-member
+          post: cluster/member/remove
+          body: {ID: $LONE}
+          expect: 'not enough started members'
+        - name: propose-to-remove-unstarted-voting-member
+          post: cluster/member/remove
+          headers: {Grpc-Timeout: 100m}
+          body: {ID: $UNSTARTED}
+          expect: 'timed out|no leader|(?i:deadline ?exceeded)|dropped|cancel'
+        - restart
+    - name: put-after-peers
       post: kv/put
       body: {key: <key>}

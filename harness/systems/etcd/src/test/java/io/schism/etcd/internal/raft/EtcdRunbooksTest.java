@@ -93,8 +93,8 @@ class EtcdRunbooksTest {
         Path scratch = directory.resolve("scratch");
         Path segment = Files.writeString(
                 Files.createDirectories(own.resolve("member/wal")).resolve("0.wal"), "a marker");
-        AlteredStart start =
-                new AlteredStart(AlteredStart.Data.COPY, List.of(), "marker", List.of(), AlteredStart.Peers.HEALTHY);
+        AlteredStart start = new AlteredStart(
+                AlteredStart.Data.COPY, List.of(), "marker", WalTail.INTACT, List.of(), AlteredStart.Peers.HEALTHY);
 
         assertThat(start.prepare(own, scratch)).containsExactly("--data-dir=" + scratch);
         assertThat(scratch.resolve("member/wal/0.wal")).hasContent("a larker");
