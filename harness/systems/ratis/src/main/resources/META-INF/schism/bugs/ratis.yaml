@@ -284,6 +284,16 @@
       after: {fault: power, within: 5m, measured: {lostFiles: "*/log_inprogress_*"}}
   workaround: give the group an empty member in place of that server
 
+- id: ratis-unreadable-log
+  reason: A server cannot read its own intact log
+  versions: [3.3.0]
+  workaround: give the group an empty member in place of that server
+
+- id: ratis-unreadable-metadata
+  reason: A server can be left with an unreadable metadata file
+  versions: [3.3.0]
+  workaround: give the group an empty member in place of that server
+
 - id: ratis-log-worker-assertion
   reason: A follower closes itself after an assertion in its log worker fails
   description: The nodes do not work around it. See [the report](../found/ratis-stuck-after-snapshot.md).
