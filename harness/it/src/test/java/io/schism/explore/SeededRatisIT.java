@@ -73,11 +73,6 @@ class SeededRatisIT {
         "LeaderStateImpl, checkLeadership, true, check-failover, isolated leader",
         "VoteContext, checkLeader, true, check-stability, unstable leader",
         "PeerConfiguration, majorityRejectVotes, true, check-election, ignored majority",
-        "LeaderElection, nonEmptyLog, true, runbook election, runbook",
-        "LeaderLease, isValid, true, runbook appender, runbook",
-        "VoteContext, decideVote, true, runbook protocol, runbook",
-        "StateMachineUpdater, shouldTakeSnapshotAtStop, false, runbook storage, runbook",
-        "StateMachineUpdater, shouldTakeSnapshot, false, runbook state-machine, runbook",
         "RaftServerImpl, shouldSendShutdown, false, runbook outage, runbook",
         "StateMachineUpdater, shouldTakeSnapshot, false, runbook snapshots, runbook"
     })
@@ -92,17 +87,52 @@ class SeededRatisIT {
 
     @ParameterizedTest
     @CsvSource({
-        "raftlog/segmented/SegmentedRaftLogInputStream, close, runbook storage",
-        "raftlog/segmented/SegmentedRaftLogWorker$TruncateLog, execute, runbook protocol",
-        "raftlog/segmented/SegmentedRaftLogWorker$StateMachineDataPolicy, getFromFuture, runbook state-machine",
-        "impl/LeaderStateImpl, checkHealth, set raft.server.rpc.slowness.timeout=1s; runbook outage"
+        "impl/LeaderElection, nonEmptyLog, true, election, count-vote-results",
+        "impl/LeaderLease, isValid, true, appender, extend-lease",
+        "impl/VoteContext, decideVote, true, protocol, decide-votes",
+        "impl/VoteContext, checkLeader, true, division, recognize-candidate",
+        "impl/ReadIndexHeartbeats$HeartbeatAck, isValid, true, leader-state, receive-stale-heartbeat-ack",
+        "impl/StateMachineUpdater, shouldTakeSnapshotAtStop, false, storage, snapshot-at-stop",
+        "impl/StateMachineUpdater, shouldTakeSnapshot, false, state-machine, trigger-and-retain-snapshots",
+        "impl/FollowerState, shouldRun, true, failures, shut-down-threads",
+        "raftlog/segmented/SegmentedRaftLogWorker, isAlive, false, failures, fill-task-queue",
+        "raftlog/segmented/SegmentedRaftLogInputStream, close, , storage, format-and-lock",
+        "raftlog/segmented/SegmentedRaftLogReader, verifyTerminator, , segments, verify-header-and-terminator",
+        "raftlog/segmented/SegmentedRaftLogWorker$TruncateLog, execute, , protocol, await-data-truncate",
+        "raftlog/segmented/SegmentedRaftLogWorker$StateMachineDataPolicy, getFromFuture, , state-machine, await-data-write-and-flush"
     })
-    void aRunbookDetectsAnOmission(String type, String method, String steps) throws IOException {
-        Path build = buildWith(type + ".class", method, Opcodes.RETURN);
-        String schedule = steps.replace("; ", "\n") + "\ncheck-logs";
+    void aStandaloneRunbookDetectsAMethodThatDoesNothing(
+            String type, String method, Boolean result, String runbook, String operation) throws IOException {
+        Path build = result == null
+                ? buildWith(type + ".class", method, Opcodes.RETURN)
+                : buildWith(type + ".class", method, result ? Opcodes.ICONST_1 : Opcodes.ICONST_0, Opcodes.IRETURN);
+        String steps = "runbook " + runbook + "\ncheck-logs";
 
-        assertThat(stallsIn(schedule, " --binary " + build)).containsExactly("no-progress (runbook)");
-        assertThat(stallsIn(schedule, "")).isEmpty();
+        assertThat(stallsIn(steps, " --binary " + build)).contains("impossible-response (" + operation + ")");
+        assertThat(stallsIn(steps, "")).isEmpty();
+    }
+
+    @Tag("smoke")
+    @Test
+    void detectsACacheThatIsNeverEvicted() throws IOException {
+        aStandaloneRunbookDetectsAMethodThatDoesNothing(
+                "raftlog/segmented/SegmentedRaftLogCache", "shouldEvict", false, "cache", "evict-beside-followers");
+    }
+
+    @Test
+    void detectsASlowFollowerThatIsNeverReported() throws IOException {
+        Path build = buildWith("impl/LeaderStateImpl.class", "checkHealth", Opcodes.RETURN);
+        String steps = "set raft.server.rpc.slowness.timeout=1s\nrunbook outage\ncheck-logs";
+
+        assertThat(stallsIn(steps, " --binary " + build)).containsExactly("no-progress (runbook)");
+        assertThat(stallsIn(steps, "")).isEmpty();
+    }
+
+    /** Each runbook starts at another offset from a tick, and with the threads that its predecessors have left. */
+    @Test
+    void theReleaseCompletesItsStandaloneRunbooksInARow() throws IOException {
+        assertThat(stallsIn("runbook storage\nrunbook protocol\nrunbook failures\nrunbook leader-state", ""))
+                .isEmpty();
     }
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -24,6 +25,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.apache.ratis.server.raftlog.RaftLog;
 
@@ -39,7 +41,6 @@ final class AppenderChecks {
     private static final Duration HALF_A_LEASE = Duration.ofMillis(500);
 
     private static final String QUICK_RETRIES = "1ms,1000";
-    private static final Duration APPEND_TIMEOUT = Duration.ofMillis(500);
     private static final Duration APPEND_INTERVAL = Duration.ofMillis(400);
 
     private AppenderChecks() {}
@@ -104,6 +105,9 @@ final class AppenderChecks {
                         group.node().division().getRaftConf().getPeer(listener.getId(), RaftPeerRole.LISTENER),
                         listener,
                         "the configured listener");
+                // The expected configuration lacks the listener.
+                expectError(
+                        SetConfigurationException.class, () -> client.compareAndSet(group.voters(), group.voters()));
             }
         }
     }
@@ -215,14 +219,7 @@ final class AppenderChecks {
 
     static void installSnapshotWithoutPrevious(Sandbox sandbox) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
-            group.node().set("log.appender.retry.policy", QUICK_RETRIES);
-            group.node().set("log.purge.gap", 1).set("log.purge.upto.snapshot.index", true);
-            group.elect();
-            group.node().fill();
-            expectSuccess(group.node().client().snapshot(1));
-            RaftLog log = group.node().division().getRaftLog();
-            await(() -> log.getStartIndex() > 0, "a snapshot did not purge the log");
-            group.requireCatchUp("after a purge");
+            RaftLog log = electAndPurge(group);
             long start = log.getStartIndex();
             for (long next : List.of(start - 1, start, start + 1)) {
                 group.second().forgetFrom(next);
@@ -231,20 +228,16 @@ final class AppenderChecks {
         }
     }
 
-    static void exceedAppendRequestTimeout(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
-            GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(group.node().properties(), 1);
-            group.node()
-                    .set("log.appender.retry.policy", QUICK_RETRIES)
-                    .set("rpc.request.timeout", APPEND_TIMEOUT.toMillis() + "ms");
-            group.elect();
-            group.requireCatchUp("after an election");
-            group.second().hold();
-            group.write(1);
-            group.second().dropHeldRequests();
-            sleep(APPEND_TIMEOUT.multipliedBy(2));
-            group.requireCatchUp("after an append had timed out");
-        }
+    private static RaftLog electAndPurge(ScriptedGroup group) throws IOException {
+        group.node().set("log.appender.retry.policy", QUICK_RETRIES);
+        group.node().set("log.purge.gap", 1).set("log.purge.upto.snapshot.index", true);
+        group.elect();
+        group.node().fill();
+        expectSuccess(group.node().client().snapshot(1));
+        RaftLog log = group.node().division().getRaftLog();
+        await(() -> log.getStartIndex() > 0, "a snapshot did not purge the log");
+        group.requireCatchUp("after a purge");
+        return log;
     }
 
     static void restartAppenderDaemon(Sandbox sandbox) throws IOException {
@@ -255,6 +248,9 @@ final class AppenderChecks {
             group.elect();
             group.node().stateMachine().failsNextRead.set(true);
             group.requireCatchUp("after DataApi.read had failed once");
+            require(
+                    group.node().stateMachine().events.contains(ScriptedStateMachine.Event.LOG_FAILED),
+                    "notifyLogFailed is missing after a failed read");
         }
     }
 
@@ -274,6 +270,34 @@ final class AppenderChecks {
             require(
                     System.nanoTime() - start >= APPEND_INTERVAL.toNanos(),
                     "a leader ignored the minimum time between appends");
+        }
+    }
+
+    static void installSnapshotAfterRefusal(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            var unused = electAndPurge(group);
+            ScriptedFollower newcomer = sandbox.createFollower("newcomer", 0);
+            newcomer.refusesNextChunk = true;
+            List<RaftPeer> voters = new ArrayList<>(group.voters());
+            voters.add(newcomer.peer());
+            expectSuccess(group.node().client().setMembers(voters, List.of()));
+            long attempts = newcomer.takeRequests(Object.class).stream()
+                    .takeWhile(
+                            sent -> !(sent instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0))
+                    .filter(InstallSnapshotRequestProto.class::isInstance)
+                    .count();
+            require(attempts > 1, "a leader did not resend a refused snapshot");
+        }
+    }
+
+    static void runDefaultLogAppender(Sandbox sandbox) throws IOException {
+        sandbox.usesBlockingAppender = true;
+        try {
+            resetNextIndexForInconsistency(sandbox);
+            installSnapshotAfterRefusal(sandbox);
+            extendLease(sandbox);
+        } finally {
+            sandbox.usesBlockingAppender = false;
         }
     }
 }

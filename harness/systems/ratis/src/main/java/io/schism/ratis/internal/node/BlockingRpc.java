@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -21,11 +22,13 @@ import org.apache.ratis.util.IOUtils;
 /** Carries the calls of {@code LogAppenderDefault}, the log appender of every transport but gRPC, in lock-step. */
 final class BlockingRpc {
 
+    private final Sandbox sandbox;
     private final EmbeddedNode.Context context;
     private final RatisDecoder decoder;
     private final Duration timeout;
 
-    BlockingRpc(EmbeddedNode.Context context, RatisDecoder decoder, Duration timeout) {
+    BlockingRpc(Sandbox sandbox, EmbeddedNode.Context context, RatisDecoder decoder, Duration timeout) {
+        this.sandbox = sandbox;
         this.context = context;
         this.decoder = decoder;
         this.timeout = timeout;
@@ -34,6 +37,11 @@ final class BlockingRpc {
     /** Sends an append or a snapshot chunk, and waits for the response. */
     Object call(RaftRpcRequestProto header, Message request) throws IOException {
         if (ScriptedPeer.receives(header)) {
+            Optional<ScriptedFollower> peer = sandbox.receiverOf(header);
+            CompletableFuture<Message> response = new CompletableFuture<>();
+            if (peer.isPresent() && peer.get().serve(header, request, response::complete)) {
+                return IOUtils.getFromFuture(response, () -> "the call to a scripted follower");
+            }
             Expectations.sleep(timeout);
             throw new IOException("the peer is unreachable");
         }

@@ -68,11 +68,12 @@ final class ContainmentChecks {
     /** A later entry that succeeded would acknowledge the failed one too. */
     static void failLogWorker(Sandbox sandbox) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
-            group.node().start();
+            group.node().set("log.append-entries.compose.enabled", false).start();
             ScriptedStateMachine machine = group.node().stateMachine();
             group.append(1).join();
             machine.dataFlushed = CompletableFuture.failedFuture(new IOException("the disk has failed"));
-            var unused = group.append(1);
+            CompletableFuture<Boolean> failed = group.append(1);
+            await(() -> !failed.getNow(true), "an append did not fail with its flush");
             await(() -> machine.events.contains(Event.LOG_FAILED), "notifyLogFailed is missing after a failed flush");
             machine.dataFlushed = CompletableFuture.allOf();
             CompletableFuture<Boolean> later = group.append(1);

@@ -313,4 +313,20 @@ final class DivisionChecks {
         return CompletableFuture.completedFuture(node.server()
                 .submitClientRequest(node.client().request(type, Message.EMPTY).build()));
     }
+
+    /** A server that waits to be added to a group is still starting. */
+    static void assertLifeCycleState(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.follower(sandbox)) {
+            node.start();
+            DirectClient client = node.client();
+            expectError(ServerNotReadyException.class, () -> client.snapshot(1));
+            expectError(ServerNotReadyException.class, () -> client.pauseElections(true));
+            expectError(ServerNotReadyException.class, () -> client.transferTo(null));
+            expectError(
+                    ServerNotReadyException.class,
+                    () -> client.transferTo(node.server().getId()));
+            expectError(
+                    ServerNotReadyException.class, () -> client.setMembers(List.of(StandaloneServer.SELF), List.of()));
+        }
+    }
 }

@@ -102,12 +102,17 @@ public final class EmbeddedRatis implements EmbeddedNode {
             LeaderState state,
             FollowerInfo follower,
             EmbeddedRatis node) {
-        boolean blocks = LibraryUsage.get(LibraryUsage.APPENDER, node.context) == LibraryUsage.Appender.BLOCKING
-                && leader.getRaftServer().equals(node.server)
-                && RaftServerConfigKeys.Log.Appender.installSnapshotEnabled(node.server.getProperties());
+        boolean blocks = leader.getRaftServer().equals(node.server)
+                ? node.usesBlockingAppender()
+                : node.grpc.sandbox.usesBlockingAppender;
         return blocks
                 ? LogAppender.newLogAppenderDefault(leader, state, follower)
                 : factory.newLogAppender(leader, state, follower);
+    }
+
+    private boolean usesBlockingAppender() {
+        return LibraryUsage.get(LibraryUsage.APPENDER, context) == LibraryUsage.Appender.BLOCKING
+                && RaftServerConfigKeys.Log.Appender.installSnapshotEnabled(server.getProperties());
     }
 
     /** Makes a blocking call, which Ratis' gRPC transport lacks. */
@@ -155,6 +160,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
                 new RatisDecoder(stateMachine.ids()),
                 options.election().heartbeat().multipliedBy(2));
         blocking = new BlockingRpc(
+                grpc.sandbox,
                 context,
                 new RatisDecoder(stateMachine.ids()),
                 options.election().heartbeat());

@@ -24,6 +24,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
@@ -67,9 +68,11 @@ final class LeaderStateChecks {
                 silent.forEach(ScriptedFollower::hold);
                 long joint = node.division().getRaftLog().getNextIndex();
                 CompletableFuture<RaftClientReply> change = node.client().setMembers(group.voters(), List.of());
-                settle();
+                await(
+                        () -> followers.stream().anyMatch(follower -> follower.nextIndex() > joint),
+                        "a leader did not replicate a joint configuration");
                 CompletableFuture<RaftClientReply> read = node.client().submit(RaftClientRequest.readRequestType());
-                settle();
+                sleep(BEYOND_LEASE);
                 require(!succeeded(read), "a leader served a read without a joint quorum");
                 require(
                         node.division().getRaftLog().getLastCommittedIndex() < joint,
@@ -239,6 +242,59 @@ final class LeaderStateChecks {
                 await(() -> askedToCampaign(highest), "a leader did not yield to the highest priority");
                 require(!askedToCampaign(lower), "a leader yielded to the lower of two priorities");
             }
+        }
+    }
+
+    /** A follower may have elected another leader since it responded to a request that precedes the read. */
+    static void receiveStaleHeartbeatAck(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            group.node().set("read.option", "LINEARIZABLE");
+            group.elect();
+            group.write(1);
+            group.holdResponses();
+            CompletableFuture<RaftClientReply> write = group.node().write("earlier");
+            settle();
+            Runnable acknowledgeWrite = group.first().splitHold();
+            CompletableFuture<RaftClientReply> read = group.node().client().submit(RaftClientRequest.readRequestType());
+            settle();
+            acknowledgeWrite.run();
+            expectSuccess(write);
+            settle();
+            require(!succeeded(read), "a leader confirmed a read with the response to an earlier request");
+            group.releaseResponses();
+            group.write(1);
+            expectSuccess(read);
+        }
+    }
+
+    /** A change lasts until the entry after the joint configuration is committed. */
+    static void waitUntilConfIsCommitted(Sandbox sandbox) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            group.elect();
+            StandaloneServer node = group.node();
+            TermIndex last = node.division().getRaftLog().getLastEntryTermIndex();
+            long joint = last.getIndex() + 1;
+            group.first().holdAtIndex = joint + 1;
+            List<RaftPeer> pair = List.of(StandaloneServer.SELF, group.first().peer());
+            CompletableFuture<RaftClientReply> change = node.client().setMembers(pair, List.of());
+            await(
+                    () -> group.first().holdAtIndex == RaftLog.INVALID_LOG_INDEX,
+                    "a leader did not leave joint consensus");
+            expectError(
+                    ReconfigurationInProgressException.class,
+                    () -> node.client().setMembers(pair, List.of()));
+            require(
+                    !group.second()
+                            .caller
+                            .requestPreVote(node.server(), last.getTerm(), last)
+                            .getShouldShutdown(),
+                    "a voter got a shutdown request before its removal was committed");
+            CompletableFuture<RaftClientReply> transfer =
+                    node.client().transferTo(group.first().peer().getId());
+            settle();
+            require(transfer.isDone() && !succeeded(transfer), "a transfer began during a membership change");
+            group.first().release();
+            expectSuccess(change);
         }
     }
 }

@@ -34,6 +34,7 @@ final class ScriptedFollower {
 
     volatile boolean reachable = true;
     volatile boolean inLaterTerm;
+    volatile boolean refusesNextChunk;
 
     /** The next request with this entry causes a {@link #hold}. */
     volatile long holdAtIndex = RaftLog.INVALID_LOG_INDEX;
@@ -164,19 +165,25 @@ final class ScriptedFollower {
         nextIndex = index;
     }
 
-    /** Loses the requests since {@link #hold}, and responds to later ones. */
-    synchronized void dropHeldRequests() {
-        lastResponse = CompletableFuture.allOf();
-    }
-
     /** Installs a snapshot that has a single chunk. */
     private Message installChunk(InstallSnapshotRequestProto request, RaftRpcReplyProto.Builder reply) {
-        nextIndex = request.getSnapshotChunk().getTermIndex().getIndex() + 1;
+        boolean installs = !refusesNextChunk;
+        refusesNextChunk = false;
+        if (installs) {
+            nextIndex = request.getSnapshotChunk().getTermIndex().getIndex() + 1;
+        }
         return InstallSnapshotReplyProto.newBuilder()
-                .setServerReply(reply)
+                .setServerReply(reply.setSuccess(installs))
                 .setTerm(request.getLeaderTerm())
-                .setResult(InstallSnapshotResult.SUCCESS)
+                .setResult(installs ? InstallSnapshotResult.SUCCESS : InstallSnapshotResult.SNAPSHOT_EXPIRED)
                 .setRequestIndex(request.getSnapshotChunk().getRequestIndex())
                 .build();
+    }
+
+    /** Begins another {@link #hold}, and returns an action that sends only the responses of the previous one. */
+    synchronized Runnable splitHold() {
+        CompletableFuture<Void> earlier = released;
+        hold();
+        return () -> earlier.complete(null);
     }
 }

@@ -195,4 +195,25 @@ final class SegmentChecks {
             requireEqual(reply.join().getResult(), AppendResult.SUCCESS, "the append of a streamed entry");
         }
     }
+
+    /** A thread that outlives the log must not conclude that its entries are missing. */
+    static void checkLogStateAfterClose(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+            node.start();
+            RaftLog log = node.division().getRaftLog();
+            node.close();
+            require(holdsOrThrows(() -> log.get(0) != null), "a closed log hides an entry");
+            require(holdsOrThrows(() -> log.getTermIndex(0) != null), "a closed log hides a term");
+            require(holdsOrThrows(() -> log.getLastEntryTermIndex() != null), "a closed log hides its end");
+            require(holdsOrThrows(() -> log.getEntries(0, 1).length == 1), "a closed log hides a range");
+        }
+    }
+
+    private static boolean holdsOrThrows(Expectations.Condition read) {
+        try {
+            return read.holds();
+        } catch (IOException | IllegalArgumentException | IllegalStateException refusal) {
+            return true;
+        }
+    }
 }

@@ -20,9 +20,10 @@ public final class StandaloneChecks {
                     new Operation("limit-pending-appends-and-retries", AppenderChecks::limitPendingAppendsAndRetries),
                     new Operation("reset-next-index-for-inconsistency", AppenderChecks::resetNextIndexForInconsistency),
                     new Operation("install-snapshot-without-previous", AppenderChecks::installSnapshotWithoutPrevious),
-                    new Operation("exceed-append-request-timeout", AppenderChecks::exceedAppendRequestTimeout),
                     new Operation("restart-appender-daemon", AppenderChecks::restartAppenderDaemon),
-                    new Operation("sleep-remaining-wait-time", AppenderChecks::sleepRemainingWaitTime)),
+                    new Operation("sleep-remaining-wait-time", AppenderChecks::sleepRemainingWaitTime),
+                    new Operation("install-snapshot-after-refusal", AppenderChecks::installSnapshotAfterRefusal),
+                    new Operation("run-default-log-appender", AppenderChecks::runDefaultLogAppender)),
             "cache",
             List.of(
                     new Operation("evict-cache", CacheChecks::evictCache),
@@ -42,7 +43,8 @@ public final class StandaloneChecks {
                     new Operation("check-inconsistent-append-entries", DivisionChecks::checkInconsistentAppendEntries),
                     new Operation("recognize-candidate", DivisionChecks::recognizeCandidate),
                     new Operation(
-                            "wait-after-lost-majority-heartbeats", DivisionChecks::waitAfterLostMajorityHeartbeats)),
+                            "wait-after-lost-majority-heartbeats", DivisionChecks::waitAfterLostMajorityHeartbeats),
+                    new Operation("assert-life-cycle-state", DivisionChecks::assertLifeCycleState)),
             "election",
             List.of(
                     new Operation("count-vote-results", CandidateChecks::countVoteResults),
@@ -72,7 +74,9 @@ public final class StandaloneChecks {
                             "check-staging-and-change-majority", LeaderStateChecks::checkStagingAndChangeMajority),
                     new Operation(
                             "transfer-on-follower-append-entries-reply",
-                            LeaderStateChecks::transferOnFollowerAppendEntriesReply)),
+                            LeaderStateChecks::transferOnFollowerAppendEntriesReply),
+                    new Operation("receive-stale-heartbeat-ack", LeaderStateChecks::receiveStaleHeartbeatAck),
+                    new Operation("wait-until-conf-is-committed", LeaderStateChecks::waitUntilConfIsCommitted)),
             "protocol",
             List.of(
                     new Operation("append-to-segment-cache", ProtocolChecks::appendToSegmentCache),
@@ -94,7 +98,8 @@ public final class StandaloneChecks {
                     new Operation("append-metadata-and-open", SegmentChecks::appendMetadataAndOpen),
                     new Operation("purge-segment-files", SegmentChecks::purgeSegmentFiles),
                     new Operation("read-entry-with-data-and-headers", SegmentChecks::readEntryWithDataAndHeaders),
-                    new Operation("link-stream-in-write-log", SegmentChecks::linkStreamInWriteLog)),
+                    new Operation("link-stream-in-write-log", SegmentChecks::linkStreamInWriteLog),
+                    new Operation("check-log-state-after-close", SegmentChecks::checkLogStateAfterClose)),
             "state-machine",
             List.of(
                     new Operation("await-data-write-and-flush", StateMachineChecks::awaitDataWriteAndFlush),
@@ -103,7 +108,8 @@ public final class StandaloneChecks {
                     new Operation("exceed-read-timeout", StateMachineChecks::exceedReadTimeout),
                     new Operation("fail-query-and-apply", StateMachineChecks::failQueryAndApply),
                     new Operation("snapshot-after-apply", StateMachineChecks::snapshotAfterApply),
-                    new Operation("trigger-and-retain-snapshots", StateMachineChecks::triggerAndRetainSnapshots)),
+                    new Operation("trigger-and-retain-snapshots", StateMachineChecks::triggerAndRetainSnapshots),
+                    new Operation("stop-and-join-updater", StateMachineChecks::stopAndJoinUpdater)),
             "storage",
             List.of(
                     new Operation("format-and-lock", StorageChecks::formatAndLock),

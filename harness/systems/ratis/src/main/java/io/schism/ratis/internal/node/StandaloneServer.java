@@ -70,7 +70,7 @@ final class StandaloneServer implements AutoCloseable {
         return new StandaloneServer(sandbox.directory(), List.of(SELF), "1ms");
     }
 
-    /** Empties a directory for a member that does not campaign. The members include {@link #SELF}. */
+    /** Empties a directory for a member that does not campaign. The members, if any, include {@link #SELF}. */
     static StandaloneServer follower(Sandbox sandbox, RaftPeer... members) throws IOException {
         return new StandaloneServer(sandbox.directory(), List.of(members), "1min");
     }
@@ -103,7 +103,7 @@ final class StandaloneServer implements AutoCloseable {
         division = server.getDivision(RatisConfiguration.GROUP);
         client = new DirectClient(division);
         await(
-                () -> members.size() > 1 || division.getInfo().isLeaderReady(),
+                () -> members.size() != 1 || division.getInfo().isLeaderReady(),
                 "a single voter did not become the leader");
     }
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -35,6 +36,8 @@ final class StateMachineChecks {
 
     /** Exceeds the buffer of a standalone server's log appender. */
     private static final int OVERSIZED_BYTES = 3_000;
+
+    private static final long SLOW_APPLY_MS = 500;
 
     private StateMachineChecks() {}
 
@@ -198,6 +201,26 @@ final class StateMachineChecks {
                     expectSuccess(node.client().snapshot(100)).getLogIndex(),
                     index,
                     "the index of a snapshot within the creation gap");
+        }
+    }
+
+    /** A server applies its committed entries before it stops. */
+    static void stopAndJoinUpdater(Sandbox sandbox) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+            node.start();
+            ScriptedStateMachine machine = node.stateMachine();
+            machine.applyResult = new CompletableFuture<>();
+            var unusedWrite = node.write("slow");
+            settle();
+            // The snapshot waits for the first command, and holds up the second.
+            var unusedSnapshot = node.client().snapshot(1);
+            settle();
+            var unusedBacklog = node.write("committed");
+            settle();
+            var result = machine.applyResult.completeOnTimeout(Message.EMPTY, SLOW_APPLY_MS, TimeUnit.MILLISECONDS);
+            node.close();
+            require(result.isDone(), "a server closed before applyTransaction had completed");
+            requireEqual(machine.applied.size(), 2, "the number of applied commands after a shutdown");
         }
     }
 }

@@ -178,6 +178,16 @@ final class StorageChecks {
             require(
                     log.get(snapshot - PRESERVED_ENTRIES + 1) != null,
                     "a purge removed an entry that it must preserve");
+            long start = log.getStartIndex();
+            for (int i = 0; i < PRESERVED_ENTRIES; i++) {
+                expectSuccess(node.write(COMMAND));
+            }
+            log.purge(snapshot).join();
+            requireEqual(log.getStartIndex(), start, "the first index within the gap after a purge");
+            node.start();
+            RaftLog reopened = node.division().getRaftLog();
+            reopened.purge(snapshot).join();
+            requireEqual(reopened.getStartIndex(), start, "the first index within the gap after a restart");
         }
     }
 }
