@@ -322,6 +322,12 @@ class LockStepIT {
         "outage, --strict-reconfig-check=false, remove-member-of-active-quorum",
         "startup, --feature-gates=InitialCorruptCheck=false, did not refuse to start",
         "recovery, --feature-gates=LeaseCheckpoint=false, keep-remaining-ttl",
+        "limits, --max-learners=2, did not refuse to start",
+        "limits, --auto-compaction-retention=0, await-automatic-compaction",
+        "history, --watch-progress-notify-interval=1h, request-progress-of-idle-watcher",
+        "peers, --strict-reconfig-check=false, refuse-to-add-voting-member",
+        "quota, --quota-backend-bytes=0, await-alarm-of-applied-put",
+        "repair, --force-new-cluster=false, put-after-regaining-quorum",
         "recovery, --quota-backend-bytes=0, exceed-quota",
         "recovery, --max-snapshots=0, purge-snapshot-files"
     })

@@ -71,7 +71,6 @@ public final class EtcdDriver implements LockStep.Driver {
     private final Map<Node, UnixGrpcClient> clients = new HashMap<>();
     private final RunbookClient runbooks;
     private final PeerFaults faults;
-    private final Bystander bystander = new Bystander();
     private final SteppedStore store;
 
     private String clusterId = "";
@@ -113,7 +112,9 @@ public final class EtcdDriver implements LockStep.Driver {
         faults = new PeerFaults(version, runbooks::peersOf);
         store = new SteppedEtcdStore(
                 (node, method, receiver) -> client(node).call(method, receiver), serializable, checkedIssues);
-        sockets.listen(host.directory().resolve(Bystander.SOCKET), () -> HttpCodecs.requestReceiver(bystander::serve));
+        sockets.listen(
+                host.directory().resolve(Bystander.SOCKET),
+                () -> HttpCodecs.requestReceiver(runbooks.bystander::serve));
         for (Node voter : voters) {
             advertise(voter);
         }
@@ -244,15 +245,9 @@ public final class EtcdDriver implements LockStep.Driver {
         String relayed = RELAYED.get(path.replaceFirst("/\\d+$", ""));
         if (relayed != null) {
             connection.openedBy(host.reacting());
-            byte[] copy = HttpCodecs.request(
-                    request.method(),
-                    path,
-                    Map.of(
-                            "X-Etcd-Cluster-ID",
-                            clusterId,
-                            "Authorization",
-                            request.headers().get("Authorization", "")),
-                    ByteBufUtil.getBytes(request.content()));
+            String token = request.headers().get("Authorization", "");
+            Map<String, String> headers = Map.of("X-Etcd-Cluster-ID", clusterId, "Authorization", token);
+            byte[] copy = HttpCodecs.request(request.method(), path, headers, ByteBufUtil.getBytes(request.content()));
             host.sent(new Message(
                     relayed,
                     host.reacting(),
@@ -274,9 +269,7 @@ public final class EtcdDriver implements LockStep.Driver {
             sent(link, path.equals("/raft") ? message : message.slice(Long.BYTES, (int) message.getLong()), payload);
             status = HttpResponseStatus.NO_CONTENT;
         } else if (path.equals("/version")) {
-            String seen = faults.versionSeenBy(host.reacting());
-            body = "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
-                    .formatted(seen, seen.replaceFirst("^(\\d+\\.\\d+).*", "$1.0"));
+            body = faults.versionsSeenBy(host.reacting());
         } else if (path.equals("/downgrade/enabled")) {
             body = String.valueOf(runbooks.peersOf(host.reacting()) == AlteredStart.Peers.DOWNGRADING);
         } else if (path.equals("/raft/probing")) {
@@ -456,10 +449,8 @@ public final class EtcdDriver implements LockStep.Driver {
         if (start.isPresent()) {
             runbooks.alterNextStart(start.get());
             response.accept(new Response(Optional.empty(), List.of()));
-        } else if (check.isPresent() && check.get().target() == Target.LIST) {
-            response.accept(runbooks.list(check.get()));
-        } else if (check.isPresent() && check.get().target() == Target.HEARD) {
-            response.accept(runbooks.verify(check.get(), bystander.addressees()));
+        } else if (check.isPresent() && check.get().target().isLocal()) {
+            response.accept(runbooks.inspect(check.get()));
         } else if (check.isPresent()) {
             sockets.connect(
                     node,
@@ -480,7 +471,16 @@ public final class EtcdDriver implements LockStep.Driver {
         Set<Node> members = members(node);
         transport.redial(node, members);
         host.settle(node);
-        return transport.brokenInvariants(node, members);
+        Map<String, String> broken = new HashMap<>(transport.brokenInvariants(node, members));
+        if (joined.containsKey(node) && MemberLists.isLearner(node, memberList(node)) && listsLeases(node)) {
+            broken.put("learner-requests", "a learner serves a request that only voters may serve");
+        }
+        return broken;
+    }
+
+    private boolean listsLeases(Node node) throws IOException {
+        return !ask(node, "client", new GatewayCall("lease/leases", "{}").encode(Map.of()))
+                .isEmpty();
     }
 
     @Override

@@ -53,6 +53,11 @@ public final class EtcdRunbooks {
         HEARD,
         LIST;
 
+        /** Returns whether it needs no request to a member. */
+        boolean isLocal() {
+            return this == HEARD || this == LIST;
+        }
+
         String key() {
             return name().toLowerCase(Locale.ROOT);
         }

@@ -49,13 +49,16 @@ final class PeerFaults {
         }
     }
 
-    /** Returns the release that a member's peers claim to run. */
-    String versionSeenBy(Node member) {
-        return switch (peersOf.apply(member)) {
-            case INCOMPATIBLE -> FUTURE_VERSION;
-            case OUTDATED -> OUTDATED_VERSION;
-            default -> version;
-        };
+    /** Returns the body with which a member's peers respond to {@code /version}. */
+    String versionsSeenBy(Node member) {
+        String release =
+                switch (peersOf.apply(member)) {
+                    case INCOMPATIBLE -> FUTURE_VERSION;
+                    case OUTDATED -> OUTDATED_VERSION;
+                    default -> version;
+                };
+        return "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
+                .formatted(release, release.replaceFirst("^(\\d+\\.\\d+).*", "$1.0"));
     }
 
     /** Rejects a request or closes its connection if a fault affects it, and returns whether one did. */

@@ -33,6 +33,8 @@ final class RunbookClient {
     /** etcd limits the sum of the widths of nested transactions to 128. */
     private static final int WIDTH = 60;
 
+    final Bystander bystander = new Bystander();
+
     private final Path scratch;
     private final Map<String, String> variables = new HashMap<>();
 
@@ -70,8 +72,11 @@ final class RunbookClient {
         return latestStarts.getOrDefault(member, AlteredStart.NONE).peers();
     }
 
-    /** Verifies the sorted names of the files in a part of the scratch directory. */
-    Response list(Check check) throws IOException {
+    /** Verifies the bystander's addressees, or the sorted names of the files in a part of the scratch directory. */
+    Response inspect(Check check) throws IOException {
+        if (check.target() == Target.HEARD) {
+            return verify(check, bystander.addressees());
+        }
         return verify(
                 check,
                 DirectoryTree.entries(scratch.resolve(check.path())).stream()

@@ -102,7 +102,7 @@
       expect: '^\{(}|"header")'
     - name: await-freed-space
       post: maintenance/status
-      expect: '"dbSize":"\d{1,6}"'
+      expect: '"dbSize":"\d{1,6}".*"dbSizeInUse":"\d{1,6}"'
 
 - name: members
   not-with: [max-learners]
@@ -221,6 +221,33 @@
     - name: list-published-members
       post: cluster/member/list
       expect: '"members":\[(\{"ID":"\d+","name":"n\d","peerURLs":\["[^"]+"],"clientURLs":\["[^"]+"][^}]*},?)+]'
+    - name: add-unreachable-url-to-leader
+      at: leader
+      post: cluster/member/update
+      body: {ID: $ID, peerURLs: ["unix://absent:1", $URL]}
+      expect: '"ID":"(\d+)"[^}]*absent'
+      save: UPDATED
+    - name: list-urls-of-leader
+      post: cluster/member/list
+      expect: '"unix://absent:1","([\w:/-]+)"'
+      save: REACHABLE
+    - name: over-http-at-second-url
+      each: [promote-member]
+      expect: 'member not found'
+    - name: grant-to-forward
+      post: lease/grant
+      body: {ID: 11, TTL: 9999}
+      expect: '"header"|already exists'
+    - name: at-second-url-of-leader
+      each: [renew, time-to-live]
+      expect: '"TTL":"\d{4,}"'
+    - name: after-forwarding
+      each: [revoke]
+      expect: '"header"|lease not found'
+    - name: remove-unreachable-url-from-leader
+      post: cluster/member/update
+      body: {ID: $UPDATED, peerURLs: [$REACHABLE]}
+      expect: '^(?!.*absent).*"members"'
 
 - name: keys
   tasks:
@@ -469,6 +496,11 @@
       post: lease/timetolive
       body: {ID: 7}
       expect: '"TTL":"-1"'
+    - name: miss-lease-time-to-live-at-leader
+      at: leader
+      post: lease/timetolive
+      body: {ID: 7}
+      expect: '"TTL":"-1"'
     - name: keep-revoked-alive
       post: lease/keepalive
       body: {ID: 7}
@@ -502,6 +534,11 @@
         - name: request-progress-of-idle-watcher
           watch: [create_request: {key: <idle>, watch_id: 3, progress_notify: true}]
           expect: '"revision":"1"[^}]*},"watch_id":"3"}'
+        - name: withhold-progress-from-future-watcher
+          watch:
+            - create_request: {key: <idle>, watch_id: 4, progress_notify: true, start_revision: 9}
+            - create_request: {key: <idle>, watch_id: 3, progress_notify: true, start_revision: 1}
+          expect: '(?s)^(?!.*"watch_id":"4"})(.*?"watch_id":"3"}){2}'
         - name: put-generations
           post: kv/txn
           body: {success: [request_put: {key: <a>}, request_put: {key: <b>}, request_put: {key: <c>}, request_put: {key: <d>}]}
@@ -596,6 +633,81 @@
           post: lease/timetolive
           body: {ID: 23}
           expect: '"TTL":"8\d{3}"'
+        # Revisions 8 to 11 give x, y and z another order for each sort target.
+        - name: attach-keys-to-detach
+          post: kv/txn
+          body:
+            success:
+              - request_put: {key: <y>, lease: 23}
+              - request_put: {key: <p>, lease: 23}
+              - request_put: {key: <q>, lease: 23}
+        - name: detach-by-put-and-delete
+          post: kv/txn
+          body:
+            success:
+              - request_put: {key: <y>}
+              - request_put: {key: <z>, value: <c>}
+              - request_put: {key: <p>}
+              - request_delete_range: {key: <q>}
+        - name: attach-detached-key
+          post: kv/txn
+          body: {success: [request_put: {key: <y>, value: <a>, lease: 23}, request_put: {key: <x>, lease: 23}]}
+        - name: put-ignoring-lease
+          post: kv/put
+          body: {key: <x>, value: <b>, ignore_lease: true}
+        - name: omit-detached-keys
+          post: lease/timetolive
+          body: {ID: 23, keys: true}
+          expect: '"keys":\[("(<x>|<y>)",?){2}]'
+        - name: restore-chunk-with-detached-keys
+          start: scratch
+        - name: omit-detached-keys-after-restore
+          post: lease/timetolive
+          body: {ID: 23, keys: true}
+          expect: '"keys":\[("(<x>|<y>)",?){2}]'
+        - name: sort-range-results
+          post: kv/txn
+          body:
+            success:
+              - request_range: {key: <x>, range_end: <zz>, sort_target: VERSION}
+              - request_range: {key: <x>, range_end: <zz>, sort_target: CREATE}
+              - request_range: {key: <x>, range_end: <zz>, sort_target: VALUE, keys_only: true}
+              - request_range: {key: <x>, range_end: <zz>, sort_target: MOD, sort_order: ASCEND, limit: 2}
+              - request_range: {key: <x>, range_end: <zz>, sort_target: VERSION, sort_order: ASCEND, limit: 1}
+              - request_range: {key: <x>, range_end: <zz>, sort_order: DESCEND, limit: 1}
+          expect: '<z>.*<x>.*<y>.*<y>.*<z>.*<x>.*<y>.*<x>.*<z>.*<z>.*<y>.*<z>.*<z>'
+        - name: filter-range-results-before-limit
+          post: kv/txn
+          body:
+            success:
+              - request_range: {key: <a>, range_end: <zz>, limit: 1, min_create_revision: 10}
+              - request_range: {key: <a>, range_end: <zz>, limit: 1, min_mod_revision: 11}
+              - request_range: {key: <x>, range_end: <zz>, limit: 1, max_mod_revision: 9}
+              - request_range: {key: <x>, range_end: <zz>, limit: 1, max_create_revision: 9}
+          expect: '<x>[^}]*}],"count".*<x>.*<z>.*<y>[^}]*}],"more":true'
+        - name: count-revisions-in-index
+          post: kv/txn
+          body:
+            success:
+              - request_range: {key: <q>, count_only: true}
+              - request_range: {key: <q>, keys_only: true}
+              - request_range: {key: <a>, count_only: true, revision: 6}
+              - request_range: {key: <x>, keys_only: true, revision: 11}
+              - request_range: {key: <x>, range_end: <zz>, keys_only: true, limit: 1}
+          expect: '("11"}}}.*){2}},"count":"1".*"version":"2"[^}]*}],"count":"1".*"more":true,"count":"3"'
+        - name: compare-kv-with-each-target
+          post: kv/txn
+          body:
+            compare:
+              - {key: <x>, target: CREATE, create_revision: 10}
+              - {key: <x>, target: MOD, result: LESS, mod_revision: 12}
+              - {key: <x>, target: VERSION, result: NOT_EQUAL, version: 3}
+              - {key: <x>, target: LEASE, lease: 23}
+            success:
+              - request_txn: {compare: [{key: <x>, target: VERSION, result: LESS, version: 2}]}
+              - request_txn: {compare: [{key: <x>, target: VERSION, result: GREATER, version: 2}]}
+              - request_txn: {compare: [{key: <x>, target: VERSION, result: NOT_EQUAL, version: 2}]}
+          expect: '"succeeded":true,"responses"(?!.*"succeeded")'
         - restart
     - name: put-after-history
       post: kv/put
@@ -693,6 +805,10 @@
     - name: validate-old-target
       post: maintenance/downgrade
       body: {action: VALIDATE, version: "3.0"}
+      expect: 'invalid downgrade target'
+    - name: refuse-to-enable-distant-downgrade
+      post: maintenance/downgrade
+      body: {action: ENABLE, version: "3.0"}
       expect: 'invalid downgrade target'
     - name: convert-malformed-cluster-version
       post: maintenance/downgrade
@@ -807,7 +923,7 @@
 
 - name: outage
   only-with: [--strict-reconfig-check=true]
-  not-with: [max-learners, strict-reconfig-check=false]
+  not-with: [wal-dir, max-learners, strict-reconfig-check=false]
   since-minor: 6
   tasks:
     - name: add-spare-learner
@@ -822,6 +938,13 @@
       post: cluster/member/add
       body: {peerURLs: ["unix://surplus:1"], isLearner: true}
       expect: 'too many learner'
+    - name: join-existing-cluster-beyond-max-learners
+      start: empty
+      flags:
+        - --initial-cluster=n1=unix://peer-n1:1,n2=unix://peer-n2:1,n3=unix://peer-n3:1,spare=unix://spare:1
+        - --initial-cluster-state=existing
+        - --max-learners=0
+      refused: true
     - name: grant-before-outage
       post: lease/grant
       body: {ID: 13, TTL: 9999}
@@ -931,6 +1054,12 @@
       start: empty
       flags:
         - --initial-cluster=n1=unix://peer-n1:1,n2=unix://peer-n2:1,n3=unix://stranger:1
+        - --initial-cluster-state=existing
+      refused: true
+    - name: validate-cluster-with-surplus-member
+      start: empty
+      flags:
+        - --initial-cluster=n1=unix://peer-n1:1,n2=unix://peer-n2:1,n3=unix://peer-n3:1,surplus=unix://surplus:1
         - --initial-cluster-state=existing
       refused: true
     - name: join-incompatible-cluster
@@ -1077,6 +1206,14 @@
         - name: purge-snapshot-files
           list: member/snap
           expect: '^(?!(.*\.snap( |$)){2}).*\bdb\b'
+        - name: bootstrap-backend-without-defrag
+          start: scratch
+        - name: skip-defrag-of-backend-below-threshold
+          start: scratch
+          flags: [--bootstrap-defrag-threshold-megabytes=100]
+        - name: report-fragmented-size
+          post: maintenance/status
+          expect: '"dbSize":"\d{7,}".*"dbSizeInUse":"\d{1,6}"'
         - name: defragment-backend-at-bootstrap
           start: scratch
           flags: [--bootstrap-defrag-threshold-megabytes=1, --snapshot-count=1000]
@@ -1111,6 +1248,19 @@
   since-minor: 6
   tasks:
     - partitioned:
+        - name: start-without-purging-files
+          start: alone
+          flags: [--snapshot-count=1, --max-wals=0]
+        - name: fill-first-wal-segment
+          post: kv/put
+          body: {key: <large>, value: $LARGE}
+          expect: '"header"|too large|larger than|space exceeded'
+        - name: to-release-wal-segment
+          each: [delete, delete-txn, list-alarms]
+        - name: purge-no-wal-file
+          list: member/wal
+          after-seconds: 31
+          expect: '\b0+-0+\.wal'
         - name: bootstrap-new-cluster
           start: alone
           flags:
@@ -1186,6 +1336,10 @@
           post: kv/put
           body: {key: <kept>, value: <two>}
           expect: '"code":\d'
+        - name: without-strict-reconfig-check
+          each: [add-member, remove-member]
+          headers: {Grpc-Timeout: 100m}
+          expect: 'timed out|no leader|(?i:deadline ?exceeded)|dropped|cancel'
         - name: force-new-cluster-from-committed-entries
           start: scratch
           flags: [--force-new-cluster]
@@ -1500,6 +1654,10 @@
         - name: send-to-remote
           heard: bystander
           expect: '\b1\b'
+        - name: grant-before-quorum-is-lost
+          post: lease/grant
+          body: {ID: 31, TTL: 100}
+          expect: '"header"|already exists'
         - name: add-voting-member-at-former-url
           post: cluster/member/add
           body: {peerURLs: ["unix://absent:1"]}
@@ -1514,6 +1672,12 @@
           post: cluster/member/remove
           body: {ID: $LONE}
           expect: 'not enough started members'
+        - name: renew-expired-lease-until-demoted
+          post: lease/keepalive
+          body: {ID: 31}
+          after-seconds: 110
+          expect: '"code":\d'
+          once: true
         - name: propose-to-remove-unstarted-voting-member
           post: cluster/member/remove
           headers: {Grpc-Timeout: 100m}

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,9 +22,19 @@ class EtcdRunbooksTest {
     private final RunbookClient client = new RunbookClient(Path.of("scratch"));
 
     @Test
-    void noTaskAcceptsATimeoutOrALostConnection() {
+    void noTaskWithAQuorumAcceptsATimeoutOrALostConnection() {
+        List<Request> withoutQuorum = Stream.of(
+                        "put-uncommitted-entry",
+                        "add-member-without-strict-reconfig-check",
+                        "remove-member-without-strict-reconfig-check",
+                        "renew-expired-lease-until-demoted",
+                        "propose-to-remove-unstarted-voting-member")
+                .<Request>map(Request.Maintain::new)
+                .toList();
+
         assertThat(runbooks.tasks().values().stream()
                         .flatMap(List::stream)
+                        .filter(task -> !withoutQuorum.contains(task.request()))
                         .flatMap(task -> runbooks.checkOf(task.request()).stream()))
                 .isNotEmpty()
                 .allSatisfy(check -> {
@@ -33,6 +44,14 @@ class EtcdRunbooksTest {
                     assertThat(client.verify(check, "connection closed").error())
                             .isPresent();
                 });
+    }
+
+    @Test
+    void repeatsATaskForEachOfItsRequests() {
+        assertThat(List.of(task("put-without-space"), task("grant-without-space")))
+                .allMatch(check -> check.expected().equals("space exceeded"))
+                .extracting(EtcdRunbooks.Check::path)
+                .containsExactly("kv/put", "lease/grant");
     }
 
     @Test
