@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -258,6 +259,13 @@ public final class Programs {
         static long call() {
             return Duration.ZERO.toDays();
         }
+    }
+
+    public static void listsThreads(Path data) {
+        new Thread(LockSupport::park, "parked").start();
+        System.out.print(Thread.getAllStackTraces().keySet().stream()
+                .map(Thread::getName)
+                .toList());
     }
 
     public static void inspectsStack(Path data) {

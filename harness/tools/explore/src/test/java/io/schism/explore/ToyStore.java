@@ -191,6 +191,12 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
                     log.force(true);
                 }
             } catch (IOException e) {
+                if (flaw.endsWith("_panic")) {
+                    System.err.println(
+                            flaw.equals("nil_panic")
+                                    ? "panic: runtime error: nil pointer dereference"
+                                    : "panic: cannot save");
+                }
                 Runtime.getRuntime().halt(1);
             }
             return store.apply(++index, command);

@@ -126,6 +126,23 @@ class SettlingTest {
     }
 
     @Test
+    void aFailedIsolatedTaskHidesNoOther() throws IOException {
+        assertThat(failures("failing-admin", "runbook isolated"))
+                .containsOnly("impossible-response (vacuum)", "impossible-response (sweep)");
+        assertThat(failures("none", "runbook isolated")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"APPEND, true", "SNAPSHOT, false"})
+    void onlyAnExchangeWithoutNewsEndsEarly(String type, boolean early) throws IOException {
+        Episode loop = run(new PrimaryBackup(), 3, "resending-" + type, "write n1; settle");
+
+        assertThat(loop.failures())
+                .anyMatch(failure -> failure.anomaly().toString().equals("no-progress (message loop)"));
+        assertThat(loop.counts().steps().get(StepKind.DELIVER) < 5_000).isEqualTo(early);
+    }
+
+    @Test
     void aPartitionLastsThroughRepeatedTasksAndEndsWithThem() throws IOException {
         assertThat(failures("hesitant-admin", "runbook partition")).isEmpty();
         assertThat(failures("hesitant-admin", "runbook no-partition")).containsOnly("no-progress (runbook)");
@@ -339,6 +356,10 @@ class SettlingTest {
         public Map<String, List<Task>> runbooks() {
             Task write = new Task(new Request.Append(0, false), true);
             return Map.of(
+                    "isolated",
+                    List.of(
+                            atFollower("vacuum").with(Option.ISOLATED),
+                            atFollower("sweep").with(Option.ISOLATED)),
                     "at-once",
                     List.of(atFollower("vacuum").with(Option.ONCE)),
                     "damage",
@@ -417,7 +438,7 @@ class SettlingTest {
             if (flaw.startsWith("lagging-until")) {
                 term += flaw.endsWith("-at-" + ticks) ? 1 : 0;
                 send(term == 1 ? List.of() : log);
-            } else if (flaw.equals("resending") || (flaw.endsWith("briefly") && ticks < 20)) {
+            } else if (flaw.matches("resending(-[A-Z]+)?") || (flaw.endsWith("briefly") && ticks < 20)) {
                 send(List.of());
             } else if (!flaw.endsWith("late") || ticks % 5 != 0) {
                 send(flaw.equals("lazy") ? List.of() : log);
@@ -441,7 +462,7 @@ class SettlingTest {
             if (message.equals("again")) {
                 // Only n1 has a clock, which ends a brief loop.
                 if (!flaw.endsWith("briefly") || ticks < 20) {
-                    context.send(from, "again", message, Optional.empty());
+                    context.send(from, "again", message, describeRepeat(from));
                 }
             } else if (message instanceof State state && !flaw.equals("refusing")) {
                 state.log().stream().skip(log.size()).forEach(this::apply);
@@ -453,6 +474,14 @@ class SettlingTest {
                         Optional.of(
                                 RaftMessage.of(RaftMessage.MessageType.HEARTBEAT_RESPONSE, context.name(), from, 1)));
             }
+        }
+
+        private Optional<RaftMessage> describeRepeat(String to) {
+            return Stream.of(RaftMessage.MessageType.values())
+                    .filter(type -> flaw.equals("resending-" + type.name()))
+                    .findFirst()
+                    .map(type -> context.name().equals("n1") ? type : RaftMessage.MessageType.APPEND_RESPONSE)
+                    .map(type -> RaftMessage.of(type, context.name(), to, 1));
         }
 
         private byte[] apply(byte[] command) {

@@ -85,6 +85,14 @@ class VirtualProcessTest {
     }
 
     @Test
+    void aProcessListsOnlyItsOwnThreads() throws IOException {
+        start("listsThreads");
+        start("listsThreads");
+
+        assertThat(output()).isEqualTo("[main, parked][main, parked]");
+    }
+
+    @Test
     void aThreadSeesItsOwnStack() throws IOException {
         start("inspectsStack");
 

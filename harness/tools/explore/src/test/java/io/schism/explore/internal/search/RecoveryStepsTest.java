@@ -74,6 +74,8 @@ class RecoveryStepsTest {
     @CsvSource({
         "none, fail-at n1 write; write n1; heal, 0",
         "none, fail-at n1 sync; crash n1; heal, 0",
+        "orderly_panic, fail-at n1 write; write n1; heal, 0",
+        "nil_panic, fail-at n1 write; write n1; heal, 1",
         "unreadable_log, fail-at n1 write; write n1; heal, 1",
         "assert_log, fail-at n1 write; write n1; start n1; check-logs, 0",
         "assert_log, write n1; fail-at n1 write; write n1; start n1; check-logs, 1",
