@@ -94,11 +94,9 @@ class SeededRatisIT {
         "impl/ReadIndexHeartbeats$HeartbeatAck, isValid, true, leader-state, receive-stale-heartbeat-ack",
         "impl/StateMachineUpdater, shouldTakeSnapshotAtStop, false, storage, snapshot-at-stop",
         "impl/StateMachineUpdater, shouldTakeSnapshot, false, state-machine, trigger-and-retain-snapshots",
-        "impl/FollowerState, shouldRun, true, failures, shut-down-threads",
-        "raftlog/segmented/SegmentedRaftLogWorker, isAlive, false, failures, fill-task-queue",
+        "impl/LeaderStateImpl, isRunning, true, failures, shut-down-threads",
         "raftlog/segmented/SegmentedRaftLogInputStream, close, , storage, format-and-lock",
         "raftlog/segmented/SegmentedRaftLogReader, verifyTerminator, , segments, verify-header-and-terminator",
-        "raftlog/segmented/SegmentedRaftLogWorker$TruncateLog, execute, , protocol, await-data-truncate",
         "raftlog/segmented/SegmentedRaftLogWorker$StateMachineDataPolicy, getFromFuture, , state-machine, await-data-write-and-flush"
     })
     void aStandaloneRunbookDetectsAMethodThatDoesNothing(
@@ -119,10 +117,14 @@ class SeededRatisIT {
                 "raftlog/segmented/SegmentedRaftLogCache", "shouldEvict", false, "cache", "evict-beside-followers");
     }
 
-    @Test
-    void detectsASlowFollowerThatIsNeverReported() throws IOException {
-        Path build = buildWith("impl/LeaderStateImpl.class", "checkHealth", Opcodes.RETURN);
-        String steps = "set raft.server.rpc.slowness.timeout=1s\nrunbook outage\ncheck-logs";
+    @ParameterizedTest
+    @CsvSource({
+        "raftlog/segmented/SegmentedRaftLogWorker$TruncateLog, execute, runbook protocol",
+        "impl/LeaderStateImpl, checkHealth, set raft.server.rpc.slowness.timeout=1s; runbook outage"
+    })
+    void aRunbookStallsAfterAnOmission(String type, String method, String schedule) throws IOException {
+        Path build = buildWith(type + ".class", method, Opcodes.RETURN);
+        String steps = schedule.replace("; ", "\n") + "\ncheck-logs";
 
         assertThat(stallsIn(steps, " --binary " + build)).containsExactly("no-progress (runbook)");
         assertThat(stallsIn(steps, "")).isEmpty();

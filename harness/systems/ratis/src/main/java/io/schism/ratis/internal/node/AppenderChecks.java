@@ -45,8 +45,8 @@ final class AppenderChecks {
 
     private AppenderChecks() {}
 
-    static void limitPendingAppendsAndRetries(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void limitPendingAppendsAndRetries(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(group.node().properties(), MAX_OUTSTANDING);
             group.elect();
             group.second().hold();
@@ -73,8 +73,8 @@ final class AppenderChecks {
                 .count();
     }
 
-    static void limitFollowerGap(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void limitFollowerGap(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().set("write.element-limit", WRITES).set("write.follower.gap.ratio.max", 0.5);
             group.elect();
             group.second().hold();
@@ -87,8 +87,8 @@ final class AppenderChecks {
         }
     }
 
-    static void changeSendersAndListeners(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void changeSendersAndListeners(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.elect();
             DirectClient client = group.node().client();
             expectSuccess(client.setMembers(group.voters().subList(0, 2), List.of()));
@@ -97,7 +97,7 @@ final class AppenderChecks {
             expectSuccess(client.setMembers(group.voters(), List.of()));
             for (String name : List.of("listener", "replacement")) {
                 RaftPeer listener = RaftPeer.newBuilder(
-                                sandbox.createFollower(name, 0).peer())
+                                testbed.createFollower(name, 0).peer())
                         .setStartupRole(RaftPeerRole.LISTENER)
                         .build();
                 expectSuccess(client.setMembers(group.voters(), List.of(listener)));
@@ -112,8 +112,8 @@ final class AppenderChecks {
         }
     }
 
-    static void handleNotificationReplies(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void handleNotificationReplies(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().set("log.appender.install.snapshot.enabled", false);
             group.elect();
             List<RaftPeer> voters = new ArrayList<>(group.voters());
@@ -121,7 +121,7 @@ final class AppenderChecks {
                     InstallSnapshotResult.SNAPSHOT_UNAVAILABLE,
                     InstallSnapshotResult.SNAPSHOT_INSTALLED,
                     InstallSnapshotResult.ALREADY_INSTALLED)) {
-                ScriptedFollower newcomer = sandbox.createFollower("newcomer" + voters.size(), 0);
+                ScriptedFollower newcomer = testbed.createFollower("newcomer" + voters.size(), 0);
                 newcomer.installation = result;
                 voters.add(newcomer.peer());
                 expectSuccess(group.node().client().setMembers(List.copyOf(voters), List.of()));
@@ -135,9 +135,9 @@ final class AppenderChecks {
     }
 
     /** Whichever of two preferred followers is down, the other must be asked to campaign. */
-    static void yieldToHighestPriority(Sandbox sandbox) throws IOException {
+    static void yieldToHighestPriority(Testbed testbed) throws IOException {
         for (boolean swapped : List.of(false, true)) {
-            try (ScriptedGroup group = ScriptedGroup.withPriorities(sandbox, 2, 2)) {
+            try (ScriptedGroup group = ScriptedGroup.withPriorities(testbed, 2, 2)) {
                 ScriptedFollower down = swapped ? group.first() : group.second();
                 ScriptedFollower up = swapped ? group.second() : group.first();
                 down.reachable = false;
@@ -152,8 +152,8 @@ final class AppenderChecks {
     }
 
     /** A lease counts from the last acknowledged request, and not from the read that extends it. */
-    static void extendLease(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void extendLease(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node()
                     .set("read.option", "LINEARIZABLE")
                     .set("read.leader.lease.enabled", true)
@@ -175,8 +175,8 @@ final class AppenderChecks {
         }
     }
 
-    static void failTransfer(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void failTransfer(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().set("read.option", "LINEARIZABLE");
             group.elect();
             CompletableFuture<RaftClientReply> ignored =
@@ -188,8 +188,8 @@ final class AppenderChecks {
         }
     }
 
-    static void rejectUntilLeaderReady(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void rejectUntilLeaderReady(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             StandaloneServer node = group.node();
             node.start();
             expectError(NotLeaderException.class, () -> node.write("early"));
@@ -207,8 +207,8 @@ final class AppenderChecks {
         }
     }
 
-    static void resetNextIndexForInconsistency(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void resetNextIndexForInconsistency(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().set("log.appender.retry.policy", QUICK_RETRIES);
             group.elect();
             group.write(2);
@@ -217,8 +217,8 @@ final class AppenderChecks {
         }
     }
 
-    static void installSnapshotWithoutPrevious(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void installSnapshotWithoutPrevious(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             RaftLog log = electAndPurge(group);
             long start = log.getStartIndex();
             for (long next : List.of(start - 1, start, start + 1)) {
@@ -240,8 +240,8 @@ final class AppenderChecks {
         return log;
     }
 
-    static void restartAppenderDaemon(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void restartAppenderDaemon(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node()
                     .set("log.appender.retry.policy", QUICK_RETRIES)
                     .set("log.statemachine.data.caching.enabled", true);
@@ -254,8 +254,8 @@ final class AppenderChecks {
         }
     }
 
-    static void sleepRemainingWaitTime(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void sleepRemainingWaitTime(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node()
                     .set("log.appender.retry.policy", QUICK_RETRIES)
                     .set("log.appender.wait-time.min", APPEND_INTERVAL.toMillis() + "ms");
@@ -273,10 +273,10 @@ final class AppenderChecks {
         }
     }
 
-    static void installSnapshotAfterRefusal(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void installSnapshotAfterRefusal(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             var unused = electAndPurge(group);
-            ScriptedFollower newcomer = sandbox.createFollower("newcomer", 0);
+            ScriptedFollower newcomer = testbed.createFollower("newcomer", 0);
             newcomer.refusesNextChunk = true;
             List<RaftPeer> voters = new ArrayList<>(group.voters());
             voters.add(newcomer.peer());
@@ -290,14 +290,14 @@ final class AppenderChecks {
         }
     }
 
-    static void runDefaultLogAppender(Sandbox sandbox) throws IOException {
-        sandbox.usesBlockingAppender = true;
+    static void runDefaultLogAppender(Testbed testbed) throws IOException {
+        testbed.usesBlockingAppender = true;
         try {
-            resetNextIndexForInconsistency(sandbox);
-            installSnapshotAfterRefusal(sandbox);
-            extendLease(sandbox);
+            resetNextIndexForInconsistency(testbed);
+            installSnapshotAfterRefusal(testbed);
+            extendLease(testbed);
         } finally {
-            sandbox.usesBlockingAppender = false;
+            testbed.usesBlockingAppender = false;
         }
     }
 }

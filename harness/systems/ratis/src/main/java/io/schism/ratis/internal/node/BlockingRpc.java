@@ -22,13 +22,13 @@ import org.apache.ratis.util.IOUtils;
 /** Carries the calls of {@code LogAppenderDefault}, the log appender of every transport but gRPC, in lock-step. */
 final class BlockingRpc {
 
-    private final Sandbox sandbox;
+    private final Testbed testbed;
     private final EmbeddedNode.Context context;
     private final RatisDecoder decoder;
     private final Duration timeout;
 
-    BlockingRpc(Sandbox sandbox, EmbeddedNode.Context context, RatisDecoder decoder, Duration timeout) {
-        this.sandbox = sandbox;
+    BlockingRpc(Testbed testbed, EmbeddedNode.Context context, RatisDecoder decoder, Duration timeout) {
+        this.testbed = testbed;
         this.context = context;
         this.decoder = decoder;
         this.timeout = timeout;
@@ -37,7 +37,7 @@ final class BlockingRpc {
     /** Sends an append or a snapshot chunk, and waits for the response. */
     Object call(RaftRpcRequestProto header, Message request) throws IOException {
         if (ScriptedPeer.receives(header)) {
-            Optional<ScriptedFollower> peer = sandbox.receiverOf(header);
+            Optional<ScriptedFollower> peer = testbed.receiverOf(header);
             CompletableFuture<Message> response = new CompletableFuture<>();
             if (peer.isPresent() && peer.get().serve(header, request, response::complete)) {
                 return IOUtils.getFromFuture(response, () -> "the call to a scripted follower");

@@ -24,8 +24,8 @@ final class CacheChecks {
 
     private CacheChecks() {}
 
-    static void evictCache(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void evictCache(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set(MAX_SEGMENTS, 2).start();
             RaftLog log = node.division().getRaftLog();
             LogEntryProto appended = log.get(0);
@@ -40,8 +40,8 @@ final class CacheChecks {
     }
 
     /** A follower that lags pins only the segment that it needs next. */
-    static void evictBesideFollowers(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void evictBesideFollowers(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().set(MAX_SEGMENTS, 2);
             group.elect();
             RaftLog log = group.node().division().getRaftLog();
@@ -55,8 +55,8 @@ final class CacheChecks {
         }
     }
 
-    static void evictUnappliedSegments(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void evictUnappliedSegments(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().set(MAX_SEGMENTS, 2).start();
             RaftLog log = group.node().division().getRaftLog();
             List<LogEntryProto> cached = new ArrayList<>();
@@ -80,8 +80,8 @@ final class CacheChecks {
     }
 
     /** Null would mean that the entry has been purged, so the caller would wait for a snapshot. */
-    static void loadDamagedSegment(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void loadDamagedSegment(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set(MAX_SEGMENTS, 2).start();
             node.fill();
             node.fill();
@@ -97,9 +97,9 @@ final class CacheChecks {
     }
 
     /** By default, a leader keeps the entries that a follower has not committed. */
-    static void purgeUpToFollowerCommit(Sandbox sandbox) throws IOException {
+    static void purgeUpToFollowerCommit(Testbed testbed) throws IOException {
         for (boolean upToSnapshot : List.of(false, true)) {
-            try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+            try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
                 group.node().set("log.purge.gap", 1).set("log.purge.upto.snapshot.index", upToSnapshot);
                 group.elect();
                 group.node().fill();
@@ -114,8 +114,8 @@ final class CacheChecks {
         }
     }
 
-    static void expireRetryCache(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void expireRetryCache(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("retrycache.expirytime", "500ms").start();
             RaftClientRequest.Builder write = node.client().emptyWrite();
             expectSuccess(node.client().submit(write));
@@ -128,8 +128,8 @@ final class CacheChecks {
         }
     }
 
-    static void evictCacheBySize(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void evictCacheBySize(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set(MAX_SEGMENTS, WRITES)
                     .set("log.segment.cache.size.max", 2 * StandaloneServer.SEGMENT_BYTES)
                     .start();

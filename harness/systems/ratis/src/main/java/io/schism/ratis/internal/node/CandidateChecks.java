@@ -41,8 +41,8 @@ final class CandidateChecks {
         requireEqual(group.info().getCurrentRole(), after, "the role after " + firstVote + " and " + secondVote);
     }
 
-    static void countVoteResults(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void countVoteResults(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().start();
             campaign(group, Vote.GRANT, LEADER, Vote.DENY, LEADER);
             campaign(group, Vote.DENY, CANDIDATE, Vote.GRANT, LEADER);
@@ -64,8 +64,8 @@ final class CandidateChecks {
     }
 
     /** A voter with a higher priority has a veto, unless it is down. */
-    static void awaitHigherPriority(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.withPriorities(sandbox, 1, 2)) {
+    static void awaitHigherPriority(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.withPriorities(testbed, 1, 2)) {
             group.node().start();
             campaign(group, Vote.GRANT, CANDIDATE, Vote.DENY, FOLLOWER);
             campaign(group, Vote.GRANT, CANDIDATE, Vote.GRANT, LEADER);
@@ -74,8 +74,8 @@ final class CandidateChecks {
         }
     }
 
-    static void endFirstElection(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void endFirstElection(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.first().vote = Vote.DENY;
             group.second().vote = Vote.DENY;
             group.node().setFirstElectionTimeout("1ms");
@@ -92,8 +92,8 @@ final class CandidateChecks {
         }
     }
 
-    static void pauseElections(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void pauseElections(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().start();
             expectSuccess(group.node().client().pauseElections(true));
             group.first().caller.nominate(group.node());
@@ -104,8 +104,8 @@ final class CandidateChecks {
     }
 
     /** A candidate needs both majorities, unless it was the single voter and is adding a second one. */
-    static void countJointVotesAndSingleMode(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void countJointVotesAndSingleMode(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().start();
             List<RaftPeer> alone = List.of(StandaloneServer.SELF);
             List<RaftPeer> withFirst =

@@ -29,13 +29,13 @@ final class ContainmentChecks {
     private static final int QUEUED_WRITES = 3;
 
     /** Exceeds the second after which a blocked append checks whether the log worker is alive. */
-    private static final Duration LONG_FLUSH = Duration.ofMillis(2_000);
+    private static final Duration LONG_FLUSH = Duration.ofSeconds(2);
 
     private ContainmentChecks() {}
 
     /** Skipping the entry would leave this replica with another state than its peers. */
-    static void stopUpdaterAfterException(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void stopUpdaterAfterException(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.start();
             node.stateMachine().broken = true;
             CompletableFuture<RaftClientReply> write = node.write("fatal");
@@ -49,8 +49,8 @@ final class ContainmentChecks {
         }
     }
 
-    static void failSnapshot(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void failSnapshot(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("log.purge.gap", 1)
                     .set("log.purge.upto.snapshot.index", true)
                     .start();
@@ -66,8 +66,8 @@ final class ContainmentChecks {
     }
 
     /** A later entry that succeeded would acknowledge the failed one too. */
-    static void failLogWorker(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void failLogWorker(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().set("log.append-entries.compose.enabled", false).start();
             ScriptedStateMachine machine = group.node().stateMachine();
             group.append(1).join();
@@ -83,8 +83,8 @@ final class ContainmentChecks {
     }
 
     /** A full queue must delay entries, and neither drop them nor end the server. */
-    static void fillTaskQueue(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void fillTaskQueue(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("log.queue.element-limit", 1).start();
             node.stateMachine().dataFlushed =
                     new CompletableFuture<Void>().completeOnTimeout(null, LONG_FLUSH.toMillis(), TimeUnit.MILLISECONDS);
@@ -99,8 +99,8 @@ final class ContainmentChecks {
         }
     }
 
-    static void stepDownForLaterTerm(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void stepDownForLaterTerm(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.elect();
             long term = group.info().getCurrentTerm();
             group.holdResponses();
@@ -120,9 +120,9 @@ final class ContainmentChecks {
     }
 
     /** Takes a server through every role. A thread may notice its end only after an election timeout. */
-    static void shutDownThreads(Sandbox sandbox) throws IOException {
+    static void shutDownThreads(Testbed testbed) throws IOException {
         Set<Thread> earlier = Thread.getAllStackTraces().keySet();
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().set("rpc.timeout.min", "1s").set("rpc.timeout.max", "1100ms");
             group.elect();
             group.first().caller.nominate(group.node());
@@ -142,8 +142,8 @@ final class ContainmentChecks {
         }
     }
 
-    static void waitForFailedReply(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void waitForFailedReply(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().start();
             requireBlockingError(group.node(), NotLeaderException.class);
             group.elect();

@@ -50,8 +50,8 @@ final class DivisionChecks {
     private DivisionChecks() {}
 
     /** Entries that are still being written match only their own terms, and repeating them does not store them. */
-    static void checkInconsistentAppendEntries(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void checkInconsistentAppendEntries(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             StandaloneServer node = group.node();
             node.set("log.segment.size.max", "8KB").start();
             group.append(1).join();
@@ -87,8 +87,8 @@ final class DivisionChecks {
     }
 
     /** A live leader is safe from rivals, and none of these candidates may get a shutdown request. */
-    static void recognizeCandidate(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void recognizeCandidate(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             StandaloneServer node = group.node();
             ScriptedPeer rival = group.second().caller;
             node.set("rpc.timeout.min", ELECTION_TIMEOUT.toMillis() + "ms").start();
@@ -102,7 +102,7 @@ final class DivisionChecks {
             group.elect();
             requirePreVote(node, rival, LONG_LOG, false, "the rival of a leader with a quorum");
             requirePreVote(node, rival, SHORT_LOG, false, "a member that lags");
-            ScriptedFollower joining = sandbox.createFollower("joining", 1);
+            ScriptedFollower joining = testbed.createFollower("joining", 1);
             joining.hold();
             List<RaftPeer> voters = new ArrayList<>(group.voters());
             voters.add(joining.peer());
@@ -110,7 +110,7 @@ final class DivisionChecks {
             settle();
             requirePreVote(node, joining.caller, SHORT_LOG, false, "a peer that is being added");
         }
-        try (ScriptedGroup group = ScriptedGroup.withPriorities(sandbox, 0, 0)) {
+        try (ScriptedGroup group = ScriptedGroup.withPriorities(testbed, 0, 0)) {
             group.node().start();
             for (TermIndex last : List.of(SHORT_LOG, LONG_LOG)) {
                 requirePreVote(group.node(), group.first().caller, last, true, "a log that beats an empty one");
@@ -126,8 +126,8 @@ final class DivisionChecks {
         require(!reply.getShouldShutdown(), who + " got a shutdown request");
     }
 
-    static void waitAfterLostMajorityHeartbeats(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void waitAfterLostMajorityHeartbeats(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node()
                     .set("rpc.timeout.min", "1s")
                     .set("rpc.timeout.max", "1100ms")
@@ -146,8 +146,8 @@ final class DivisionChecks {
     }
 
     /** A write that was rejected and then truncated runs once when it is retried. */
-    static void queryCacheAfterTruncatedLogEntry(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void queryCacheAfterTruncatedLogEntry(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.elect();
             StandaloneServer node = group.node();
             DirectClient client = node.client();
@@ -187,8 +187,8 @@ final class DivisionChecks {
         }
     }
 
-    static void takeSnapshotAsync(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void takeSnapshotAsync(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("snapshot.creation.gap", 2).start();
             DirectClient client = node.client();
             ScriptedStateMachine machine = node.stateMachine();
@@ -225,8 +225,8 @@ final class DivisionChecks {
         }
     }
 
-    static void reportLogInfoAndStatistics(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void reportLogInfoAndStatistics(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             StandaloneServer node = group.node();
             node.set("retrycache.statistics.expirytime", "1ms").start();
             require(!groupInfo(node).getLogInfoProto().hasLastEntry(), "an empty log reports an entry");
@@ -247,7 +247,7 @@ final class DivisionChecks {
             LogInfoProto log = groupInfo(node).getLogInfoProto();
             for (TermIndexProto reported :
                     List.of(log.getApplied(), log.getCommitted(), log.getLastEntry(), log.getLastSnapshot())) {
-                requireEqual(TermIndex.valueOf(reported), last, "a position in the log information");
+                requireEqual(TermIndex.valueOf(reported), last, "a reported log index");
             }
             await(
                     () -> Arrays.equals(
@@ -269,8 +269,8 @@ final class DivisionChecks {
     }
 
     /** A client chooses its next step by the type of an error. */
-    static void replyWithReadException(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void replyWithReadException(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             StandaloneServer node = group.node();
             node.set("read.option", "LINEARIZABLE").start();
             RaftServer server = node.server();
@@ -297,7 +297,7 @@ final class DivisionChecks {
                             server.getId(),
                             LocalServer.TRANSFER_TIMEOUT_MS))));
         }
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("read.option", "LINEARIZABLE").start();
             node.stateMachine().queryResult = CompletableFuture.failedFuture(new EOFException("scripted failure"));
             expectError(EOFException.class, () -> submitBlocking(node, RaftClientRequest.readRequestType()));
@@ -315,8 +315,8 @@ final class DivisionChecks {
     }
 
     /** A server that waits to be added to a group is still starting. */
-    static void assertLifeCycleState(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.follower(sandbox)) {
+    static void assertLifeCycleState(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.follower(testbed)) {
             node.start();
             DirectClient client = node.client();
             expectError(ServerNotReadyException.class, () -> client.snapshot(1));

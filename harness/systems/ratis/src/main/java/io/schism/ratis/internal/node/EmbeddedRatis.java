@@ -104,7 +104,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
             EmbeddedRatis node) {
         boolean blocks = leader.getRaftServer().equals(node.server)
                 ? node.usesBlockingAppender()
-                : node.grpc.sandbox.usesBlockingAppender;
+                : node.grpc.testbed.usesBlockingAppender;
         return blocks
                 ? LogAppender.newLogAppenderDefault(leader, state, follower)
                 : factory.newLogAppender(leader, state, follower);
@@ -160,7 +160,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
                 new RatisDecoder(stateMachine.ids()),
                 options.election().heartbeat().multipliedBy(2));
         blocking = new BlockingRpc(
-                grpc.sandbox,
+                grpc.testbed,
                 context,
                 new RatisDecoder(stateMachine.ids()),
                 options.election().heartbeat());
@@ -171,7 +171,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
         if (stateMachine.delegate() instanceof VariedStore store) {
             store.contract().logOpened(division.getRaftLog().getLastEntryTermIndex());
         }
-        checks = new RunbookChecks(division, grpc.sandbox);
+        checks = new RunbookChecks(division, grpc.testbed);
         admin = new AdminClient(division, LibraryUsage.get(LibraryUsage.RECONFIGURE, context), stateMachine.ids());
     }
 

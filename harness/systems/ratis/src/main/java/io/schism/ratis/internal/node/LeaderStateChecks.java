@@ -48,15 +48,15 @@ final class LeaderStateChecks {
     private LeaderStateChecks() {}
 
     /** Five voters become three, while only a majority of the old or of the new ones responds. */
-    static void requireOldAndNewMajority(Sandbox sandbox) throws IOException {
+    static void requireOldAndNewMajority(Testbed testbed) throws IOException {
         for (boolean oldMajority : List.of(false, true)) {
             List<ScriptedFollower> followers = Stream.of("first", "second", "third", "fourth")
-                    .map(name -> sandbox.createFollower(name, 1))
+                    .map(name -> testbed.createFollower(name, 1))
                     .toList();
             RaftPeer[] voters = Stream.concat(
                             Stream.of(StandaloneServer.SELF), followers.stream().map(ScriptedFollower::peer))
                     .toArray(RaftPeer[]::new);
-            StandaloneServer node = StandaloneServer.follower(sandbox, voters)
+            StandaloneServer node = StandaloneServer.follower(testbed, voters)
                     .set("read.option", "LINEARIZABLE")
                     .set("read.leader.lease.enabled", true)
                     .set("read.leader.lease.timeout.ratio", LEASE_RATIO);
@@ -94,8 +94,8 @@ final class LeaderStateChecks {
     }
 
     /** A single voter may add a second one, once that has caught up. Otherwise, newcomers must be a minority. */
-    static void checkStagingAndChangeMajority(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void checkStagingAndChangeMajority(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("staging.catchup.gap", CATCH_UP_GAP)
                     .set("staging.timeout", "10min")
                     .set("log.appender.buffer.element-limit", 1)
@@ -104,8 +104,8 @@ final class LeaderStateChecks {
                 expectSuccess(node.write("backlog"));
             }
             DirectClient client = node.client();
-            ScriptedFollower newcomer = sandbox.createFollower("newcomer", 0);
-            ScriptedFollower other = sandbox.createFollower("other", 0);
+            ScriptedFollower newcomer = testbed.createFollower("newcomer", 0);
+            ScriptedFollower other = testbed.createFollower("other", 0);
             requireRefusedVoters(client, StandaloneServer.SELF, newcomer.peer(), other.peer());
             requireRefusedVoters(client, newcomer.peer(), other.peer());
             requireRefusedVoters(client, newcomer.peer());
@@ -147,8 +147,8 @@ final class LeaderStateChecks {
     }
 
     /** Only the target is asked to campaign, as soon as it has caught up. The transfer fails if another peer wins. */
-    static void transferOnFollowerAppendEntriesReply(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void transferOnFollowerAppendEntriesReply(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.elect();
             group.holdResponses();
             StandaloneServer node = group.node();
@@ -183,8 +183,8 @@ final class LeaderStateChecks {
         return !follower.takeRequests(StartLeaderElectionRequestProto.class).isEmpty();
     }
 
-    static void failReadIndexListenersAtStepDown(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void failReadIndexListenersAtStepDown(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().set("read.option", "LINEARIZABLE");
             group.elect();
             group.holdResponses();
@@ -201,8 +201,8 @@ final class LeaderStateChecks {
     }
 
     /** The byte limit applies to the sum of the pending writes. Ratis rounds it, so the second one may pass. */
-    static void acquireAndReleasePendingBytes(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void acquireAndReleasePendingBytes(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("write.byte-limit", "1MB").start();
             node.stateMachine().omitsCommands = true;
             ByteString command = ByteString.copyFrom(new byte[LARGE_COMMAND_BYTES]);
@@ -227,9 +227,9 @@ final class LeaderStateChecks {
     }
 
     /** A silent voter only delays an election, and the winner then yields to the highest priority alone. */
-    static void checkPeersForYieldingLeader(Sandbox sandbox) throws IOException {
+    static void checkPeersForYieldingLeader(Testbed testbed) throws IOException {
         for (boolean swapped : List.of(false, true)) {
-            try (ScriptedGroup group = ScriptedGroup.withPriorities(sandbox, swapped ? 3 : 2, swapped ? 2 : 3)) {
+            try (ScriptedGroup group = ScriptedGroup.withPriorities(testbed, swapped ? 3 : 2, swapped ? 2 : 3)) {
                 ScriptedFollower highest = swapped ? group.first() : group.second();
                 ScriptedFollower lower = swapped ? group.second() : group.first();
                 group.node()
@@ -246,8 +246,8 @@ final class LeaderStateChecks {
     }
 
     /** A follower may have elected another leader since it responded to a request that precedes the read. */
-    static void receiveStaleHeartbeatAck(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void receiveStaleHeartbeatAck(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().set("read.option", "LINEARIZABLE");
             group.elect();
             group.write(1);
@@ -268,8 +268,8 @@ final class LeaderStateChecks {
     }
 
     /** A change lasts until the entry after the joint configuration is committed. */
-    static void waitUntilConfIsCommitted(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void waitUntilConfIsCommitted(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.elect();
             StandaloneServer node = group.node();
             TermIndex last = node.division().getRaftLog().getLastEntryTermIndex();

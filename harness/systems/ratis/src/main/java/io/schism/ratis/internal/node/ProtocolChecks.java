@@ -43,19 +43,19 @@ final class ProtocolChecks {
 
     private ProtocolChecks() {}
 
-    private static StandaloneServer follower(Sandbox sandbox) throws IOException {
-        return StandaloneServer.follower(sandbox, StandaloneServer.SELF, LEADER.peer(), RIVAL.peer());
+    private static StandaloneServer follower(Testbed testbed) throws IOException {
+        return StandaloneServer.follower(testbed, StandaloneServer.SELF, LEADER.peer(), RIVAL.peer());
     }
 
-    static void appendToSegmentCache(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = follower(sandbox)) {
+    static void appendToSegmentCache(Testbed testbed) throws IOException {
+        try (StandaloneServer node = follower(testbed)) {
             node.set("log.append-entries.compose.enabled", false).set("log.segment.cache.num.max", 2);
             new FollowerModel(node, LEADER, 1).run();
         }
     }
 
-    static void composeAppends(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = follower(sandbox)) {
+    static void composeAppends(Testbed testbed) throws IOException {
+        try (StandaloneServer node = follower(testbed)) {
             node.set("log.append-entries.compose.enabled", true).set("log.segment.size.max", "8KB");
             node.set("log.appender.buffer.byte-limit", "256B").set("log.write.buffer.size", "300B");
             new FollowerModel(node, LEADER, PIPELINE_DEPTH).run();
@@ -63,8 +63,8 @@ final class ProtocolChecks {
     }
 
     /** See Figure 2 of the Raft paper. Between equal logs, Ratis also compares priorities. */
-    static void decideVotes(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = follower(sandbox)) {
+    static void decideVotes(Testbed testbed) throws IOException {
+        try (StandaloneServer node = follower(testbed)) {
             startWithLog(node);
             requireVote(
                     false,
@@ -95,11 +95,11 @@ final class ProtocolChecks {
         }
     }
 
-    static void startAsListener(Sandbox sandbox) throws IOException {
+    static void startAsListener(Testbed testbed) throws IOException {
         RaftPeer self = RaftPeer.newBuilder(StandaloneServer.SELF)
                 .setStartupRole(RaftPeerRole.LISTENER)
                 .build();
-        try (StandaloneServer node = StandaloneServer.follower(sandbox, self, LEADER.peer(), RIVAL.peer())) {
+        try (StandaloneServer node = StandaloneServer.follower(testbed, self, LEADER.peer(), RIVAL.peer())) {
             node.setFirstElectionTimeout("1ms");
             startWithLog(node);
             settle();
@@ -119,10 +119,10 @@ final class ProtocolChecks {
         require(!reply.getShouldShutdown(), "a member got a shutdown request for " + candidate);
     }
 
-    static void notifyInstallSnapshot(Sandbox sandbox) throws IOException {
+    static void notifyInstallSnapshot(Testbed testbed) throws IOException {
         TermIndex snapshot = TermIndex.valueOf(2, 9);
         LogEntryProto next = ScriptedPeer.entry(2, 10, 1);
-        try (StandaloneServer node = follower(sandbox)) {
+        try (StandaloneServer node = follower(testbed)) {
             startWithLog(node);
             requireNotification(node, next, InstallSnapshotResult.CONF_MISMATCH);
             node.set("log.appender.install.snapshot.enabled", false).start();
@@ -168,9 +168,9 @@ final class ProtocolChecks {
                 "the result of a notification");
     }
 
-    static void installSnapshotChunks(Sandbox sandbox) throws IOException {
+    static void installSnapshotChunks(Testbed testbed) throws IOException {
         TermIndex snapshot = TermIndex.valueOf(2, 9);
-        try (StandaloneServer node = follower(sandbox)) {
+        try (StandaloneServer node = follower(testbed)) {
             startWithLog(node);
             requireEqual(
                     RIVAL.sendChunk(node.server(), 1, chunk(snapshot, 0, "a")),
@@ -238,8 +238,8 @@ final class ProtocolChecks {
         }
     }
 
-    static void awaitDataTruncate(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = follower(sandbox)) {
+    static void awaitDataTruncate(Testbed testbed) throws IOException {
+        try (StandaloneServer node = follower(testbed)) {
             startWithLog(node);
             node.stateMachine().dataTruncated = new CompletableFuture<>();
             var reply =
@@ -252,8 +252,8 @@ final class ProtocolChecks {
         }
     }
 
-    static void notifyNoLeader(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void notifyNoLeader(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             StandaloneServer node = group.node();
             group.first().vote = ScriptedFollower.Vote.DENY;
             group.second().vote = ScriptedFollower.Vote.DENY;
@@ -292,9 +292,9 @@ final class ProtocolChecks {
                 .getResult();
     }
 
-    static void notifyStateMachineOfUnknownLeader(Sandbox sandbox) throws IOException {
+    static void notifyStateMachineOfUnknownLeader(Testbed testbed) throws IOException {
         List<RaftPeer> voters = List.of(StandaloneServer.SELF, RIVAL.peer(), LEADER.peer());
-        try (StandaloneServer node = StandaloneServer.follower(sandbox, StandaloneServer.SELF, RIVAL.peer())) {
+        try (StandaloneServer node = StandaloneServer.follower(testbed, StandaloneServer.SELF, RIVAL.peer())) {
             node.set("log.appender.install.snapshot.enabled", false).start();
             LEADER.notifyWithVoters(node.server(), LAST, voters);
             LEADER.notifyWithVoters(node.server(), LAST, voters);

@@ -62,10 +62,10 @@ final class RunbookChecks {
     private final RaftServer server;
     private final DirectClient client;
     private final OutageChecks outage;
-    private final Sandbox sandbox;
+    private final Testbed testbed;
 
-    RunbookChecks(RaftServer.Division division, Sandbox sandbox) {
-        this.sandbox = sandbox;
+    RunbookChecks(RaftServer.Division division, Testbed testbed) {
+        this.testbed = testbed;
         this.division = division;
         server = division.getRaftServer();
         client = new DirectClient(division);
@@ -109,7 +109,7 @@ final class RunbookChecks {
             case "await-slowness" -> outage.awaitSlowness();
             case "stage-unreachable-peer" -> outage.stageUnreachablePeer();
             case "shut-down-stranger" -> outage.shutDownStranger();
-            default -> StandaloneChecks.run(operation, sandbox);
+            default -> StandaloneChecks.run(operation, testbed);
         }
     }
 

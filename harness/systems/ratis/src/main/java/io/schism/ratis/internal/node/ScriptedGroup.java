@@ -20,16 +20,16 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /** A {@link StandaloneServer} with two {@linkplain ScriptedFollower scripted followers}. Not thread-safe. */
 record ScriptedGroup(StandaloneServer node, ScriptedFollower first, ScriptedFollower second) implements AutoCloseable {
     /** Creates a group with equal priorities. Its server has not started. */
-    static ScriptedGroup in(Sandbox sandbox) throws IOException {
-        return withPriorities(sandbox, 1, 1);
+    static ScriptedGroup in(Testbed testbed) throws IOException {
+        return withPriorities(testbed, 1, 1);
     }
 
     /** Like {@link #in}. The server has priority 1. */
-    static ScriptedGroup withPriorities(Sandbox sandbox, int ofFirst, int ofSecond) throws IOException {
-        ScriptedFollower first = sandbox.createFollower("first", ofFirst);
-        ScriptedFollower second = sandbox.createFollower("second", ofSecond);
+    static ScriptedGroup withPriorities(Testbed testbed, int ofFirst, int ofSecond) throws IOException {
+        ScriptedFollower first = testbed.createFollower("first", ofFirst);
+        ScriptedFollower second = testbed.createFollower("second", ofSecond);
         return new ScriptedGroup(
-                StandaloneServer.follower(sandbox, StandaloneServer.SELF, first.peer(), second.peer()), first, second);
+                StandaloneServer.follower(testbed, StandaloneServer.SELF, first.peer(), second.peer()), first, second);
     }
 
     DivisionInfo info() {

@@ -35,8 +35,8 @@ final class SegmentChecks {
     private SegmentChecks() {}
 
     /** Formatting a directory that has lost only its term and vote would discard a log. */
-    static void analyzeAndRecoverStorage(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void analyzeAndRecoverStorage(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.start();
             node.close();
             Path current = node.directory().resolve("current");
@@ -64,8 +64,8 @@ final class SegmentChecks {
         }
     }
 
-    static void verifyHeaderAndTerminator(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void verifyHeaderAndTerminator(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             StandaloneServer node = group.node();
             node.start();
             node.close();
@@ -83,8 +83,8 @@ final class SegmentChecks {
         }
     }
 
-    static void decodeEntriesAndLoadSegments(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void decodeEntriesAndLoadSegments(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             StandaloneServer node = group.node();
             node.set("log.appender.buffer.byte-limit", MAX_ENTRY_BYTES)
                     .set("log.write.buffer.size", "32KB")
@@ -115,8 +115,8 @@ final class SegmentChecks {
         node.close();
     }
 
-    static void appendMetadataAndOpen(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void appendMetadataAndOpen(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             StandaloneServer node = group.node().set("log.log-metadata.enabled", true);
             group.elect();
             group.write(2);
@@ -128,9 +128,9 @@ final class SegmentChecks {
         }
     }
 
-    static void purgeSegmentFiles(Sandbox sandbox) throws IOException {
+    static void purgeSegmentFiles(Testbed testbed) throws IOException {
         for (int step : List.of(1, StandaloneServer.WRITES / 2)) {
-            try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+            try (StandaloneServer node = StandaloneServer.leader(testbed)) {
                 node.set("log.purge.gap", 1).start();
                 node.fill();
                 RaftLog log = node.division().getRaftLog();
@@ -154,9 +154,9 @@ final class SegmentChecks {
     }
 
     /** The size of an entry limits batches and queues, so it must count data that the log does not hold. */
-    static void readEntryWithDataAndHeaders(Sandbox sandbox) throws IOException {
+    static void readEntryWithDataAndHeaders(Testbed testbed) throws IOException {
         for (boolean caching : List.of(false, true)) {
-            try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+            try (StandaloneServer node = StandaloneServer.leader(testbed)) {
                 node.set("log.statemachine.data.caching.enabled", caching)
                         .set("log.unsafe-flush.enabled", caching)
                         .start();
@@ -177,8 +177,8 @@ final class SegmentChecks {
         }
     }
 
-    static void linkStreamInWriteLog(Sandbox sandbox) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(sandbox)) {
+    static void linkStreamInWriteLog(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().start();
             CompletableFuture<Void> linked = new CompletableFuture<>();
             group.node().stateMachine().streamLinked = linked;
@@ -197,8 +197,8 @@ final class SegmentChecks {
     }
 
     /** A thread that outlives the log must not conclude that its entries are missing. */
-    static void checkLogStateAfterClose(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void checkLogStateAfterClose(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.start();
             RaftLog log = node.division().getRaftLog();
             node.close();

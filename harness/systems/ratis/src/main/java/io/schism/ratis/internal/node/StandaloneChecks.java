@@ -124,7 +124,7 @@ public final class StandaloneChecks {
     private record Operation(String name, Check check) {}
 
     private interface Check {
-        void run(Sandbox sandbox) throws IOException;
+        void run(Testbed testbed) throws IOException;
     }
 
     private StandaloneChecks() {}
@@ -137,13 +137,13 @@ public final class StandaloneChecks {
         return names;
     }
 
-    static void run(String name, Sandbox sandbox) throws IOException {
+    static void run(String name, Testbed testbed) throws IOException {
         RUNBOOKS.values().stream()
                 .flatMap(List::stream)
                 .filter(operation -> operation.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("unknown operation " + name))
                 .check()
-                .run(sandbox);
+                .run(testbed);
     }
 }

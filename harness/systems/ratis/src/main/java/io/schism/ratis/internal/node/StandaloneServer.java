@@ -66,13 +66,13 @@ final class StandaloneServer implements AutoCloseable {
     }
 
     /** Empties a directory for the only member of a group, which leads as soon as it has started. */
-    static StandaloneServer leader(Sandbox sandbox) throws IOException {
-        return new StandaloneServer(sandbox.directory(), List.of(SELF), "1ms");
+    static StandaloneServer leader(Testbed testbed) throws IOException {
+        return new StandaloneServer(testbed.directory(), List.of(SELF), "1ms");
     }
 
     /** Empties a directory for a member that does not campaign. The members, if any, include {@link #SELF}. */
-    static StandaloneServer follower(Sandbox sandbox, RaftPeer... members) throws IOException {
-        return new StandaloneServer(sandbox.directory(), List.of(members), "1min");
+    static StandaloneServer follower(Testbed testbed, RaftPeer... members) throws IOException {
+        return new StandaloneServer(testbed.directory(), List.of(members), "1min");
     }
 
     /** Sets a property for the next start. The key omits {@code raft.server.}. */

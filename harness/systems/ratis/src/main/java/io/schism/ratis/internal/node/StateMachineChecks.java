@@ -42,8 +42,8 @@ final class StateMachineChecks {
     private StateMachineChecks() {}
 
     /** An entry is durable only with its state machine data. */
-    static void awaitDataWriteAndFlush(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void awaitDataWriteAndFlush(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.start();
             node.stateMachine().dataWritten = new CompletableFuture<>();
             requireWriteAfter(node, node.stateMachine().dataWritten, "DataApi.write");
@@ -71,8 +71,8 @@ final class StateMachineChecks {
     }
 
     /** By default, a data sync is retried without end. With a limit, the log fails. */
-    static void exceedDataSyncTimeout(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void exceedDataSyncTimeout(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("log.statemachine.data.sync.timeout", "1ms").start();
             requireWriteAfterFlush(node);
             node.set("log.statemachine.data.sync.timeout.retry", 0).start();
@@ -87,8 +87,8 @@ final class StateMachineChecks {
     }
 
     /** The second round fails unless the first has returned its permits. */
-    static void exceedPendingLimits(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void exceedPendingLimits(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("write.element-limit", PENDING_LIMIT)
                     .set("write.byte-limit", "1MB")
                     .start();
@@ -115,8 +115,8 @@ final class StateMachineChecks {
     }
 
     /** A read that must see an uncommitted write of its client waits for it, and others do not. */
-    static void exceedReadTimeout(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void exceedReadTimeout(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("read.option", "LINEARIZABLE").set("read.timeout", "200ms").start();
             DirectClient client = node.client();
             CompletableFuture<Void> flush = new CompletableFuture<>();
@@ -137,8 +137,8 @@ final class StateMachineChecks {
     }
 
     /** A client retries after an exception, so an error of the state machine must arrive in a reply. */
-    static void failQueryAndApply(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void failQueryAndApply(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.start();
             ScriptedStateMachine machine = node.stateMachine();
             machine.queryResult = CompletableFuture.failedFuture(new StateMachineException("invalid query"));
@@ -159,8 +159,8 @@ final class StateMachineChecks {
         }
     }
 
-    static void triggerAndRetainSnapshots(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void triggerAndRetainSnapshots(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("snapshot.auto.trigger.enabled", true)
                     .set("snapshot.auto.trigger.threshold", SNAPSHOT_THRESHOLD)
                     .set("snapshot.retention.file.num", RETAINED_SNAPSHOTS)
@@ -182,8 +182,8 @@ final class StateMachineChecks {
         }
     }
 
-    static void snapshotAfterApply(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void snapshotAfterApply(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.start();
             CompletableFuture<Message> result = new CompletableFuture<>();
             node.stateMachine().applyResult = result;
@@ -205,8 +205,8 @@ final class StateMachineChecks {
     }
 
     /** A server applies its committed entries before it stops. */
-    static void stopAndJoinUpdater(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void stopAndJoinUpdater(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.start();
             ScriptedStateMachine machine = node.stateMachine();
             machine.applyResult = new CompletableFuture<>();

@@ -49,7 +49,7 @@ final class SteppedGrpc {
     /** An open stream waits this much longer for a response than a closed one, so that responses can be very late. */
     private static final int OPEN_STREAM_FACTOR = 15;
 
-    final Sandbox sandbox;
+    final Testbed testbed;
 
     private final EmbeddedNode.Context context;
     private final Duration resetAfter;
@@ -100,7 +100,7 @@ final class SteppedGrpc {
         this.resetAfter = resetAfter;
         this.context = context;
         this.decoder = decoder;
-        sandbox = new Sandbox(context.data().resolveSibling(context.name() + "-standalone"));
+        testbed = new Testbed(context.data().resolveSibling(context.name() + "-standalone"));
     }
 
     void addService(ServerServiceDefinition service) {
@@ -199,7 +199,7 @@ final class SteppedGrpc {
         private String to = "";
         private boolean established;
         private boolean halfClosed;
-        private boolean answered;
+        private boolean responded;
         private long requests;
         private long responses;
 
@@ -248,7 +248,7 @@ final class SteppedGrpc {
         /** Such a call is no message of the cluster. */
         private void callScriptedPeer(RaftRpcRequestProto header, Message request) {
             boolean last = !(request instanceof AppendEntriesRequestProto);
-            Optional<ScriptedFollower> peer = sandbox.receiverOf(header);
+            Optional<ScriptedFollower> peer = testbed.receiverOf(header);
             peer.ifPresent(follower -> follower.openCalls.add(id));
             if (peer.isEmpty()) {
                 // Some builds retry without a delay, so an immediate error would keep the node busy forever.
@@ -279,15 +279,15 @@ final class SteppedGrpc {
             established = true;
             responses++;
             callbacks.execute(() -> listener.onMessage((R) response.body()));
-            answered |= response.last();
-            if (answered && halfClosed) {
+            responded |= response.last();
+            if (responded && halfClosed) {
                 close(Status.OK, new Metadata());
             }
         }
 
         void close(Status status, Metadata trailers) {
             if (outgoing.remove(id) != null) {
-                sandbox.endCall(id);
+                testbed.endCall(id);
                 callbacks.execute(() -> listener.onClose(status, trailers));
             }
         }
@@ -307,8 +307,8 @@ final class SteppedGrpc {
         @Override
         public void halfClose() {
             halfClosed = true;
-            sandbox.endCall(id);
-            if (answered) {
+            testbed.endCall(id);
+            if (responded) {
                 close(Status.OK, new Metadata());
             }
             if (options.getDeadline() == null) {

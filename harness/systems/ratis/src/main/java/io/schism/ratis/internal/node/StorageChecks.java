@@ -26,8 +26,8 @@ final class StorageChecks {
 
     private StorageChecks() {}
 
-    static void formatAndLock(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void formatAndLock(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.start(StartupOption.FORMAT);
             node.fill();
             node.start();
@@ -39,10 +39,10 @@ final class StorageChecks {
         }
     }
 
-    static void chooseDirectory(Sandbox sandbox) throws IOException {
-        Path used = sandbox.directory().resolve("used");
-        Path empty = sandbox.directory().resolve("empty");
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void chooseDirectory(Testbed testbed) throws IOException {
+        Path used = testbed.directory().resolve("used");
+        Path empty = testbed.directory().resolve("empty");
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             Files.createDirectories(used.resolve("other"));
             node.set("storage.dir", used + "," + empty);
             node.requireRefusal(StartupOption.RECOVER, "no volume having its data");
@@ -59,8 +59,8 @@ final class StorageChecks {
     }
 
     /** A closed segment was synced, so no torn write can explain its damage. */
-    static void readCorruptSegment(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void readCorruptSegment(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.start();
             node.fill();
             node.close();
@@ -92,8 +92,8 @@ final class StorageChecks {
         return copy;
     }
 
-    static void rejectWorkerSettings(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void rejectWorkerSettings(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("log.async-flush.enabled", true)
                     .set("log.unsafe-flush.enabled", true)
                     .requireRefusal(StartupOption.RECOVER, "two flush modes");
@@ -101,8 +101,8 @@ final class StorageChecks {
     }
 
     /** With this policy, a server keeps the entries before a damaged one. */
-    static void applyCorruptionPolicy(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void applyCorruptionPolicy(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("log.segment.size.max", "4KB").start();
             expectSuccess(node.write("intact"));
             node.fill();
@@ -116,15 +116,15 @@ final class StorageChecks {
         }
     }
 
-    static void removeGroup(Sandbox sandbox) throws IOException {
-        removeGroup(sandbox, false, false);
-        removeGroup(sandbox, false, true);
-        removeGroup(sandbox, true, false);
+    static void removeGroup(Testbed testbed) throws IOException {
+        removeGroup(testbed, false, false);
+        removeGroup(testbed, false, true);
+        removeGroup(testbed, true, false);
     }
 
-    private static void removeGroup(Sandbox sandbox, boolean deletes, boolean renames) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
-            Path removed = Files.createDirectories(sandbox.directory().resolve("removed"));
+    private static void removeGroup(Testbed testbed, boolean deletes, boolean renames) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
+            Path removed = Files.createDirectories(testbed.directory().resolve("removed"));
             node.set("removed.groups.dir", removed)
                     .set("snapshot.auto.trigger.enabled", true)
                     .set("snapshot.trigger-when-remove.enabled", renames)
@@ -148,8 +148,8 @@ final class StorageChecks {
         }
     }
 
-    static void snapshotAtStop(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void snapshotAtStop(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             for (boolean enabled : List.of(false, true)) {
                 node.set("snapshot.auto.trigger.enabled", true)
                         .set("snapshot.trigger-when-stop.enabled", enabled)
@@ -163,8 +163,8 @@ final class StorageChecks {
         }
     }
 
-    static void purgeLog(Sandbox sandbox) throws IOException {
-        try (StandaloneServer node = StandaloneServer.leader(sandbox)) {
+    static void purgeLog(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("log.purge.gap", WRITES)
                     .set("log.purge.preservation.log.num", PRESERVED_ENTRIES)
                     .start();

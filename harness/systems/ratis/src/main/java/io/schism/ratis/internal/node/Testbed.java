@@ -8,14 +8,14 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /** The scratch directory and the scripted followers of one node's {@link StandaloneServer}. Thread-safe. */
-final class Sandbox {
+final class Testbed {
     /** Whether the server replicates through {@link BlockingRpc}. */
     volatile boolean usesBlockingAppender;
 
     private final Path directory;
     private final Map<ByteString, ScriptedFollower> byId = new ConcurrentHashMap<>();
 
-    Sandbox(Path directory) {
+    Testbed(Path directory) {
         this.directory = directory;
     }
 
