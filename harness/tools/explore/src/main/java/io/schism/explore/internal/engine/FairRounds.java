@@ -32,8 +32,11 @@ final class FairRounds {
     /** The number of steps after which an exchange is a message loop. A healthy cluster takes fewer in all rounds. */
     private static final int MAX_STEPS = 10_000;
 
-    /** A round without throttling delivers many times as many messages. */
+    /** A longer backlog may hold the chunks of a snapshot, whose responses are all alike. */
     private static final int MAX_BACKLOG_OF_LOOP = 100;
+
+    /** For how many election timeouts a timer may still end an exchange that only repeats itself. */
+    private static final int TIMEOUTS_BEFORE_LOOP = 3;
 
     /** A node in a busy loop can send far more messages than throttled rounds deliver. */
     private static final int MAX_MESSAGES = 10_000;
@@ -95,7 +98,6 @@ final class FairRounds {
         }
         boolean unthrottled = congestedRounds >= MAX_CONGESTED_ROUNDS;
         long novel = cluster.messages.novelty.count();
-        // A long backlog may hold the chunks of a snapshot, whose responses are all alike.
         boolean backlogged = cluster.messages.all().size() > MAX_BACKLOG_OF_LOOP;
         if (unthrottled) {
             stepper.delivery.unthrottle();
@@ -114,7 +116,9 @@ final class FairRounds {
     /** Returns whether an endless exchange of messages has ended the rounds early. */
     boolean loops() {
         boolean flooded = count() >= MAX_CONGESTED_ROUNDS && cluster.messages.sent() - sentBefore >= MAX_MESSAGES;
-        return count() < MAX_ROUNDS && (futile || flooded || stepper.performed() >= budget);
+        boolean timersHaveFired = count()
+                > TIMEOUTS_BEFORE_LOOP * cluster.servers.electionTimeout().dividedBy(cluster.servers.tick());
+        return count() < MAX_ROUNDS && (((futile || flooded) && timersHaveFired) || stepper.performed() >= budget);
     }
 
     /** Returns the number of rounds so far. */

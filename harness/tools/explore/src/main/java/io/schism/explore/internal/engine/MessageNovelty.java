@@ -19,7 +19,15 @@ final class MessageNovelty {
 
     private long count;
 
-    private record Content(List<Node> link, String kind, long term, long index, long commit, int chunk) {}
+    private record Content(
+            List<Node> link,
+            String kind,
+            long term,
+            long index,
+            long commit,
+            boolean rejected,
+            int entries,
+            int chunk) {}
 
     /** A message without a Raft description always counts. */
     void add(Message message) {
@@ -35,7 +43,15 @@ final class MessageNovelty {
             chunks.remove(link);
         }
         int chunk = raft.type() == MessageType.SNAPSHOT ? chunks.merge(link, 1, Integer::sum) : 0;
-        return new Content(link, message.kind(), raft.term(), raft.index(), raft.commit(), chunk);
+        return new Content(
+                link,
+                message.kind(),
+                raft.term(),
+                raft.index(),
+                raft.commit(),
+                raft.rejected(),
+                raft.entries().size(),
+                chunk);
     }
 
     /** Forgets the messages so far, because a fault may have made it necessary to repeat them. */
