@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The streams between the members and the driver, and what a real peer would require of a member's transport. The
@@ -27,6 +29,8 @@ final class PeerTransport {
 
     /** Each member's first departure from the protocol. */
     private final Map<Node, String> violations = new HashMap<>();
+
+    private final Map<Node, Set<Node>> listed = new HashMap<>();
 
     PeerStreams streams(Link inbound, boolean appendsOnly) {
         return (appendsOnly ? appendStreams : messageStreams)
@@ -91,12 +95,25 @@ final class PeerTransport {
                 .filter(inbound -> !isConnected(inbound))
                 .findFirst()
                 .ifPresent(down -> broken.put("peer-streams", "a stream to or from " + down.from() + " is down"));
+        Set<Node> removed = removedSinceListing(node, members);
         connectedLinksOf(node).stream()
-                .filter(link -> link.to().equals(node) && !members.contains(link.from()))
+                .filter(link -> link.to().equals(node) && removed.contains(link.from()))
                 .findFirst()
                 .ifPresent(stale -> broken.put(
-                        "removed-peers", "a stream from " + stale.from() + ", which is no member, is still open"));
+                        "removed-peers", "a stream from the removed member " + stale.from() + " is still open"));
         return broken;
+    }
+
+    /**
+     * Records a node's members, and returns those that it has listed only earlier. Other strangers do not count, because
+     * a member that replays a rejected addition dials that peer. An empty list means that the node did not respond.
+     */
+    Set<Node> removedSinceListing(Node node, Set<Node> members) {
+        Set<Node> known = listed.computeIfAbsent(node, first -> new HashSet<>());
+        known.addAll(members);
+        return members.isEmpty()
+                ? Set.of()
+                : known.stream().filter(peer -> !members.contains(peer)).collect(Collectors.toSet());
     }
 
     private static List<Link> linksTo(Node node, Set<Node> members) {

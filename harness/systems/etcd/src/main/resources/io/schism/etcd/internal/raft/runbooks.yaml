@@ -41,7 +41,7 @@
 #
 # During a task with `wrong-hash`, the peers of its first receiver get altered hashes from it: those of the `latest`
 # revision, or of a `compacted` one. $CORRUPT is its ID. With `ahead` and `overcompacted`, it reports a future revision
-# as its latest or its compacted one. With `scattered`, no two members agree on the hash of a compacted revision.
+# as its latest or its compacted one. `scattered` alters the compacted hashes of all members, each in another way.
 #
 # <text> stands for its Base64 form, and $CURRENT and $PREVIOUS for minor versions. A request is repeated until it gets
 # the expected response, so that must allow for an earlier attempt that took effect.
@@ -748,12 +748,15 @@
       expect: '"header"|space exceeded'
     - name: await-alarm-of-applied-grant
       post: maintenance/alarm
-      expect: '"memberID":"$ID","alarm":"NOSPACE"'
+      expect: '"memberID":"($ID)","alarm":"NOSPACE"'
+      save: FULL
     - restart
     - name: disarm-alarm-of-applied-grant
       post: maintenance/alarm
-      body: {action: DEACTIVATE, memberID: $ID, alarm: NOSPACE}
+      body: {action: DEACTIVATE, memberID: $FULL, alarm: NOSPACE}
       expect: '^\{(}|"header"|"alarms")'
+    - name: after-quota
+      each: [put]
 
 - name: alarms
   tasks:
@@ -997,7 +1000,7 @@
           body: {ID: $ID}
           expect: 'unhealthy cluster'
           once: true
-        - name: remove-inactive-member
+        - name: remove-stranger-during-outage
           at: leader
           post: cluster/member/remove
           body: {ID: 1}
@@ -1309,6 +1312,7 @@
           expect: '"TTL":"\d{4,}"'
         - name: without-shared-buffer
           each: [put-txn, range-txn, revoke]
+          expect: '"header"|lease not found'
         - name: validate-max-learners-at-start
           start: scratch
           refused: true

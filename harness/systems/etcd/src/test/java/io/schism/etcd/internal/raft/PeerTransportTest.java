@@ -37,6 +37,14 @@ class PeerTransportTest {
     }
 
     @Test
+    void countsOnlyAFormerMemberAsRemoved() {
+        assertThat(transport.removedSinceListing(N1, Set.of(N1))).isEmpty();
+        assertThat(transport.removedSinceListing(N1, Set.of(N1, N2))).isEmpty();
+        assertThat(transport.removedSinceListing(N1, Set.of())).isEmpty();
+        assertThat(transport.removedSinceListing(N1, Set.of(N1))).containsExactly(N2);
+    }
+
+    @Test
     void reportsAMemberThatNeverDialsItsPeer() throws IOException {
         transport.redial(N1, Set.of(N1, N2));
 
