@@ -25,10 +25,7 @@ final class MembershipTours extends TourPolicy {
                     () -> step(StepKind.HEAL, "campaign"),
                     () -> transferTo(newcomer),
                     () -> restartAll(StepKind.CRASH),
-                    () -> {
-                        apply(StepKind.REMOVE, leader(), leader());
-                        flow();
-                    });
+                    () -> request(StepKind.REMOVE, leader(), leader()));
         }
     }
 
@@ -40,15 +37,13 @@ final class MembershipTours extends TourPolicy {
         Node newcomer = ClusterShape.node(cluster.nodeCount() + 1);
         inOrder(() -> {
             network.isolate(Set.of(lagging));
-            apply(StepKind.ADD_VOTER, former, newcomer);
-            flow();
+            request(StepKind.ADD_VOTER, former, newcomer);
             apply(StepKind.JOIN, newcomer);
             for (int i = 0; i < TICKS_TO_JOIN; i++) {
                 apply(StepKind.TICK, former);
                 flow();
             }
-            apply(StepKind.TRANSFER, former, newcomer);
-            flow();
+            request(StepKind.TRANSFER, former, newcomer);
             network.isolate(Set.of());
         });
     }
@@ -56,8 +51,7 @@ final class MembershipTours extends TourPolicy {
     private void add(Node newcomer) throws IOException {
         // A leader may reject additions until its connections are some seconds old.
         step(StepKind.CHECK_STABILITY, "");
-        apply(StepKind.ADD_VOTER, leader(), newcomer);
-        flow();
+        request(StepKind.ADD_VOTER, leader(), newcomer);
     }
 
     /** Adds a learner that needs a snapshot, and removes another without promoting it. */
@@ -67,15 +61,25 @@ final class MembershipTours extends TourPolicy {
         inOrder(() -> administer(StepKind.ADD_LEARNER));
         Node learner = ClusterShape.node(cluster.nodeCount() + 1);
         inOrder(
-                () -> {
-                    apply(StepKind.ADD_LEARNER, leader(), learner);
-                    flow();
-                },
+                () -> request(StepKind.ADD_LEARNER, leader(), learner),
                 () -> restartAll(StepKind.CRASH),
-                () -> {
-                    apply(StepKind.REMOVE, leader(), learner);
-                    flow();
-                });
+                () -> request(StepKind.REMOVE, leader(), learner));
+    }
+
+    /** A promotion must survive a restart. Only some systems forward the request, so the leader gets it too. */
+    void promoteLearner() throws IOException {
+        step(StepKind.CHECK_STABILITY, "");
+        Node learner = ClusterShape.node(cluster.nodeCount() + 1);
+        inOrder(
+                () -> request(StepKind.ADD_LEARNER, leader(), learner),
+                () -> request(StepKind.PROMOTE, follower(), learner),
+                () -> request(StepKind.PROMOTE, leader(), learner),
+                () -> restartAll(StepKind.RESTART));
+    }
+
+    private void request(StepKind change, Node receiver, Node member) throws IOException {
+        apply(change, receiver, member);
+        flow();
     }
 
     /** A member must forget a change that was truncated from its log, even if it leads again. */

@@ -108,6 +108,7 @@ public final class Tour {
         List<Tour> tours = new ArrayList<>(List.of(
                 family.tour(
                         MembershipTours::addLearners, "member configuration cluster learner listener promote staging"),
+                family.tour(MembershipTours::promoteLearner, "member cluster learner listener promote"),
                 family.tour(MembershipTours::replaceLeader, "member configuration cluster join bootstrap remove"),
                 family.tour(MembershipTours::shrinkAndGrow, "member configuration cluster single quorum remove"),
                 family.tour(
