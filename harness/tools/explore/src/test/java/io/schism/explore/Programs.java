@@ -261,6 +261,16 @@ public final class Programs {
         }
     }
 
+    public static void retriesForever(Path data) {
+        while (true) {
+            try {
+                System.out.print(Integer.parseInt(data.toString()));
+            } catch (NumberFormatException e) {
+                System.out.print("x");
+            }
+        }
+    }
+
     public static void listsThreads(Path data) {
         new Thread(LockSupport::park, "parked").start();
         System.out.print(Thread.getAllStackTraces().keySet().stream()

@@ -23,6 +23,9 @@ final class Strand {
 
     private static final int ITERATIONS_PER_SITE = 20;
 
+    /** A retry loop that logs a stack trace each time would otherwise spend seconds in each episode. */
+    private static final int ITERATIONS_PER_EXCEPTION = 500;
+
     /** A strand that survives this many errors, as by a {@code continue} in a finally block, is left blocked. */
     private static final int MAX_UNWINDINGS = 1_000;
 
@@ -139,6 +142,7 @@ final class Strand {
     /** Keeps a catch block from hiding exhausted memory, or from keeping a disposed process alive. */
     void caught(Throwable thrown) {
         process.abortIfNotAtFault(thrown);
+        iterations += ITERATIONS_PER_EXCEPTION;
         if (process.unwinding() && ++unwindings < MAX_UNWINDINGS) {
             throw new Unwinding();
         }

@@ -85,6 +85,14 @@ class VirtualProcessTest {
     }
 
     @Test
+    void aLoopThatKeepsThrowingGetsFewAttemptsInEachStep() throws IOException {
+        VirtualProcess process = start("retriesForever");
+
+        assertThat(output().length()).isBetween(5_000, 10_000);
+        assertThat(afterOneSecond(process).length()).isBetween(1, 20);
+    }
+
+    @Test
     void aProcessListsOnlyItsOwnThreads() throws IOException {
         start("listsThreads");
         start("listsThreads");
