@@ -7,6 +7,7 @@ import io.schism.ratis.internal.raft.PeerIds;
 import io.schism.ratis.internal.raft.RatisDecoder;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -47,11 +48,15 @@ class SteppedGrpcTest {
         assertThat(response.isDone()).isEqualTo(closes);
     }
 
-    /** Returns a context that has a name and collects what is sent. */
+    /** Returns a context that has a name and a data directory, and collects what is sent. */
     private EmbeddedNode.Context loopback() {
         return (EmbeddedNode.Context) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {EmbeddedNode.Context.class},
-                (proxy, method, arguments) -> method.getName().equals("send") ? sent.add(arguments[2]) : "n1");
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "send" -> sent.add(arguments[2]);
+                    case "data" -> Path.of("n1");
+                    default -> "n1";
+                });
     }
 }
