@@ -222,7 +222,7 @@ class SeededRatisIT {
             ClusterShape usual =
                     new ClusterShape(3, 0, false, pool.settingSpace().usual());
             TourGuide guide = new TourGuide(pool, OptionalInt.empty());
-            guide.aimAt(Set.of("majority"));
+            guide.aimAt(Set.of("rafthttp"));
             Proposal first =
                     guide.propose(usual, () -> usual, new SplittableRandom(1)).orElseThrow();
             Proposal second =
