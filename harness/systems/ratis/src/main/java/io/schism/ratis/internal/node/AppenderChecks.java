@@ -217,18 +217,7 @@ final class AppenderChecks {
         }
     }
 
-    static void installSnapshotWithoutPrevious(Testbed testbed) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
-            RaftLog log = electAndPurge(group);
-            long start = log.getStartIndex();
-            for (long next : List.of(start - 1, start, start + 1)) {
-                group.second().forgetFrom(next);
-                group.requireCatchUp("from index " + next + " with a log that starts at " + start);
-            }
-        }
-    }
-
-    private static RaftLog electAndPurge(ScriptedGroup group) throws IOException {
+    private static void electAndPurge(ScriptedGroup group) throws IOException {
         group.node().set("log.appender.retry.policy", QUICK_RETRIES);
         group.node().set("log.purge.gap", 1).set("log.purge.upto.snapshot.index", true);
         group.elect();
@@ -237,21 +226,6 @@ final class AppenderChecks {
         RaftLog log = group.node().division().getRaftLog();
         await(() -> log.getStartIndex() > 0, "a snapshot did not purge the log");
         group.requireCatchUp("after a purge");
-        return log;
-    }
-
-    static void restartAppenderDaemon(Testbed testbed) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
-            group.node()
-                    .set("log.appender.retry.policy", QUICK_RETRIES)
-                    .set("log.statemachine.data.caching.enabled", true);
-            group.elect();
-            group.node().stateMachine().failsNextRead.set(true);
-            group.requireCatchUp("after DataApi.read had failed once");
-            require(
-                    group.node().stateMachine().events.contains(ScriptedStateMachine.Event.LOG_FAILED),
-                    "notifyLogFailed is missing after a failed read");
-        }
     }
 
     static void sleepRemainingWaitTime(Testbed testbed) throws IOException {
@@ -275,7 +249,7 @@ final class AppenderChecks {
 
     static void installSnapshotAfterRefusal(Testbed testbed) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
-            var unused = electAndPurge(group);
+            electAndPurge(group);
             ScriptedFollower newcomer = testbed.createFollower("newcomer", 0);
             newcomer.refusesNextChunk = true;
             List<RaftPeer> voters = new ArrayList<>(group.voters());

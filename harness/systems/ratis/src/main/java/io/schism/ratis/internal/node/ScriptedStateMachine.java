@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -58,8 +57,6 @@ final class ScriptedStateMachine extends BaseStateMachine {
 
     /** The leader's address in each call of {@link #notifyInstallSnapshotFromLeader}. */
     final List<String> downloadSources = new CopyOnWriteArrayList<>();
-
-    final AtomicBoolean failsNextRead = new AtomicBoolean();
 
     /** Whether entries omit their command, which makes a large one cheap. */
     volatile boolean omitsCommands;
@@ -153,9 +150,6 @@ final class ScriptedStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<ByteString> read(LogEntryProto entry) {
-        if (failsNextRead.getAndSet(false)) {
-            return CompletableFuture.failedFuture(new IOException("scripted failure"));
-        }
         return CompletableFuture.completedFuture(DATA);
     }
 

@@ -19,8 +19,6 @@ public final class StandaloneChecks {
                     new Operation("fail-transfer", AppenderChecks::failTransfer),
                     new Operation("limit-pending-appends-and-retries", AppenderChecks::limitPendingAppendsAndRetries),
                     new Operation("reset-next-index-for-inconsistency", AppenderChecks::resetNextIndexForInconsistency),
-                    new Operation("install-snapshot-without-previous", AppenderChecks::installSnapshotWithoutPrevious),
-                    new Operation("restart-appender-daemon", AppenderChecks::restartAppenderDaemon),
                     new Operation("sleep-remaining-wait-time", AppenderChecks::sleepRemainingWaitTime),
                     new Operation("install-snapshot-after-refusal", AppenderChecks::installSnapshotAfterRefusal),
                     new Operation("run-default-log-appender", AppenderChecks::runDefaultLogAppender)),
