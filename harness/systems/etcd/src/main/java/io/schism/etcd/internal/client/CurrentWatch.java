@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.schism.grpc.spi.PinnedChannel;
+import io.schism.workloads.client.WrongResponseException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,19 +13,28 @@ import java.util.Optional;
 /**
  * A watch with start_revision 0. Its first response is the confirmation, after whose revision it must deliver every
  * event. The member reads that revision after it has registered the watch, so earlier events may follow too; they are
- * dropped. Not thread-safe, except for {@link #close}.
+ * dropped. An idle watch that precedes it on the stream bounds them, because the member has passed the revision of that
+ * confirmation when it registers this one. A separate read would not do, as the member may restart after it.
+ *
+ * <p>Not thread-safe, except for {@link #close}.
  */
 final class CurrentWatch implements WatchSource {
     private final GrpcWatchStream stream;
     private final WatchResponse confirmation;
     private boolean confirmed;
 
+    /** The highest revision that precedes the watch, or that it has delivered. */
+    private long passed;
+
     CurrentWatch(PinnedChannel channel, WatchCreateRequest watch) {
+        WatchCreateRequest idle =
+                WatchCreateRequest.newBuilder().setKey(Bytes.of("idle0")).build();
         stream = GrpcWatchStream.open(
-                channel, List.of(watch.toBuilder().setStartRevision(0).build()));
+                channel, List.of(idle, watch.toBuilder().setStartRevision(0).build()));
+        passed = stream.createdAt(0);
         confirmation = WatchResponse.newBuilder()
                 .setCreated(true)
-                .setHeader(ResponseHeader.newBuilder().setRevision(stream.createdAt()))
+                .setHeader(ResponseHeader.newBuilder().setRevision(stream.createdAt(1)))
                 .build();
     }
 
@@ -39,8 +49,18 @@ final class CurrentWatch implements WatchSource {
 
     private WatchResponse withoutEarlierEvents(WatchResponse response) {
         List<Event> later = response.getEventsList().stream()
-                .dropWhile(event -> event.getKv().getModRevision() <= stream.createdAt())
+                .dropWhile(event -> event.getKv().getModRevision() <= stream.createdAt(1))
                 .toList();
+        for (Event dropped : response.getEventsList().subList(0, response.getEventsCount() - later.size())) {
+            long revision = dropped.getKv().getModRevision();
+            if (revision <= passed) {
+                throw new WrongResponseException("delivered revision " + revision
+                        + ", although it had no start revision and its stream had already reached revision " + passed);
+            }
+        }
+        for (Event event : response.getEventsList()) {
+            passed = Math.max(passed, event.getKv().getModRevision());
+        }
         if (later.size() == response.getEventsCount()) {
             return response;
         }

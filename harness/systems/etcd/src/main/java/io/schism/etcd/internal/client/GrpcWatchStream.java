@@ -49,8 +49,8 @@ final class GrpcWatchStream implements WatchSource {
     /** The events of the fragments that have arrived so far. Used only by the I/O thread. */
     private final List<Event> fragments = new ArrayList<>();
 
-    /** The revision at which the member confirmed the last watch. */
-    private long createdAt;
+    /** The revision at which the member confirmed each watch. */
+    private final List<Long> createdAt = new ArrayList<>();
 
     private volatile boolean confirmed;
 
@@ -174,9 +174,9 @@ final class GrpcWatchStream implements WatchSource {
         }
     }
 
-    /** Returns the revision at which the member confirmed the last watch. */
-    long createdAt() {
-        return createdAt;
+    /** Returns the revision at which the member confirmed a watch, by its index in the list given to {@link #open}. */
+    long createdAt(int watch) {
+        return createdAt.get(watch);
     }
 
     /** Opens watches that the member cancels after about three election timeouts without a leader. */
@@ -232,7 +232,7 @@ final class GrpcWatchStream implements WatchSource {
                     receive(Duration.ofNanos(end - System.nanoTime())).orElseThrow(() -> notCreated(timeout));
             if (message.getCreated()) {
                 created++;
-                createdAt = message.getHeader().getRevision();
+                createdAt.add(message.getHeader().getRevision());
             } else {
                 buffered.add(message);
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.ResponseHeader;
+import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
@@ -17,7 +18,10 @@ import io.schism.workloads.client.WrongResponseException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests a stream that reports watch 1 among others, against a server with scripted responses. */
@@ -57,6 +61,41 @@ class GrpcWatchStreamTest {
                 .hasMessageContaining("before it confirmed the watch");
     }
 
+    @Test
+    void aWatchWithoutAStartRevisionDropsOnlyEventsThatRacedWithItsCreation() throws IOException {
+        assertThat(currentWatch(6, 7, 8)).containsExactly(8L);
+        assertThatThrownBy(() -> currentWatch(5, 8)).isInstanceOf(WrongResponseException.class);
+        assertThatThrownBy(() -> currentWatch(6, 6)).isInstanceOf(WrongResponseException.class);
+        assertThatThrownBy(() -> currentWatch(8, 7)).isInstanceOf(WrongResponseException.class);
+    }
+
+    /** Returns which events a watch passes on that was registered between revisions 5 and 7. */
+    private static List<Long> currentWatch(long... revisions) throws IOException {
+        List<WatchResponse> script = new ArrayList<>(List.of(created(0, 5), created(1, 7)));
+        for (long revision : revisions) {
+            WatchResponse.Builder response = event(1).toBuilder();
+            response.getEventsBuilder(0).getKvBuilder().setModRevision(revision);
+            script.add(response.build());
+        }
+        return withServer(2, script, channel -> {
+            try (CurrentWatch watch = new CurrentWatch(channel, WatchCreateRequest.getDefaultInstance())) {
+                return Stream.generate(() -> watch.next(TIMEOUT).orElseThrow())
+                        .limit(1 + revisions.length)
+                        .flatMap(response -> response.getEventsList().stream())
+                        .map(event -> event.getKv().getModRevision())
+                        .toList();
+            }
+        });
+    }
+
+    private static WatchResponse created(long id, long revision) {
+        return WatchResponse.newBuilder()
+                .setWatchId(id)
+                .setCreated(true)
+                .setHeader(ResponseHeader.newBuilder().setRevision(revision))
+                .build();
+    }
+
     private static WatchResponse event(long id) {
         return WatchResponse.newBuilder()
                 .setWatchId(id)
@@ -69,16 +108,25 @@ class GrpcWatchStreamTest {
     }
 
     private static WatchResponse firstResponse(boolean reused, WatchResponse... script) throws IOException {
+        return withServer(1, List.of(script), channel -> {
+            try (GrpcWatchStream stream = GrpcWatchStream.openPaused(channel, 1, reused)) {
+                stream.resume();
+                stream.cancel(2);
+                return stream.next(TIMEOUT).orElseThrow();
+            }
+        });
+    }
+
+    /** Runs a client against a server that sends its script after a number of requests. */
+    private static <T> T withServer(int requests, List<WatchResponse> script, Function<PinnedChannel, T> client)
+            throws IOException {
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
-                .addService(new ScriptedWatch(List.of(script)))
+                .addService(new ScriptedWatch(requests, script))
                 .build()
                 .start();
-        try (PinnedChannel channel = PinnedChannel.open(
-                        new InetSocketAddress("127.0.0.1", server.getPort()), TIMEOUT, EtcdErrors::kindOf);
-                GrpcWatchStream stream = GrpcWatchStream.openPaused(channel, 1, reused)) {
-            stream.resume();
-            stream.cancel(2);
-            return stream.next(TIMEOUT).orElseThrow();
+        try (PinnedChannel channel =
+                PinnedChannel.open(new InetSocketAddress("127.0.0.1", server.getPort()), TIMEOUT, EtcdErrors::kindOf)) {
+            return client.apply(channel);
         } finally {
             server.shutdownNow();
         }
@@ -86,8 +134,10 @@ class GrpcWatchStreamTest {
 
     private static final class ScriptedWatch extends WatchGrpc.WatchImplBase {
         private final List<WatchResponse> script;
+        private int awaitedRequests;
 
-        ScriptedWatch(List<WatchResponse> script) {
+        ScriptedWatch(int requests, List<WatchResponse> script) {
+            this.awaitedRequests = requests;
             this.script = script;
         }
 
@@ -96,7 +146,9 @@ class GrpcWatchStreamTest {
             return new StreamObserver<>() {
                 @Override
                 public void onNext(WatchRequest request) {
-                    script.forEach(responses::onNext);
+                    if (--awaitedRequests == 0) {
+                        script.forEach(responses::onNext);
+                    }
                 }
 
                 @Override
