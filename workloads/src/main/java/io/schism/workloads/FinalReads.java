@@ -11,15 +11,18 @@ import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.liveness.Attempt;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -28,8 +31,8 @@ import java.util.function.Function;
  * workload has stopped using would go unnoticed. If there are too many keys, each is read from fewer nodes
  * ({@link #MAX_READS}).
  *
- * <p>As a checker, this class only reports coverage; other checkers verify the values. Its verdict is always valid, and
- * it counts the keys that were not read as excused. Immutable.
+ * <p>As a checker, this class only reports coverage; other checkers verify the values. Its verdict is unknown if all
+ * attempts to read a key failed. It counts the other keys that were not read as excused. Immutable.
  */
 public final class FinalReads implements IncrementalChecker {
     /**
@@ -123,7 +126,8 @@ public final class FinalReads implements IncrementalChecker {
     private final class TrailingReads {
         private final Set<Object> used = new LinkedHashSet<>();
         private Set<Object> seen = new HashSet<>();
-        private Set<Integer> readers = new HashSet<>();
+        private Map<Integer, Operation> readers = new HashMap<>();
+        private Map<Object, Integer> failures = new HashMap<>();
         private long read;
         private long start;
         private long end;
@@ -137,17 +141,30 @@ public final class FinalReads implements IncrementalChecker {
                 used.addAll(keys.apply(operation));
             }
             if (!operation.ofClient() || !reads.apply(operation)) {
-                // New sets, because clearing one takes time in proportion to its largest size.
+                // New collections, because clearing one takes time in proportion to its largest size.
                 seen = seen.isEmpty() ? seen : new HashSet<>();
-                readers = readers.isEmpty() ? readers : new HashSet<>();
+                readers = readers.isEmpty() ? readers : new HashMap<>();
+                failures = failures.isEmpty() ? failures : new HashMap<>();
                 read = 0;
                 start = operation.time();
             } else if (operation.type() == Operation.Type.INVOKE) {
-                readers.add(operation.process());
-            } else if (readers.remove(operation.process()) && operation.type() == Operation.Type.OK) {
-                Collection<?> returned = keys.apply(operation);
+                readers.put(operation.process(), operation);
+            } else {
+                completed(operation);
+            }
+        }
+
+        private void completed(Operation completion) {
+            Operation invocation = readers.remove(completion.process());
+            if (invocation == null) {
+                return;
+            }
+            if (completion.type() == Operation.Type.OK) {
+                Collection<?> returned = keys.apply(completion);
                 seen.addAll(returned);
                 read += returned.size();
+            } else if (!new Attempt(invocation, completion, completion.time()).progressed()) {
+                keys.apply(invocation).stream().distinct().forEach(key -> failures.merge(key, 1, Integer::sum));
             }
         }
 
@@ -156,8 +173,18 @@ public final class FinalReads implements IncrementalChecker {
             used.removeAll(seen);
             GuaranteeTally durability = new GuaranteeTally("final-state");
             durability.checked(usedKeys - used.size());
-            durability.excuse(UNREAD_KEY.between(start, end), used.size());
-            return FinalReads.this.result(usedKeys, used, read).withGuarantees(List.of(durability.counts()));
+            List<Object> unreadable = used.stream()
+                    .filter(key -> failures.getOrDefault(key, 0) >= MAX_ATTEMPTS)
+                    .toList();
+            durability.excuse(UNREAD_KEY.between(start, end), used.size() - unreadable.size());
+            CheckResult result =
+                    FinalReads.this.result(usedKeys, used, read).withGuarantees(List.of(durability.counts()));
+            return unreadable.isEmpty()
+                    ? result
+                    : result.withVerdict(
+                            Verdict.UNKNOWN,
+                            "every final read of " + Formats.count(unreadable.size(), "key") + " failed (for example, "
+                                    + unreadable.get(0) + "), so data may have been lost");
         }
     }
 
