@@ -127,10 +127,11 @@ public final class ProgressCheck {
                 catchUp.disturbed(now);
             }
             polled = now;
+            boolean independent = worksWithout(waiting, statuses);
             List<Node> expected = waiting.stream()
-                    .filter(node -> !isFutile(node, catchUp.idle(node, now)))
+                    .filter(node -> !isFutile(node, independent ? List.of(node) : environment.nodes(), catchUp.idle(node, now)))
                     .toList();
-            if (expected.isEmpty() || (expected.size() < waiting.size() && !worksWithout(waiting, statuses))) {
+            if (expected.isEmpty() || (expected.size() < waiting.size() && !independent)) {
                 break;
             }
             List<Node> stuck = expected.stream()
@@ -138,7 +139,7 @@ public final class ProgressCheck {
                     .toList();
             if (!stuck.isEmpty()) {
                 reported.addAll(stuck);
-                recovery.stuck(stuck, !unready.containsAll(stuck));
+                recovery.stuck(stuck, independent ? stuck : environment.nodes(), !unready.containsAll(stuck));
                 break;
             }
         } while (polled - start < recovery.stallLimit().toNanos() * 3 / 2
@@ -173,10 +174,10 @@ public final class ProgressCheck {
     }
 
     /** Returns whether waiting can show nothing new. The supervisor reports a node that has exited. */
-    private boolean isFutile(Node node, Duration idle) {
+    private boolean isFutile(Node node, List<Node> needed, Duration idle) {
         return reported.contains(node)
                 || environment.lossReason().isPresent()
-                || (idle.compareTo(HALT_TIMEOUT) > 0 && recovery.mayHaveStopped(node));
+                || (idle.compareTo(HALT_TIMEOUT) > 0 && recovery.mayHaveStopped(node, needed));
     }
 
     /** Returns whether the other nodes are a majority with the latest leader, so that none of these can hold up another. */

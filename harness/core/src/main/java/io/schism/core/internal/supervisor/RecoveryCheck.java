@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Demands progress once all faults are healed. A stall is a failure of the system only if it lasted long, all
- * processes were alive, and the load of the machine does not {@linkplain PeerComparison explain} it; otherwise the run
+ * needed processes ran, and the load of the machine does not {@linkplain PeerComparison explain} it; otherwise the run
  * is unknown. Thread-safe, except for {@link #awaitReady}.
  */
 public final class RecoveryCheck {
@@ -245,7 +245,7 @@ public final class RecoveryCheck {
         String lastWords = CrashReport.in(log(stuck.get(0), LOG_LINES))
                 .map(report -> " (" + stuck.get(0) + ": " + report.message() + ")")
                 .orElse("");
-        return notReady(stuck, problem.waited()) + lastWords;
+        return notReady(stuck, environment.nodes(), problem.waited()) + lastWords;
     }
 
     /** Names a node that an unhealed fault keeps down, which would otherwise be reported as having exited. */
@@ -256,23 +256,34 @@ public final class RecoveryCheck {
                 .map(node -> node + " is still stopped by a fault that was not healed");
     }
 
-    private String notReady(List<Node> nodes, Duration waited) {
+    private String notReady(List<Node> nodes, List<Node> needed, Duration waited) {
         boolean minority = 2 * nodes.size() < environment.nodes().size();
         String symptom = nodes.equals(environment.nodes())
                 ? "no node became ready"
                 : Node.names(nodes) + " did not become ready";
-        return stalled(nodes, minority ? NODE_NOT_READY : CLUSTER_NOT_READY, symptom, waited);
+        return stalled(nodes, needed, minority ? NODE_NOT_READY : CLUSTER_NOT_READY, symptom, waited);
     }
 
-    /** Records that nodes have applied nothing for the {@link #stallLimit}; {@code ready} is whether they serve reads. */
+    /** Like {@link #stuck(List, List, boolean)}, for nodes that may need all others. */
     public void stuck(List<Node> nodes, boolean ready) {
+        stuck(nodes, environment.nodes(), ready);
+    }
+
+    /**
+     * Records that nodes have applied nothing for the {@link #stallLimit}.
+     *
+     * @param needed the nodes that must run for them to make progress, including themselves
+     * @param ready whether they serve reads
+     */
+    public void stuck(List<Node> nodes, List<Node> needed, boolean ready) {
         var unused = ready
                 ? stalled(
                         nodes,
+                        needed,
                         "replica does not catch up",
                         Node.names(nodes) + " lagged behind and applied nothing",
                         stallLimit)
-                : notReady(nodes, stallLimit);
+                : notReady(nodes, needed, stallLimit);
     }
 
     /** Returns whether a stall has been recorded, as a failure or as inconclusive. */
@@ -285,9 +296,13 @@ public final class RecoveryCheck {
         return stallLimit;
     }
 
-    /** Returns whether any node has exited, or this one may have stopped serving in correct response to a fault. */
-    public boolean mayHaveStopped(Node node) {
-        return supervisor.exemptions.forHalt(node).isPresent() || !supervisor.allAlive();
+    /**
+     * Returns whether a node may have stopped serving in correct response to a fault, or a node that it needs has exited.
+     *
+     * @param needed the nodes that must run for it to make progress, including itself
+     */
+    public boolean mayHaveStopped(Node node, List<Node> needed) {
+        return supervisor.exemptions.forHalt(node).isPresent() || !supervisor.allAlive(needed);
     }
 
     /** Returns the exemption of a node that may have stopped serving in correct response to a fault. */
@@ -302,11 +317,15 @@ public final class RecoveryCheck {
      * @param symptom a clause such as {@code n2 did not become ready}
      */
     public String stalled(List<Node> nodes, String signature, String symptom, Duration duration) {
+        return stalled(nodes, environment.nodes(), signature, symptom, duration);
+    }
+
+    private String stalled(List<Node> nodes, List<Node> needed, String signature, String symptom, Duration duration) {
         long now = supervisor.now();
         String message = symptom + " within " + Formats.duration(duration.toNanos()) + " after healing";
         Optional<String> doubt = run.obstacle()
                 .or(() -> doubt(nodes, duration))
-                .or(() -> supervisor.allAlive() ? Optional.empty() : Optional.of("a node was down"))
+                .or(() -> supervisor.allAlive(needed) ? Optional.empty() : Optional.of("a node was down"))
                 .or(() -> starvation(nodes, signature, duration, now));
         return record(nodes, signature, message, doubt);
     }

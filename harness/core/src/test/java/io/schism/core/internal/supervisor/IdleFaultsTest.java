@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -189,20 +190,7 @@ class IdleFaultsTest {
     void aStuckReplicaExcusesOthersOnlyIfTheyMayDependOnIt(
             String leader, String others, long excused, @TempDir Path directory) {
         Set<String> behind = ConcurrentHashMap.newKeySet();
-        Replicas cluster = new Replicas(Bug.NONE) {
-            @Override
-            public List<Node> nodes() {
-                return Stream.of("n1", "n2", "n3", "n4", "n5").map(Node::new).toList();
-            }
-
-            @Override
-            NodeStatus statusOf(Node node) {
-                String name = node.name();
-                long index = behind.contains(name) ? 4 : 5;
-                return new NodeStatus(
-                        name, true, name.equals(leader), 1, Optional.empty(), Optional.of(leader), index, index, index);
-            }
-        };
+        Replicas cluster = fiveReplicas(leader, behind);
         IncidentLog incidents = new IncidentLog(directory.resolve("incidents.jsonl"));
         EventBus events = new EventBus(Duration.ZERO);
         events.useClock(Clock.startingNow());
@@ -224,5 +212,49 @@ class IdleFaultsTest {
                         .allEvidence()
                         .anyMatch(found -> found.message().contains("n3 lagged")))
                 .isEqualTo(excused == 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n1, n3, true", "n2, n3, false", "n1, n3 n4, false", "n1, '', false"})
+    void aDeadNodeExcusesOthersOnlyIfTheyMayDependOnIt(
+            String leader, String behind, boolean fails, @TempDir Path directory) {
+        Replicas cluster = fiveReplicas(leader, Set.of(behind.split(" ")));
+        cluster.kill(ScriptedCluster.N2);
+        IncidentLog incidents = new IncidentLog(directory.resolve("incidents.jsonl"));
+        EventBus events = new EventBus(Duration.ZERO);
+        AtomicLong time = new AtomicLong();
+        events.useClock(time::get);
+        try (events;
+                Supervisor supervisor = new Supervisor(cluster, cluster, cluster.controls, incidents, events)) {
+            events.start();
+            RecoveryCheck recovery = new RecoveryCheck(supervisor, Duration.ofSeconds(5), new ScriptedRun());
+            ProgressCheck progress = new ProgressCheck(cluster, cluster, events, recovery, () -> {
+                time.addAndGet(Duration.ofSeconds(2).toNanos()); // once per poll
+                return false;
+            });
+
+            assertThat(progress.awaitCatchUp()).isFalse();
+            assertThat(progress.hasReported()).isEqualTo(fails);
+        }
+
+        assertThat(incidents.result().allEvidence().anyMatch(found -> found.message().contains("n3 lagged")))
+                .isEqualTo(fails);
+    }
+
+    private static Replicas fiveReplicas(String leader, Set<String> behind) {
+        return new Replicas(Bug.NONE) {
+            @Override
+            public List<Node> nodes() {
+                return Stream.of("n1", "n2", "n3", "n4", "n5").map(Node::new).toList();
+            }
+
+            @Override
+            NodeStatus statusOf(Node node) {
+                String name = node.name();
+                long index = behind.contains(name) ? 4 : 5;
+                return new NodeStatus(
+                        name, true, name.equals(leader), 1, Optional.empty(), Optional.of(leader), index, index, index);
+            }
+        };
     }
 }
