@@ -2,6 +2,7 @@ package io.schism.checkers.store;
 
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.store.LeaseCheck.Expiry;
@@ -82,18 +83,28 @@ final class LeaseTerms {
     /**
      * In some etcd versions, a leader that resumes after a pause revokes leases that its successor has kept alive
      * (etcd-io/etcd#15247). For those versions the history records the term of each lease response. If the term has
-     * changed since the grant, then shortly after an election or a fault only the grant guarantees a TTL, because every
-     * leader knows of it.
+     * changed since the grant, then shortly after an election only the grant guarantees a TTL, because every leader
+     * knows of it.
      */
     Optional<Exemption> formerLeader(Expiry expiry) {
         long observed = expiry.observedAt();
-        long period = FORMER_LEADER_PERIOD.toNanos();
         return termStarts.tailMap(expiry.grant().response().term(), false).values().stream()
                 .filter(start -> start <= observed + TERM_DELAY_NANOS)
                 .max(Comparator.naturalOrder())
-                .flatMap(elected -> observed <= elected + period
-                        ? Optional.of(FORMER_LEADER.between(elected - TERM_DELAY_NANOS, elected + period))
-                        : faults.exemption(FORMER_LEADER, fault -> true, observed, observed, FORMER_LEADER_PERIOD));
+                .flatMap(elected -> formerLeader(elected, observed));
+    }
+
+    /** A fault can hold up the former leader's revocations only if it begins while they may still be pending. */
+    private Optional<Exemption> formerLeader(long elected, long observed) {
+        Exemption latest = FORMER_LEADER.between(elected - TERM_DELAY_NANOS, elected + FORMER_LEADER_PERIOD.toNanos());
+        for (FaultPeriod fault : faults.overlapping(elected, observed)) {
+            if (latest.to() >= observed || fault.from() > latest.to()) {
+                break;
+            }
+            Exemption extended = fault.exemption(FORMER_LEADER, FORMER_LEADER_PERIOD);
+            latest = extended.to() > latest.to() ? extended : latest;
+        }
+        return latest.to() >= observed ? Optional.of(latest) : Optional.empty();
     }
 
     /**

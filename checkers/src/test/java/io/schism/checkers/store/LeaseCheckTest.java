@@ -93,6 +93,21 @@ class LeaseCheckTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "1500, 40000, excused by former-leader-revokes",
+        "20000, 21000, excused by former-leader-revokes",
+        "1500, 3000, lease-expired-early",
+        "35000, 40000, lease-expired-early"
+    })
+    void faultHoldsUpAFormerLeaderOnlyWhileItsRevocationsMayBePending(long from, long to, String expected) {
+        String keepAlives = renewed(2_000, ",'term':2") + renewed(59_900, ",'term':2");
+        String faults = fault("pause", from, to) + fault("pause", 50_000, 51_000);
+
+        assertThat(outcome(leased(",'term':1") + keepAlives + faults + deleted(60_000)))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
     @CsvSource({"1, lease-expired-early", "2, excused by unconfirmed-keep-alive"})
     void keepAliveCountsOnceItsLeaderIsConfirmed(long term, String expected) {
         assertThat(outcome(leased(",'leader':1")
