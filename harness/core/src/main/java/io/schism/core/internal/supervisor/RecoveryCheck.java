@@ -173,10 +173,37 @@ public final class RecoveryCheck {
             if (!members.contains(node)) {
                 repaired |= readmit(node);
             } else if (unready.contains(node)) {
+                if (2 * unready.size() < environment.nodes().size()) {
+                    recordLateHalt(node);
+                }
                 repaired |= restartHalted(node);
             }
         }
         return repaired;
+    }
+
+    /**
+     * Makes the run unknown if a halted node had outlived the fault that excuses it. That proves no failure, because a
+     * node whose log has failed can still apply a backlog or a snapshot.
+     */
+    private void recordLateHalt(Node node) {
+        haltExemption(node)
+                .filter(exemption -> advancedAfter(node, exemption.to()))
+                .ifPresent(exemption -> undecided(
+                        "late halt",
+                        node + " applied entries and then stopped serving",
+                        "that may be because " + exemption.rule().description()));
+    }
+
+    private boolean advancedAfter(Node node, long time) {
+        long indexes = run.observations().stream()
+                .filter(poll -> poll.node().equals(node.name()) && poll.occasion().requestTime() > time)
+                .filter(Observation.Status.class::isInstance)
+                .mapToLong(poll -> ((Observation.Status) poll).applied())
+                .filter(applied -> applied > 0)
+                .distinct()
+                .count();
+        return indexes > 1;
     }
 
     private boolean readmit(Node node) {

@@ -8,7 +8,9 @@ import io.schism.nemesis.control.ProcessExit;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.Hazards;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -90,12 +92,12 @@ final class StopExemptions {
         return impairsDisk(period) ? SHUTDOWN_TIME.toNanos() : 0;
     }
 
-    /** Returns the exemption for a process that has stopped serving without an exit, and so needs a restart. */
+    /** Returns the latest exemption for a process that has stopped serving without an exit, and so needs a restart. */
     Optional<Exemption> forHalt(Node node) {
         return controls.hazards().of(node).stream()
                 .filter(period -> impairsDisk(period) || isIndeterminateRemoval(period))
                 .filter(period -> period.to() != null && !controls.processes().restartedAfter(node, period.to()))
-                .findFirst()
+                .max(Comparator.comparingLong(period -> Objects.requireNonNull(period.to()) + grace(period)))
                 .map(period -> during(period, node));
     }
 

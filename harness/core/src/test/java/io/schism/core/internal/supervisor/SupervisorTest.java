@@ -8,6 +8,7 @@ import io.schism.api.system.Lifecycle;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.replica.Observation;
 import io.schism.core.internal.event.EventBus;
 import io.schism.nemesis.Hazard;
 import io.schism.nemesis.control.Node;
@@ -36,6 +37,7 @@ class SupervisorTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
     private final Hazards hazards = cluster.controls.hazards();
     private final List<String> repairs = new ArrayList<>();
+    private final List<Observation> polls = new ArrayList<>();
     private Optional<String> obstacle = Optional.empty();
     private Path file;
     private Supervisor supervisor;
@@ -268,6 +270,30 @@ class SupervisorTest {
         assertThat(result().reason()).contains(reason);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "n2, 11, 8, false, UNKNOWN",
+        "n2, 11, 7, false, VALID",
+        "n2, 0, 8, false, VALID",
+        "n1, 11, 8, false, VALID",
+        "n2, 11, 8, true, VALID"
+    })
+    void aHangIsUnknownIfTheNodeOutlivedItsDiskError(
+            String polled, int second, long applied, boolean quorumLost, Verdict expected) {
+        List<Node> halted = quorumLost ? List.of(N1, N2) : List.of(N2);
+        hazards.begin(1, Hazard.IO_ERROR, halted);
+        hazards.end(1, false);
+        long time = supervisor.now() + Duration.ofSeconds(second).toNanos();
+        for (long index : List.of(7L, applied)) {
+            var timing = new Observation.Timing(time, time, false);
+            polls.add(new Observation.Status(polled, timing, true, false, 1, null, null, index, index));
+        }
+        cluster.hung.addAll(halted);
+
+        assertThat(recover(0, Duration.ZERO)).isEmpty();
+        assertThat(result().verdict()).isEqualTo(expected);
+    }
+
     @Test
     void restartsOnlyTheProcessThatHaltedOnAnInjectedError() {
         hazards.begin(1, Hazard.IO_ERROR, List.of(N2));
@@ -369,6 +395,11 @@ class SupervisorTest {
         @Override
         public Optional<String> obstacle() {
             return obstacle;
+        }
+
+        @Override
+        public List<Observation> observations() {
+            return polls;
         }
 
         @Override
