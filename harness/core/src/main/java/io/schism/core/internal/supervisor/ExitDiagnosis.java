@@ -35,6 +35,8 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
                     + "|insufficient memory|failed to create new OS thread|pthread_create failed");
     private static final Pattern TIMEOUT = Pattern.compile("(?i)time(d )?out|deadline exceeded");
 
+    private static final int LAST_MESSAGES = 20;
+
     static ExitDiagnosis of(ProcessExit exit) {
         return new ExitDiagnosis(exit, CrashReport.in(exit.log()));
     }
@@ -95,6 +97,19 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
     /** Returns whether any of the last lines of the log matches. */
     boolean logged(Pattern pattern) {
         return exit.log().stream().anyMatch(pattern.asPredicate());
+    }
+
+    /** Returns whether one of the last {@value #LAST_MESSAGES} messages matches. Stack frames are no messages. */
+    boolean loggedLast(Pattern pattern) {
+        List<String> messages = exit.log().stream()
+                .filter(line -> !line.isEmpty() && !Character.isWhitespace(line.charAt(0)))
+                .toList();
+        return messages.stream().skip(Math.max(0, messages.size() - LAST_MESSAGES)).anyMatch(pattern.asPredicate());
+    }
+
+    /** Returns whether the exit status reports a failure, but the log has no error in a known format. */
+    boolean failedSilently() {
+        return failed() && severity() == Severity.NONE;
     }
 
     /** Returns whether the process gave up waiting, which an overloaded machine can explain. */

@@ -78,6 +78,27 @@ final class StopExemptions {
         };
     }
 
+    /** Returns whether an {@linkplain #forExit excused} process failed without a sign that a hazard was the cause. */
+    boolean lacksEvidence(ExitDiagnosis diagnosis) {
+        ProcessExit exit = diagnosis.exit();
+        List<Hazard> hazards = controls.hazards().of(exit.node()).stream()
+                .filter(period -> covers(period, exit))
+                .map(Hazards.Period::hazard)
+                .toList();
+        // Only a temporary node or an indeterminate removal is excused outside a period.
+        List<Hazard> causes = hazards.isEmpty() ? List.of(Hazard.MEMBERSHIP_CHANGE) : hazards;
+        return diagnosis.failedSilently() && causes.stream().noneMatch(hazard -> leftTrace(hazard, diagnosis));
+    }
+
+    private static boolean leftTrace(Hazard hazard, ExitDiagnosis diagnosis) {
+        return switch (hazard) {
+            case CORRUPTION -> true;
+            case IO_ERROR, IO_STALL -> diagnosis.loggedLast(IO_FAILURE) || diagnosis.logged(ERRNO);
+            case MEMORY_LIMIT -> diagnosis.loggedLast(NO_MEMORY) || diagnosis.exit().oomKilled();
+            case MEMBERSHIP_CHANGE -> diagnosis.loggedLast(MEMBERSHIP);
+        };
+    }
+
     private static boolean impairsDisk(Hazards.Period period) {
         return period.hazard() == Hazard.IO_ERROR || period.hazard() == Hazard.IO_STALL;
     }

@@ -49,7 +49,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <ul>
  *   <li>excused, if the node was exposed to a {@link Hazard} that explains the exit;
- *   <li>inconclusive, if the machine or the harness may have caused it;
+ *   <li>inconclusive, if the machine or the harness may have caused it, or if nothing links it to the hazard;
  *   <li>a lost member, if the node has left the cluster;
  *   <li>a failed restart, if the node keeps exiting without becoming ready;
  *   <li>a crash otherwise.
@@ -195,7 +195,10 @@ public final class Supervisor implements AutoCloseable {
                 .or(() -> diagnosis.timedOut()
                         ? load.starvation(Math.max(0, time - LOAD_WINDOW.toNanos()), time)
                         : Optional.empty());
-        if (exemption.isPresent()) {
+        if (exemption.isPresent() && exemptions.lacksEvidence(diagnosis)) {
+            String reason = exemption.get().rule().description() + ", but its log does not name that as the cause";
+            incidents.add(new Incident.Inconclusive(time, diagnosis.signature(), message + "; " + reason));
+        } else if (exemption.isPresent()) {
             incidents.add(new Incident.Excused(time, message, exemption.get()));
         } else if (doubt.isPresent()) {
             incidents.add(new Incident.Inconclusive(time, diagnosis.signature(), message + "; " + doubt.get()));
