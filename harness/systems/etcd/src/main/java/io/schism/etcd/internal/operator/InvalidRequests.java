@@ -221,7 +221,7 @@ public record InvalidRequests(List<Node> targets, Controls controls, EtcdOperato
             operator.tested(
                     "rejection-has-no-effect",
                     Optional.of(new OperatorViolation(
-                            Anomaly.of("invalid-request-accepted"), message, request.name(), Map.of())));
+                            Anomaly.of("invalid-request-accepted"), message, request.name(), Map.of(targets.get(0).name(), "accepted"))));
         }
         return false;
     }

@@ -44,7 +44,7 @@ import java.util.stream.Collectors;
  *   <li>The guarantees that the faults of {@link EtcdFaults} test themselves.
  * </ul>
  *
- * <p>Injected corruption excuses a violation, except in the views of other members. Retains the violations and the
+ * <p>Injected corruption excuses a violation, except on other members. Retains the violations and the
  * rejected requests. Not thread-safe.
  */
 public final class OperatorCheck implements EventChecker<RunEvent> {
@@ -221,8 +221,8 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
     }
 
     /**
-     * Corruption excuses a view only if the corrupted members alone differ. The other violations belong to no member: a
-     * corrupt leader, for example, raises alarms about its healthy peers.
+     * Corruption excuses a view only if the corrupted members alone differ. Another violation must be on a corrupted
+     * member, unless it belongs to none: a corrupt leader, for example, raises alarms about its healthy peers.
      */
     private Optional<Exemption> exemption(OperatorViolation found, long time) {
         if (found.isOfViews()) {
@@ -235,6 +235,11 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
                 return Optional.empty();
             }
         }
-        return faults.exemption(INJECTED_CORRUPTION, FaultPeriod::corruptsFiles, time, time, ALARM_DELAY);
+        return faults.exemption(
+                INJECTED_CORRUPTION,
+                fault -> fault.corruptsFiles() && found.mayStemFrom(fault.targets()),
+                time,
+                time,
+                ALARM_DELAY);
     }
 }

@@ -1,6 +1,7 @@
 package io.schism.etcd.internal.operator;
 
 import io.schism.checkers.Anomaly;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -23,5 +24,12 @@ public record OperatorViolation(Anomaly anomaly, String message, String subject,
     /** Returns whether the {@link #states} are those of one item in the members' views. */
     boolean isOfViews() {
         return anomaly.equals(VIEWS_DIVERGED) || anomaly.equals(REJECTED_REQUEST_APPLIED);
+    }
+
+    /** Returns whether the data of these nodes can be the cause. Alarms are replicated, so any node reports them. */
+    boolean mayStemFrom(List<String> nodes) {
+        return states.isEmpty()
+                || anomaly.equals(Anomaly.CORRUPTION_ALARM)
+                || nodes.stream().anyMatch(states::containsKey);
     }
 }

@@ -193,9 +193,11 @@ record RecoveryDrill(Source source, Node target, Controls controls, EtcdOperator
     private Verification broken(String problem) {
         String message =
                 "Recovery failed" + Formats.at(operator.events().nanos()) + ": after " + source.id() + ", " + problem;
+        // Any member may have served the snapshot.
+        Map<String, String> states = source == Source.SNAPSHOT ? Map.of() : Map.of(target.name(), "copied");
         operator.tested(
                 GUARANTEE,
-                Optional.of(new OperatorViolation(Anomaly.of("recovery-failed"), message, source.id(), Map.of())));
+                Optional.of(new OperatorViolation(Anomaly.of("recovery-failed"), message, source.id(), states)));
         return new Verification(true, problem, Map.of());
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.etcd.jetcd.api.StatusResponse;
 import io.schism.api.event.RunEvent;
 import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
@@ -86,6 +87,21 @@ class OperatorCheckTest {
         assertThat(check(corruption("begun", 5), corruption("healed", 10), ALARM)
                         .verdict())
                 .isEqualTo(Verdict.INVALID);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "invalid-request-accepted, n1, VALID",
+        "invalid-request-accepted, n2, INVALID",
+        "corruption-alarm, n2, VALID",
+        "quorum-lost, , VALID"
+    })
+    void corruptionExcusesNoFailedCheckOfAnotherMember(String anomaly, String node, Verdict expected) {
+        var found = new OperatorViolation(
+                Anomaly.of(anomaly), "Failed", "a request", node == null ? Map.of() : Map.of(node, "failed"));
+        var tested = new OperatorEvent.Tested(2 * SECOND, "guarantee", Optional.of(found));
+
+        assertThat(check(corruption("begun", 1), tested).verdict()).isEqualTo(expected);
     }
 
     @Test
