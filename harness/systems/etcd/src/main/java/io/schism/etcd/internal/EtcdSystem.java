@@ -385,7 +385,7 @@ public final class EtcdSystem
     @Override
     public void inspect(Environment environment) {
         if (events != null) {
-            etcdOperator(environment).compareViews();
+            etcdOperator(environment).compareFinalViews();
         }
     }
 

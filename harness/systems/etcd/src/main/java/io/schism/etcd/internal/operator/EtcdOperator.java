@@ -16,8 +16,10 @@ import io.schism.etcd.internal.admin.EtcdRoster;
 import io.schism.etcd.internal.client.EtcdMembers;
 import io.schism.etcd.internal.settings.EtcdFlags;
 import io.schism.grpc.spi.PinnedChannel;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
+import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.time.Duration;
@@ -40,6 +42,8 @@ public record EtcdOperator(
             new Control<>("an etcd cluster that Schism has started", EtcdOperator.class);
 
     private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration FINAL_VIEWS_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
     EventStream events() {
         return stream.get();
@@ -76,6 +80,19 @@ public record EtcdOperator(
             }
         });
         return second.keySet();
+    }
+
+    /** Compares the views of the healed cluster until all running nodes take part, and publishes those that do not. */
+    public void compareFinalViews() {
+        List<Node> missing =
+                Polling.until(List::isEmpty, () -> runningExcept(compareViews()), RETRY_INTERVAL, FINAL_VIEWS_TIMEOUT);
+        missing.forEach(node -> events().publish(new OperatorEvent.FinalViewMissing(events().nanos(), node)));
+    }
+
+    private List<Node> runningExcept(Set<Node> nodes) {
+        return environment().nodes().stream()
+                .filter(node -> !nodes.contains(node) && environment().processes().state(node) == State.RUNNING)
+                .toList();
     }
 
     private Map<Node, MemberView> views(List<Node> nodes) {

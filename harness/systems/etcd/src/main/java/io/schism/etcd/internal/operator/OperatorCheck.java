@@ -16,6 +16,7 @@ import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.spi.Formats;
 import io.schism.etcd.internal.operator.OperatorEvent.Alarmed;
 import io.schism.etcd.internal.operator.OperatorEvent.DowngradeCancelled;
+import io.schism.etcd.internal.operator.OperatorEvent.FinalViewMissing;
 import io.schism.etcd.internal.operator.OperatorEvent.Rejected;
 import io.schism.etcd.internal.operator.OperatorEvent.Tested;
 import io.schism.etcd.internal.operator.OperatorEvent.ViewUnread;
@@ -68,6 +69,7 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
     private final Map<String, Rejected> rejected = new LinkedHashMap<>();
     private final CancellationCheck cancellations = new CancellationCheck();
     private final List<ViewUnread> unread = new ArrayList<>();
+    private final List<Node> withoutFinalView = new ArrayList<>();
     private long now;
 
     @Override
@@ -93,6 +95,8 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
                             add(new Tested(cancelled.time(), CancellationCheck.GUARANTEE, Optional.of(found))));
         } else if (event instanceof ViewUnread view) {
             unread.add(view);
+        } else if (event instanceof FinalViewMissing missing) {
+            withoutFinalView.add(missing.node());
         } else if (event instanceof Views views && !views.second().isEmpty()) {
             check(views);
         }
@@ -191,6 +195,8 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
                     .guarantee("view-agreement")
                     .excuse(UNREAD_VIEW.on(List.of(view.node().name()), view.since(), view.time()));
         }
+        withoutFinalView.forEach(
+                node -> collector.unchecked(node + " did not report its members, leases and users after healing"));
         Guarantee cancelled = cancellations.counts();
         if (cancelled.checked() + cancelled.excusedCases() > 0) {
             collector.guarantee(cancelled.id()).add(cancelled);

@@ -17,6 +17,9 @@ sealed interface OperatorEvent extends RunEvent {
     /** A node did not report its view for the comparison that began at {@code since}. */
     record ViewUnread(long time, long since, Node node) implements OperatorEvent {}
 
+    /** A node of the healed cluster did not report its view, although it was asked repeatedly. */
+    record FinalViewMissing(long time, Node node) implements OperatorEvent {}
+
     /**
      * A request that did not succeed, and must never have an effect.
      *

@@ -79,6 +79,16 @@ class OperatorCheckTest {
     }
 
     @Test
+    void aMissingFinalViewIsUnknownAndHidesNoViolation() {
+        ViewUnread unread = new ViewUnread(SECOND, 0, new Node("n3"));
+        var missing = new OperatorEvent.FinalViewMissing(3 * SECOND, unread.node());
+
+        assertThat(check(unread, views(HEALTHY, HEALTHY)).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(check(unread, views(HEALTHY, HEALTHY), missing).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(check(unread, views(HEALTHY, MOVED), missing).verdict()).isEqualTo(Verdict.INVALID);
+    }
+
+    @Test
     void excusesAnAlarmOnlyAroundInjectedCorruption() {
         assertThat(check(ALARM).reason()).startsWith("Corruption alarm: n1 reported alarm CORRUPT");
         assertThat(check(corruption("begun", 30), ALARM, corruption("healed", 45))
