@@ -2,6 +2,8 @@ package io.schism.api.spi.admin;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.event.EventStream;
+import io.schism.api.spi.admin.AdminAttempts.AdminAttempted;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.IndeterminateException;
 import io.schism.nemesis.Polling;
@@ -43,6 +45,7 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
     private final BiFunction<Node, Duration, C> channels;
     private final QuorumFinder<C> quorum;
     private final Map<Node, NodeConfig> added = new ConcurrentHashMap<>();
+    private volatile Optional<EventStream> events = Optional.empty();
 
     /**
      * Creates a client for one cluster.
@@ -77,6 +80,12 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
     /** Returns the environment that the cluster runs in. */
     public Environment environment() {
         return environment;
+    }
+
+    /** Counts the attempts of retried requests in the verdict of a run. Call this at most once per run. */
+    public void countAttempts(EventStream stream) {
+        stream.addChecker(AdminAttempted.class, new AdminAttempts());
+        events = Optional.of(stream);
     }
 
     /** Registers a node that was added to the cluster. */
@@ -157,9 +166,13 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
             String lastError = quorum.noQuorumMessage();
             Optional<Node> target = quorum.find(this, avoided);
             if (target.isPresent()) {
+                long sent = events.map(EventStream::nanos).orElse(0L);
                 try (C channel = channels.apply(target.get(), CHANGE_TIMEOUT)) {
-                    return request.apply(channel);
+                    T response = request.apply(channel);
+                    publishAttempt(target.get(), sent, true);
+                    return response;
                 } catch (StoreException e) {
+                    publishAttempt(target.get(), sent, false);
                     lastError = target.get() + " returned " + e.getMessage();
                 }
             }
@@ -170,6 +183,10 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
             }
             sleepBeforeRetry("to " + action);
         }
+    }
+
+    private void publishAttempt(Node node, long sent, boolean succeeded) {
+        events.ifPresent(stream -> stream.publish(new AdminAttempted(stream.nanos(), sent, node, succeeded)));
     }
 
     /** Sends a quick, node-local request to all nodes and returns the responses of those that succeeded. */

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.schism.api.environment.Environment;
+import io.schism.api.event.EventStream;
+import io.schism.api.spi.admin.AdminAttempts.AdminAttempted;
+import io.schism.checkers.Guarantee;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.IndeterminateException;
 import io.schism.nemesis.control.Node;
@@ -51,6 +54,31 @@ class OperatorClientTest {
 
         assertThat(attempts).hasValue(3);
         assertThat(failure).hasMessage("the cluster failed to add n4 within 0 s: no quorum");
+    }
+
+    @Test
+    void countsTheFailedAttemptsOfARequestThatSucceeds() {
+        AdminAttempts check = new AdminAttempts();
+        var operator = operator(() -> Optional.of(new Node("n1")));
+        operator.countAttempts((EventStream) Proxy.newProxyInstance(
+                EventStream.class.getClassLoader(), new Class<?>[] {EventStream.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("publish")) {
+                        check.accept((AdminAttempted) arguments[0]);
+                    }
+                    return 0L;
+                }));
+        AtomicInteger attempts = new AtomicInteger();
+
+        var unused = operator.callWithQuorum("add n4", Duration.ofMinutes(1), connection -> {
+            if (attempts.incrementAndGet() < 3) {
+                throw new StoreException(Kind.UNAVAILABLE, "no leader", null);
+            }
+            return true;
+        });
+
+        assertThat(check.finish().guarantees())
+                .map(Guarantee::describe)
+                .containsExactly("admin-requests-succeed: 1 checked, 2 excused by retried-admin-request");
     }
 
     private static OperatorClient<OperatorClient.Connection> operator(Supplier<Optional<Node>> leader) {

@@ -376,6 +376,7 @@ public final class EtcdSystem
 
     @Override
     public void attach(RunExtension.Run run) {
+        clients.operator(run.environment()).countAttempts(run.events());
         if (!configuredByUser) {
             events = run.events();
             run.events().addChecker(RunEvent.class, new OperatorCheck());

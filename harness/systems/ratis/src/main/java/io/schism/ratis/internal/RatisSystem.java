@@ -6,6 +6,7 @@ import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.event.RunExtension;
 import io.schism.api.spi.admin.CatchUpMembership;
 import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.admin.OperatorClient;
@@ -71,6 +72,7 @@ final class RatisSystem
                 Membership,
                 Administration,
                 RaftProtocol,
+                RunExtension,
                 Snapshots {
     /**
      * Command for a small, fast-starting JVM from the same JDK as the harness. A request passes through thousands of
@@ -173,6 +175,11 @@ final class RatisSystem
     public Optional<String> monotonicClockUnsupportedReason() {
         return Optional.of("the JVM sleeps until absolute deadlines on the kernel's clock, so monotonic clock drift"
                 + " would increasingly distort its sleeps; use wall-clock faults or another system");
+    }
+
+    @Override
+    public void attach(RunExtension.Run run) {
+        operator(run.environment()).countAttempts(run.events());
     }
 
     /** Rejects paths with a comma, which Ratis treats as a separator between storage directories. */
