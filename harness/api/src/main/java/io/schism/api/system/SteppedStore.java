@@ -1,5 +1,6 @@
 package io.schism.api.system;
 
+import java.util.OptionalLong;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreResponse;
@@ -40,10 +41,11 @@ public interface SteppedStore {
     /**
      * A node's hash of its data up to a revision.
      *
+     * @param compacted the revision of its latest compaction, or 0. Hashes must agree if this and the revision do.
      * @param reported what the node has returned
-     * @param expected what follows from the events that it has delivered
+     * @param expected what follows from the events that it has delivered, if they determine the hash
      */
-    record Hash(long revision, long reported, long expected) {}
+    record Hash(long revision, long compacted, long reported, OptionalLong expected) {}
 
     /** Receives the outcome of a request, or the responses of a watch. */
     interface Listener {
@@ -71,10 +73,12 @@ public interface SteppedStore {
         void requestProgress() throws IOException;
 
         /**
-         * Asks the node for its hash of what an open watch of all keys has delivered. The listener is not called if the
-         * node returns none, or if those events do not determine it. By default, it never is.
+         * Asks the node for its hash up to a revision. The listener is not called if the node returns none. By default,
+         * it never is.
+         *
+         * @param id the open watch of all keys whose events give the expected hash
          */
-        default void requestHash(long id, Consumer<Hash> listener) throws IOException {}
+        default void requestHash(long id, long revision, Consumer<Hash> listener) throws IOException {}
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.schism.etcd.internal.client;
 
+import java.util.OptionalLong;
 import io.etcd.jetcd.api.HashKVRequest;
 import io.etcd.jetcd.api.HashKVResponse;
 import io.etcd.jetcd.api.MaintenanceGrpc;
@@ -169,13 +170,12 @@ public final class SteppedEtcdStore implements SteppedStore {
         }
     }
 
-    private record HashCall(long revision, long expected, Consumer<Hash> listener) implements Receiver {
+    private record HashCall(long revision, OptionalLong expected, Consumer<Hash> listener) implements Receiver {
         @Override
         public void received(byte[] message) throws IOException {
             HashKVResponse response = HashKVResponse.parseFrom(message);
-            if (response.getCompactRevision() <= 0) {
-                listener.accept(new Hash(revision, Integer.toUnsignedLong(response.getHash()), expected));
-            }
+            long compacted = Math.max(0, response.getCompactRevision());
+            listener.accept(new Hash(revision, compacted, Integer.toUnsignedLong(response.getHash()), compacted == 0 ? expected : OptionalLong.empty()));
         }
 
         @Override
@@ -225,15 +225,15 @@ public final class SteppedEtcdStore implements SteppedStore {
         }
 
         @Override
-        public void requestHash(long id, Consumer<Hash> listener) throws IOException {
+        public void requestHash(long id, long revision, Consumer<Hash> listener) throws IOException {
             Watch watch = open.get(id);
-            if (watch == null || watch.hash().revision() == 1) {
+            if (watch == null || revision == 1) {
                 return;
             }
-            long revision = watch.hash().revision();
+            OptionalLong expected = watch.hash().revision() == revision ? OptionalLong.of(watch.hash().value()) : OptionalLong.empty();
             HashKVRequest request =
                     HashKVRequest.newBuilder().setRevision(revision).build();
-            Receiver receiver = new HashCall(revision, watch.hash().value(), listener);
+            Receiver receiver = new HashCall(revision, expected, listener);
             transport
                     .call(node, MaintenanceGrpc.getHashKVMethod().getFullMethodName(), receiver)
                     .send(request.toByteArray(), true);

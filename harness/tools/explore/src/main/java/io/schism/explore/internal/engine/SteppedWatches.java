@@ -187,11 +187,11 @@ final class SteppedWatches {
         stream(node).requestProgress();
     }
 
-    /** Asks a node for its hash of what its observer has delivered. */
-    void requestHash(Node node, Consumer<SteppedStore.Hash> listener) throws IOException {
+    /** Asks a node for its hash up to a revision, if it has an observer. */
+    void requestHash(Node node, long revision, Consumer<SteppedStore.Hash> listener) throws IOException {
         for (Watch watch : at(node)) {
             if (watch.observer) {
-                watch.stream.requestHash(watch.process, listener);
+                watch.stream.requestHash(watch.process, revision, listener);
             }
         }
     }

@@ -66,7 +66,7 @@ final class StoreAudit {
         for (Map.Entry<SteppedNode, Call> read : reads.entrySet()) {
             if (read.getValue().response.isPresent()) {
                 awaitWatches(read.getKey(), read.getValue().response.get().revision());
-                verifyHash(read.getKey());
+                verifyHash(read.getKey(), (GetResult) read.getValue().response.get());
                 readAtCompaction(read.getKey());
                 // Both are linearizable, so they show what the node has lost.
                 var unused = execute(read.getKey(), has(Feature.LEASE_LISTS) ? new ListLeases(0) : new Get(ALL));
@@ -129,7 +129,7 @@ final class StoreAudit {
             }
             List<Entry> leased = read.response.stream()
                     .flatMap(found -> ((GetResult) found).entries().stream())
-                    .filter(entry -> entry.lease() > 0)
+                    .filter(entry -> entry.lease() != 0)
                     .toList();
             Optional<Entry> due = leased.stream()
                     .filter(entry -> stepper.shape().kind().sharedClock()
@@ -209,21 +209,12 @@ final class StoreAudit {
         }
     }
 
-    /** Compares a node's hash with its events. Replicas would also agree on a hash that ignores part of the data. */
-    private void verifyHash(SteppedNode node) throws IOException {
-        if (store.compacted() == 0 && !stepper.ended()) {
-            cluster.prompt(node, () -> store.watches.requestHash(node.name(), hash -> compare(node.name(), hash)));
-        }
-    }
-
-    private void compare(Node node, SteppedStore.Hash hash) {
-        store.history.checked("hashes");
-        if (hash.reported() != hash.expected()) {
-            store.history.violated(
-                    Anomaly.of("wrong-hash"),
-                    node,
-                    "Wrong hash: %s returned %x for revision %s, but the events that it delivered have the hash %x"
-                            .formatted(node, hash.reported(), hash.revision(), hash.expected()));
+    /** The hash of an empty store, or at the compacted revision, may depend on how far the compaction has got. */
+    private void verifyHash(SteppedNode node, GetResult data) throws IOException {
+        boolean comparable = store.compacted() == 0 || (data.revision() > store.compacted() && !data.entries().isEmpty());
+        if (comparable && !stepper.ended()) {
+            Node name = node.name();
+            cluster.prompt(node, () -> store.watches.requestHash(name, data.revision(), hash -> store.hashes.check(name, hash)));
         }
     }
 

@@ -56,6 +56,7 @@ public final class StoreClients {
 
     final StoreHistory history;
     final SteppedWatches watches;
+    final StoreHashes hashes;
     private final SteppedCluster cluster;
     private final SteppedStore store;
     private final SteppedStore.Support support;
@@ -118,6 +119,7 @@ public final class StoreClients {
         this.store = store;
         this.support = support;
         history = new StoreHistory(cluster.log, cluster::elapsed);
+        hashes = new StoreHashes(history);
         watches = new SteppedWatches(store, history, cluster.log);
     }
 
@@ -154,8 +156,13 @@ public final class StoreClients {
     }
 
     /** Returns the highest revision at which a compaction was requested, whatever its outcome; otherwise 0. */
-    long compacted() {
+    public long compacted() {
         return compacted;
+    }
+
+    /** Returns the revision up to which watches have delivered every event. */
+    public long delivered() {
+        return watches.delivered();
     }
 
     long openAt(Node node) {
@@ -201,7 +208,7 @@ public final class StoreClients {
         } else if (part instanceof Delete delete) {
             return !LIST.contains(delete.keys().first()) && !delete.keys().contains(LIST.first());
         } else if (part instanceof Grant grant) {
-            return grant.lease() > 0
+            return grant.lease() != 0
                     && calls.stream()
                             .noneMatch(call -> call.request instanceof Grant other && other.lease() == grant.lease());
         } else if (part instanceof Compact compact) {

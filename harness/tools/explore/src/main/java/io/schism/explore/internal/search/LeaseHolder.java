@@ -29,7 +29,7 @@ final class LeaseHolder {
     private final Stepper cluster;
     private final long lease;
 
-    private enum Fault {
+    enum Fault {
         PARTITION,
         PAUSE,
         SLOW_LOG,
@@ -43,15 +43,19 @@ final class LeaseHolder {
         lease = FIRST_LEASE + cluster.length();
     }
 
-    /** Takes a lease, injects a fault, renews the lease at the other nodes, and ends the fault. */
+    /** Like {@link #run(Fault)}, with any fault. */
     void run() throws IOException {
+        run(policy.anyOf(List.of(Fault.values())));
+    }
+
+    /** Takes a lease, injects a fault, renews the lease at the other nodes, and ends the fault. */
+    void run(Fault fault) throws IOException {
         policy.network.isolate(Set.of());
         SteppedNode victim = policy.anyNode(0.9, SteppedNode::leads);
         send(victim, new Grant(TTL_SECONDS, lease));
         if (!send(victim, new Put("holder", "h" + lease, lease, false))) {
             return;
         }
-        Fault fault = policy.anyOf(List.of(Fault.values()));
         inject(fault, victim.name());
         for (int i = policy.random.nextInt(2, MAX_RENEWALS); i >= 0; i--) {
             SteppedNode endpoint = policy.anyNode(1, node -> !node.equals(victim));

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /** The tours of recovery from disks. Single-use. */
-final class RecoveryTours extends TourPolicy {
+sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
     private static final int MAX_ROUNDS = 24;
     private static final int MAX_IDLE_ROUNDS = 8;
     private static final int QUEUED_WRITES = 4;
@@ -103,10 +103,11 @@ final class RecoveryTours extends TourPolicy {
 
     /** Interrupts the local work of maintenance requests. The entries that some of them append are like any others. */
     void interruptMaintenance(StepKind fault) throws IOException {
-        write();
         Node follower = follower();
         AtomicBoolean maintaining = new AtomicBoolean();
         injectAtEachSite(fault, site -> maintaining.get(), () -> {
+            // Each attempt finds changes that are not on disk yet, and whatever the previous one has left behind.
+            beforeStage();
             maintaining.set(true);
             maintainAll(follower);
             maintaining.set(false);

@@ -49,7 +49,6 @@ final class StoreTours extends TourPolicy {
         inAnyOrder(
                 () -> restartAll(StepKind.CRASH),
                 this::catchUp,
-                () -> new LeaseHolder(this).run(),
                 () -> step(StepKind.CHECK_FAILOVER, ""));
     }
 
@@ -82,7 +81,7 @@ final class StoreTours extends TourPolicy {
 
     private void crowdWatchStream() throws IOException {
         // The watches begin in the past, so they overflow the stream while they catch up too.
-        long from = traffic.latestRevision() + 1;
+        long from = cluster.store().orElseThrow().delivered() + 1;
         for (int i = 0; i < BURST_OF_WRITES; i++) {
             traffic.write(leader());
         }

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.workloads.client.RevisionedStore.LeaseStore;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Get;
@@ -68,6 +69,8 @@ final class StoreTraffic {
     private final double retries;
     private final double slowState;
     private final boolean expiring;
+    private final StandingClients standing;
+    private final double standingShare;
     private int learned;
 
     /** Creates traffic that concentrates on some families, or on a random one if the set is empty. */
@@ -102,6 +105,8 @@ final class StoreTraffic {
         waits = policy.oneOf(0.1, 0.25);
         retries = store.support().retryWindow().isPresent() ? policy.oneOf(0, 0.15, 0.4) : 0;
         slowState = policy.oneOf(0, 0.1, 0.25, 0.25);
+        standing = new StandingClients(policy, store);
+        standingShare = store.support().has(LeaseStore.class) ? policy.oneOf(0, 0.15) : 0;
         expiring = sharedClock && families.contains(Family.LEASE);
     }
 
@@ -125,8 +130,12 @@ final class StoreTraffic {
     }
 
     private void act(Node node) throws IOException {
-
-        if (policy.chance(waits)) {
+        if (policy.chance(standingShare)) {
+            standing.rotateLeases(node);
+            if (!store.watchesAt(node)) {
+                standing.watch(node);
+            }
+        } else if (policy.chance(waits)) {
             policy.apply(
                     cluster.shape().kind().sharedClock() && policy.chance(0.6) ? StepKind.PAUSE : StepKind.TICK, node);
         } else if (store.watchesAt(node) && policy.chance(0.2)) {
@@ -176,13 +185,6 @@ final class StoreTraffic {
         if (policy.chance(0.15)) {
             policy.apply(policy.anyOf(INTERLUDES), node);
         }
-    }
-
-    long latestRevision() {
-        return store.exchanges().stream()
-                .mapToLong(exchange -> exchange.response().revision())
-                .max()
-                .orElse(0);
     }
 
     void write(Node node) throws IOException {

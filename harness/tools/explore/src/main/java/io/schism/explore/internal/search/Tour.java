@@ -67,14 +67,8 @@ public final class Tour {
         if (servers.runbooks().isEmpty() || voters < MIN_VOTERS) {
             return tours;
         }
-        // The store of an embedded library is Schism's own.
-        if (servers.storeSupport().isPresent() && !(servers instanceof EmbeddedServers)) {
-            if (chosenVoters.isEmpty()) {
-                tours.add(new Family<>(new Setup(1, false, true), StoreTours::new)
-                        .tour(StoreTours::alone, "mvcc kvstore txn range delete revision watch compact backend"));
-            }
-            tours.add(new Family<>(new Setup(voters, false, true), StoreTours::new)
-                    .tour(StoreTours::replicated, "mvcc lease watch restore apply linearizable"));
+        if (hasOwnStore(servers)) {
+            tours.addAll(ofStore(voters, chosenVoters.isEmpty()));
         }
         Setup plain = new Setup(voters, false, false);
         var replication = new Family<>(plain, ReplicationTours::new);
@@ -95,6 +89,31 @@ public final class Tour {
         });
         tours.addAll(ofFileFaults(recovery, servers));
         tours.removeIf(tour -> tour.setup.disks() && !hasDisks);
+        return tours;
+    }
+
+    /** The store of an embedded library is Schism's. */
+    private static boolean hasOwnStore(LockStep.Servers servers) {
+        return servers.storeSupport().isPresent() && !(servers instanceof EmbeddedServers);
+    }
+
+    private static List<Tour> ofStore(int voters, boolean mayRunAlone) {
+        Setup replicated = new Setup(voters, false, true);
+        Setup smallest = mayRunAlone ? new Setup(1, false, true) : replicated;
+        var onDisks = new Family<>(new Setup(voters, true, true), StoreRecoveryTours::new);
+        List<Tour> tours = new ArrayList<>();
+        if (mayRunAlone) {
+            tours.add(new Family<>(smallest, StoreTours::new)
+                    .tour(StoreTours::alone, "mvcc kvstore txn range delete revision watch compact backend"));
+        }
+        tours.add(new Family<>(replicated, StoreRecoveryTours::new)
+                .tour(StoreRecoveryTours::installSnapshots, "snapshot restore recover watch lease revoke"));
+        tours.add(new Family<>(replicated, StoreTours::new)
+                .tour(StoreTours::replicated, "mvcc lease watch restore apply linearizable"));
+        tours.add(new Family<>(smallest, StoreRecoveryTours::new)
+                .tour(StoreRecoveryTours::restartAfterEachRequest, "apply entry consistent index restore compact"));
+        tours.add(onDisks.tour(StoreRecoveryTours::applyLate, "applied index wait linearizable lease renew"));
+        tours.add(onDisks.tour(StoreRecoveryTours::holdLeases, "lease lessor renew expire leader"));
         return tours;
     }
 
@@ -133,10 +152,12 @@ public final class Tour {
                 family.tour(policy -> policy.interruptTruncating(StepKind.CRASH_AT), "truncate recover metadata open"),
                 family.tour(policy -> policy.interruptTruncating(StepKind.FAIL_AT), "truncate recover open fail")));
         if (!servers.maintenance().isEmpty()) {
-            for (StepKind fault : List.of(StepKind.CRASH_AT, StepKind.FAIL_AT)) {
-                tours.add(family.tour(
-                        policy -> policy.interruptMaintenance(fault), String.join(" ", servers.maintenance())));
-            }
+            String topics = String.join(" ", servers.maintenance());
+            Family<? extends RecoveryTours> crashes = hasOwnStore(servers)
+                    ? new Family<>(new Setup(family.setup().voters(), true, true), StoreRecoveryTours::new)
+                    : family;
+            tours.add(crashes.tour(policy -> policy.interruptMaintenance(StepKind.CRASH_AT), topics + " backend commit"));
+            tours.add(family.tour(policy -> policy.interruptMaintenance(StepKind.FAIL_AT), topics));
         }
         return tours;
     }

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.engine;
 
+import java.util.OptionalLong;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.SteppedStore;
@@ -78,6 +79,7 @@ public final class LeasedStore extends ToyStore {
         private final SteppedCluster cluster;
         private final String flaw;
         private int hiccups;
+        private int hashes;
         private final List<Entry> events = new ArrayList<>();
         private final Map<String, Entry> keys = new TreeMap<>();
         private final Map<Long, Long> expiries = new TreeMap<>();
@@ -165,8 +167,13 @@ public final class LeasedStore extends ToyStore {
         }
 
         @Override
-        public void requestHash(long id, Consumer<Hash> listener) {
-            listener.accept(new Hash(events.size(), flaw.equals("unhashed") ? 0 : events.size(), events.size()));
+        public void requestHash(long id, long revision, Consumer<Hash> listener) {
+            listener.accept(switch (flaw) {
+                case "unhashed" -> new Hash(revision, 0, 0, OptionalLong.of(revision));
+                case "rehashing" -> new Hash(revision, 1, ++hashes, OptionalLong.empty());
+                case "compacting" -> new Hash(revision, ++hashes, hashes, OptionalLong.empty());
+                default -> new Hash(revision, 0, revision, OptionalLong.of(revision));
+            });
         }
 
         @Override

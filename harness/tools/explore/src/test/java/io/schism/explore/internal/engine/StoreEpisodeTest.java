@@ -86,6 +86,18 @@ class StoreEpisodeTest {
     }
 
     @Test
+    void theHashOfARevisionMayChangeOnlyWithACompaction() throws IOException {
+        String steps = """
+            request n1 put {"key":"a","value":"v1"}
+            settle
+            settle
+            """;
+
+        assertThat(play("rehashing", steps).violations()).containsExactly(new Occurrence(3, Anomaly.of("wrong-hash")));
+        assertThat(play("compacting", steps).violations()).isEmpty();
+    }
+
+    @Test
     void aValidReadMayFailOnceButNotAgainOnASettledCluster() throws IOException {
         String steps = """
             request n1 put {"key":"a","value":"v1"}

@@ -1,0 +1,117 @@
+package io.schism.explore.internal.search;
+
+import io.schism.nemesis.control.Node;
+import io.schism.explore.internal.schedule.StepKind;
+import java.util.random.RandomGenerator;
+import io.schism.explore.internal.engine.SteppedNode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import java.io.IOException;
+
+/** The tours that take {@link StandingClients} through each way in which a node loses or replaces its state. Single-use. */
+final class StoreRecoveryTours extends RecoveryTours {
+    /** Enough for the first revocation. */
+    private static final int ROTATIONS = 3;
+
+    /** Enough for a snapshot at the lowest threshold. */
+    private static final int REPEATS = 4;
+
+    /** Background work, such as a compaction or the catch-up of a watch, does one batch per tick. */
+    private static final int BACKGROUND_TICKS = 4;
+
+    private final StandingClients clients;
+
+    StoreRecoveryTours(Stepper cluster, RandomGenerator random) {
+        super(cluster, random);
+        clients = new StandingClients(this, cluster.store().orElseThrow());
+    }
+
+    @Override
+    void beforeStage() throws IOException {
+        clients.rotateLeases(leader());
+    }
+
+    @Override
+    void burst() throws IOException {
+        for (int i = 0; i < ROTATIONS; i++) {
+            clients.rotateLeases(leader());
+        }
+    }
+
+    /** The first snapshot has all events that the watches have missed, and the second lacks some. */
+    void installSnapshots() throws IOException {
+        inOrder(() -> installAfter(this::burst), () -> installAfter(() -> {
+            burst();
+            clients.compact(leader());
+        }));
+    }
+
+    private void installAfter(Stage missed) throws IOException {
+        Node follower = follower();
+        clients.watch(follower);
+        tickAll();
+        cluster.apply(ScheduleStep.of(StepKind.CUT, leader(), follower));
+        missed.run();
+        apply(StepKind.COMPACT, leader());
+        cluster.apply(ScheduleStep.of(StepKind.HEAL_LINK, leader(), follower));
+        awaitBackgroundWork();
+        clients.readCompacted(follower);
+        clients.rotateLeases(follower);
+    }
+
+    /** Restarts a node whose log ends in one kind of entry, because a later write would repair what that entry left out. */
+    void restartAfterEachRequest() throws IOException {
+        burst();
+        clients.compact(leader());
+        restartAll(StepKind.CRASH);
+        awaitBackgroundWork();
+        step(StepKind.SETTLE, "");
+        clients.watch(leader());
+        for (String operation : cluster.maintenance()) {
+            step(StepKind.SETTLE, "");
+            for (int i = 0; i < REPEATS; i++) {
+                cluster.apply(ScheduleStep.of(StepKind.MAINTAIN, leader()).with(operation));
+                flow();
+            }
+            apply(StepKind.CRASH, leader());
+        }
+    }
+
+    /** A node that applies nothing for a while must not respond from its old state. */
+    void applyLate() throws IOException {
+        inAnyOrder(() -> applyLate(leader(), follower()), () -> applyLate(follower(), leader()));
+    }
+
+    private void applyLate(Node slow, Node endpoint) throws IOException {
+        cluster.apply(ScheduleStep.of(StepKind.HOLD_SYNC, slow).with("state"));
+        // Its next periodic sync blocks.
+        apply(StepKind.TICK, slow);
+        clients.rotateLeases(endpoint);
+        clients.watch(slow);
+        cluster.apply(StoreTraffic.fullRead(slow, false));
+        flow();
+        apply(StepKind.SYNC, slow);
+    }
+
+    void holdLeases() throws IOException {
+        for (LeaseHolder.Fault fault : LeaseHolder.Fault.values()) {
+            if (isHealthy()) {
+                new LeaseHolder(this).run(fault);
+                step(StepKind.SETTLE, "");
+            }
+        }
+    }
+
+    private void awaitBackgroundWork() throws IOException {
+        for (int i = 0; i < BACKGROUND_TICKS; i++) {
+            tickAll();
+        }
+    }
+
+    private void tickAll() throws IOException {
+        for (SteppedNode node : cluster.running()) {
+            apply(StepKind.TICK, node.name());
+            flow();
+        }
+    }
+}
