@@ -5,6 +5,7 @@ import static io.schism.ratis.internal.node.Expectations.expectError;
 import static io.schism.ratis.internal.node.Expectations.expectSuccess;
 import static io.schism.ratis.internal.node.Expectations.require;
 import static io.schism.ratis.internal.node.Expectations.requireEqual;
+import static io.schism.ratis.internal.node.Expectations.requireVote;
 import static io.schism.ratis.internal.node.Expectations.settle;
 import static io.schism.ratis.internal.node.Expectations.sleep;
 
@@ -19,7 +20,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.LogInfoProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.GroupInfoReply;
@@ -93,37 +93,29 @@ final class DivisionChecks {
             ScriptedPeer rival = group.second().caller;
             node.set("rpc.timeout.min", ELECTION_TIMEOUT.toMillis() + "ms").start();
             settle();
-            requirePreVote(node, new ScriptedPeer("stranger", 1), LONG_LOG, false, "a stranger");
+            requireVote(false, new ScriptedPeer("stranger", 1).requestPreVote(node.server(), LONG_LOG), "a stranger");
             group.append(1).join();
             sleep(ELECTION_TIMEOUT.multipliedBy(2));
-            requirePreVote(node, rival, LONG_LOG, true, "the rival of a silent leader");
+            requireVote(true, rival.requestPreVote(node.server(), LONG_LOG), "the rival of a silent leader");
 
             node.set("rpc.timeout.min", "1min");
             group.elect();
-            requirePreVote(node, rival, LONG_LOG, false, "the rival of a leader with a quorum");
-            requirePreVote(node, rival, SHORT_LOG, false, "a member that lags");
+            requireVote(false, rival.requestPreVote(node.server(), LONG_LOG), "the rival of a leader with a quorum");
+            requireVote(false, rival.requestPreVote(node.server(), SHORT_LOG), "a member that lags");
             ScriptedFollower joining = testbed.createFollower("joining", 1);
             joining.hold();
             List<RaftPeer> voters = new ArrayList<>(group.voters());
             voters.add(joining.peer());
             var unused = node.client().setMembers(voters, List.of());
             settle();
-            requirePreVote(node, joining.caller, SHORT_LOG, false, "a peer that is being added");
+            requireVote(false, joining.caller.requestPreVote(node.server(), SHORT_LOG), "a peer that is being added");
         }
         try (ScriptedGroup group = ScriptedGroup.withPriorities(testbed, 0, 0)) {
             group.node().start();
             for (TermIndex last : List.of(SHORT_LOG, LONG_LOG)) {
-                requirePreVote(group.node(), group.first().caller, last, true, "a log that beats an empty one");
+                requireVote(true, group.first().caller.requestPreVote(group.node().server(), last), "a log that beats an empty one");
             }
         }
-    }
-
-    private static void requirePreVote(
-            StandaloneServer node, ScriptedPeer candidate, TermIndex last, boolean granted, String who)
-            throws IOException {
-        RequestVoteReplyProto reply = candidate.requestPreVote(node.server(), last.getTerm(), last);
-        requireEqual(reply.getServerReply().getSuccess(), granted, "the pre-vote for " + who);
-        require(!reply.getShouldShutdown(), who + " got a shutdown request");
     }
 
     static void waitAfterLostMajorityHeartbeats(Testbed testbed) throws IOException {

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,14 @@ final class Expectations {
         new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS)
                 .join();
+    }
+
+    /** Checks the response to a vote or a pre-vote, which must not ask the candidate to shut down. */
+    static void requireVote(boolean granted, RequestVoteReplyProto reply, String candidate) throws IOException {
+        require(
+                reply.getServerReply().getSuccess() == granted,
+                "a vote was " + (granted ? "denied" : "granted") + " for " + candidate);
+        require(!reply.getShouldShutdown(), "a shutdown was requested for " + candidate);
     }
 
     static void requireEqual(@Nullable Object actual, @Nullable Object expected, String subject) throws IOException {

@@ -286,7 +286,7 @@ final class LeaderStateChecks {
             require(
                     !group.second()
                             .caller
-                            .requestPreVote(node.server(), last.getTerm(), last)
+                            .requestPreVote(node.server(), last)
                             .getShouldShutdown(),
                     "a voter got a shutdown request before its removal was committed");
             CompletableFuture<RaftClientReply> transfer =

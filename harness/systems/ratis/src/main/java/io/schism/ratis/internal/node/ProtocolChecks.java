@@ -3,6 +3,7 @@ package io.schism.ratis.internal.node;
 import static io.schism.ratis.internal.node.Expectations.await;
 import static io.schism.ratis.internal.node.Expectations.require;
 import static io.schism.ratis.internal.node.Expectations.requireEqual;
+import static io.schism.ratis.internal.node.Expectations.requireVote;
 import static io.schism.ratis.internal.node.Expectations.settle;
 
 import io.schism.ratis.internal.node.ScriptedStateMachine.Event;
@@ -18,7 +19,6 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChu
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -110,13 +110,6 @@ final class ProtocolChecks {
                     "a candidate that asked a listener");
             require(!LEADER.handOver(node.server(), LAST), "a listener accepted a transfer");
         }
-    }
-
-    private static void requireVote(boolean granted, RequestVoteReplyProto reply, String candidate) throws IOException {
-        require(
-                reply.getServerReply().getSuccess() == granted,
-                "a vote was " + (granted ? "denied" : "granted") + " for " + candidate);
-        require(!reply.getShouldShutdown(), "a member got a shutdown request for " + candidate);
     }
 
     static void notifyInstallSnapshot(Testbed testbed) throws IOException {

@@ -79,6 +79,11 @@ final class ScriptedPeer {
         return server.requestVote(voteRequest(server, term, last).build());
     }
 
+    /** Requests a pre-vote in the term of its last entry. */
+    RequestVoteReplyProto requestPreVote(RaftServer server, TermIndex last) throws IOException {
+        return requestPreVote(server, last.getTerm(), last);
+    }
+
     RequestVoteReplyProto requestPreVote(RaftServer server, long term, TermIndex last) throws IOException {
         return server.requestVote(
                 voteRequest(server, term, last).setPreVote(true).build());
