@@ -156,11 +156,8 @@ final class ContainmentChecks {
     private static void requireBlockingError(StandaloneServer node, Class<? extends IOException> error)
             throws IOException {
         for (ReplicationLevel level : List.of(ReplicationLevel.MAJORITY, ReplicationLevel.ALL)) {
-            RaftClientRequest write = node.client()
-                    .request(RaftClientRequest.writeRequestType(level), Message.valueOf("invalid"))
-                    .build();
-            expectError(
-                    error, () -> CompletableFuture.completedFuture(node.server().submitClientRequest(write)));
+            RaftClientRequest.Type write = RaftClientRequest.writeRequestType(level);
+            expectError(error, () -> node.client().submitBlocking(write, Message.valueOf("invalid")));
         }
     }
 }

@@ -1,11 +1,14 @@
 package io.schism.ratis.internal.node;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupInfoReply;
+import org.apache.ratis.protocol.GroupInfoRequest;
 import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -20,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Submits requests to a server in the same process, once each. Thread-safe. */
 final class DirectClient {
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofMillis(LocalServer.TRANSFER_TIMEOUT_MS);
+
     private final RaftServer.Division division;
     private final RaftServer server;
 
@@ -63,6 +68,16 @@ final class DirectClient {
         return withoutThrowing(() -> server.submitClientRequestAsync(request.build()));
     }
 
+    /** Uses the blocking API, so the result is complete. */
+    CompletableFuture<RaftClientReply> submitBlocking(RaftClientRequest.Type type, Message content) throws IOException {
+        return CompletableFuture.completedFuture(
+                server.submitClientRequest(request(type, content).build()));
+    }
+
+    GroupInfoReply groupInfo() throws IOException {
+        return server.getGroupInfo(new GroupInfoRequest(id, server.getId(), RatisConfiguration.GROUP, nextCallId()));
+    }
+
     /** Ratis may reject a request at once or in its future, and a check must accept both. */
     private static CompletableFuture<RaftClientReply> withoutThrowing(Expectations.Submission request) {
         try {
@@ -98,8 +113,22 @@ final class DirectClient {
 
     /** Transfers the leadership. Without a target, the leader only steps down. */
     CompletableFuture<RaftClientReply> transferTo(@Nullable RaftPeerId target) {
-        return withoutThrowing(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
-                id, server.getId(), RatisConfiguration.GROUP, nextCallId(), target, LocalServer.TRANSFER_TIMEOUT_MS)));
+        return transferTo(target, TRANSFER_TIMEOUT);
+    }
+
+    /** Like {@link #transferTo(RaftPeerId)}. A timeout of zero selects the server's default. */
+    CompletableFuture<RaftClientReply> transferTo(@Nullable RaftPeerId target, Duration timeout) {
+        return withoutThrowing(() -> server.transferLeadershipAsync(transferRequest(target, timeout)));
+    }
+
+    /** Uses the blocking API, so the result is complete. */
+    CompletableFuture<RaftClientReply> transferBlocking(RaftPeerId target) throws IOException {
+        return CompletableFuture.completedFuture(server.transferLeadership(transferRequest(target, TRANSFER_TIMEOUT)));
+    }
+
+    private TransferLeadershipRequest transferRequest(@Nullable RaftPeerId target, Duration timeout) {
+        return new TransferLeadershipRequest(
+                id, server.getId(), RatisConfiguration.GROUP, nextCallId(), target, timeout.toMillis());
     }
 
     CompletableFuture<RaftClientReply> pauseElections(boolean paused) throws IOException {
@@ -118,7 +147,11 @@ final class DirectClient {
 
     /** Requests a snapshot, unless fewer than {@code gap} entries follow the latest one. */
     CompletableFuture<RaftClientReply> snapshot(long gap) throws IOException {
+        return snapshot(gap, Duration.ofMillis(LocalServer.SNAPSHOT_TIMEOUT_MS));
+    }
+
+    CompletableFuture<RaftClientReply> snapshot(long gap, Duration timeout) throws IOException {
         return server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
-                id, server.getId(), RatisConfiguration.GROUP, nextCallId(), LocalServer.SNAPSHOT_TIMEOUT_MS, gap));
+                id, server.getId(), RatisConfiguration.GROUP, nextCallId(), timeout.toMillis(), gap));
     }
 }

@@ -22,15 +22,11 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.LogInfoProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
-import org.apache.ratis.protocol.GroupInfoReply;
-import org.apache.ratis.protocol.GroupInfoRequest;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReadIndexException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
@@ -43,7 +39,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /** The {@linkplain RunbookChecks operations} on how a {@link StandaloneServer} admits and serves requests. */
 final class DivisionChecks {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
-    private static final long SNAPSHOT_TIMEOUT_MS = 50;
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMillis(50);
     private static final TermIndex SHORT_LOG = TermIndex.valueOf(1, 0);
     private static final TermIndex LONG_LOG = TermIndex.valueOf(9, 9);
 
@@ -186,14 +182,7 @@ final class DivisionChecks {
             ScriptedStateMachine machine = node.stateMachine();
             expectSuccess(node.write("first"));
             machine.broken = true;
-            CompletableFuture<RaftClientReply> failed = node.server()
-                    .snapshotManagementAsync(SnapshotManagementRequest.newCreate(
-                            client.id(),
-                            node.server().getId(),
-                            RatisConfiguration.GROUP,
-                            client.nextCallId(),
-                            SNAPSHOT_TIMEOUT_MS,
-                            1));
+            CompletableFuture<RaftClientReply> failed = client.snapshot(1, SNAPSHOT_TIMEOUT);
             await(failed::isDone, "a snapshot request outlasted its timeout");
             settle();
             machine.broken = false;
@@ -221,7 +210,7 @@ final class DivisionChecks {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             StandaloneServer node = group.node();
             node.set("retrycache.statistics.expirytime", "1ms").start();
-            require(!groupInfo(node).getLogInfoProto().hasLastEntry(), "an empty log reports an entry");
+            require(!node.client().groupInfo().getLogInfoProto().hasLastEntry(), "an empty log reports an entry");
             group.elect();
             RetryCache cache = node.division().getRetryCache();
             long cached = cache.getStatistics().size();
@@ -236,7 +225,7 @@ final class DivisionChecks {
             require(statistics.missCount() > 0 && statistics.missRate() > 0, "the retry cache reports no miss");
 
             TermIndex last = node.division().getRaftLog().getLastEntryTermIndex();
-            LogInfoProto log = groupInfo(node).getLogInfoProto();
+            LogInfoProto log = node.client().groupInfo().getLogInfoProto();
             for (TermIndexProto reported :
                     List.of(log.getApplied(), log.getCommitted(), log.getLastEntry(), log.getLastSnapshot())) {
                 requireEqual(TermIndex.valueOf(reported), last, "a reported log index");
@@ -247,17 +236,8 @@ final class DivisionChecks {
                     "the reported match indexes differ from the acknowledged ones");
             expectSuccess(node.client().transferTo(null));
             requireEqual(
-                    groupInfo(node).getCommitInfos().size(), group.voters().size(), "the number of commit indexes");
+                    node.client().groupInfo().getCommitInfos().size(), group.voters().size(), "the number of commit indexes");
         }
-    }
-
-    private static GroupInfoReply groupInfo(StandaloneServer node) throws IOException {
-        return node.server()
-                .getGroupInfo(new GroupInfoRequest(
-                        node.client().id(),
-                        node.server().getId(),
-                        RatisConfiguration.GROUP,
-                        node.client().nextCallId()));
     }
 
     /** A client chooses its next step by the type of an error. */
@@ -281,29 +261,17 @@ final class DivisionChecks {
                             group.voters()))));
             expectError(
                     NotLeaderException.class,
-                    () -> CompletableFuture.completedFuture(server.transferLeadership(new TransferLeadershipRequest(
-                            client.id(),
-                            server.getId(),
-                            RatisConfiguration.GROUP,
-                            client.nextCallId(),
-                            server.getId(),
-                            LocalServer.TRANSFER_TIMEOUT_MS))));
+                    () -> client.transferBlocking(server.getId()));
         }
         try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("read.option", "LINEARIZABLE").start();
             node.stateMachine().queryResult = CompletableFuture.failedFuture(new EOFException("scripted failure"));
-            expectError(EOFException.class, () -> submitBlocking(node, RaftClientRequest.readRequestType()));
+            expectError(EOFException.class, () -> node.client().submitBlocking(RaftClientRequest.readRequestType(), Message.EMPTY));
             node.division().close();
             expectError(
                     ServerNotReadyException.class,
-                    () -> submitBlocking(node, RaftClientRequest.staleReadRequestType(0)));
+                    () -> node.client().submitBlocking(RaftClientRequest.staleReadRequestType(0), Message.EMPTY));
         }
-    }
-
-    private static CompletableFuture<RaftClientReply> submitBlocking(StandaloneServer node, RaftClientRequest.Type type)
-            throws IOException {
-        return CompletableFuture.completedFuture(node.server()
-                .submitClientRequest(node.client().request(type, Message.EMPTY).build()));
     }
 
     /** A server that waits to be added to a group is still starting. */

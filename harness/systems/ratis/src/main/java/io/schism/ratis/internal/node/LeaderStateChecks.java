@@ -23,7 +23,6 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.SetConfigurationException;
@@ -40,7 +39,7 @@ final class LeaderStateChecks {
 
     private static final Duration BEYOND_LEASE = Duration.ofSeconds(1);
     private static final int CATCH_UP_GAP = 2;
-    private static final long DEFAULT_TIMEOUT = 0;
+    private static final Duration DEFAULT_TIMEOUT = Duration.ZERO;
 
     /** Two of them exceed a limit of 1 MB. */
     private static final int LARGE_COMMAND_BYTES = 600 * 1024;
@@ -156,14 +155,7 @@ final class LeaderStateChecks {
             CompletableFuture<RaftClientReply> write = node.write("pending");
             settle();
             RaftPeerId target = group.second().peer().getId();
-            CompletableFuture<RaftClientReply> transfer = node.server()
-                    .transferLeadershipAsync(new TransferLeadershipRequest(
-                            client.id(),
-                            node.server().getId(),
-                            RatisConfiguration.GROUP,
-                            client.nextCallId(),
-                            target,
-                            DEFAULT_TIMEOUT));
+            CompletableFuture<RaftClientReply> transfer = client.transferTo(target, DEFAULT_TIMEOUT);
             CompletableFuture<RaftClientReply> repeated = client.transferTo(target);
             group.first().release();
             expectSuccess(write);

@@ -21,7 +21,6 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.protocol.ClientInvocationId;
 import org.apache.ratis.protocol.GroupInfoReply;
-import org.apache.ratis.protocol.GroupInfoRequest;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -162,8 +161,7 @@ final class RunbookChecks {
     }
 
     private void reportCommits() throws IOException {
-        GroupInfoReply info = server.getGroupInfo(
-                new GroupInfoRequest(client.id(), server.getId(), RatisConfiguration.GROUP, client.nextCallId()));
+        GroupInfoReply info = client.groupInfo();
         require(info.isRaftStorageHealthy(), "the storage is reported as unhealthy");
         requireEqual(info.getRoleInfoProto().getRole(), division.getInfo().getCurrentRole(), "the reported role");
         requireEqual(Set.copyOf(info.getGroup().getPeers()), Set.copyOf(client.voters()), "the reported group");
