@@ -60,6 +60,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
     private static final int ENTRY_OVERHEAD_BYTES = 140;
 
     private Context context;
+    private Testbed testbed;
     private SteppedGrpc grpc;
     private BlockingRpc blocking;
     private StateMachineWrapper stateMachine;
@@ -104,7 +105,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
             EmbeddedRatis node) {
         boolean blocks = leader.getRaftServer().equals(node.server)
                 ? node.usesBlockingAppender()
-                : node.grpc.testbed.usesBlockingAppender;
+                : node.testbed.usesBlockingAppender;
         return blocks
                 ? LogAppender.newLogAppenderDefault(leader, state, follower)
                 : factory.newLogAppender(leader, state, follower);
@@ -155,12 +156,14 @@ public final class EmbeddedRatis implements EmbeddedNode {
         stateMachine = context instanceof ApplicationContext recorded
                 ? StateMachineWrapper.recording(recorded.application(), options, recorded::record)
                 : StateMachineWrapper.ofStore(new VariedStore(options, context), options);
+        testbed = new Testbed(context.data().resolveSibling(context.name() + "-standalone"));
         grpc = new SteppedGrpc(
+                testbed,
                 context,
                 new RatisDecoder(stateMachine.ids()),
                 options.election().heartbeat().multipliedBy(2));
         blocking = new BlockingRpc(
-                grpc.testbed,
+                testbed,
                 context,
                 new RatisDecoder(stateMachine.ids()),
                 options.election().heartbeat());
@@ -171,13 +174,13 @@ public final class EmbeddedRatis implements EmbeddedNode {
         if (stateMachine.delegate() instanceof VariedStore store) {
             store.contract().logOpened(division.getRaftLog().getLastEntryTermIndex());
         }
-        checks = new RunbookChecks(division, grpc.testbed);
+        checks = new RunbookChecks(division, testbed);
         admin = new AdminClient(division, LibraryUsage.get(LibraryUsage.RECONFIGURE, context), stateMachine.ids());
     }
 
     /** Returns an unconnected transport once the member has started, so that a {@link StandaloneServer} gets none of its messages. */
     private SteppedGrpc transportOfNewServer() {
-        return division == null ? grpc : new SteppedGrpc(context, new RatisDecoder(stateMachine.ids()), Duration.ZERO);
+        return division == null ? grpc : new SteppedGrpc(testbed, context, new RatisDecoder(stateMachine.ids()), Duration.ZERO);
     }
 
     /** Empties the static maps in which Ratis would retain crashed servers: its gauges, and its batched log messages. */

@@ -49,8 +49,7 @@ final class SteppedGrpc {
     /** An open stream waits this much longer for a response than a closed one, so that responses can be very late. */
     private static final int OPEN_STREAM_FACTOR = 15;
 
-    final Testbed testbed;
-
+    private final Testbed testbed;
     private final EmbeddedNode.Context context;
     private final Duration resetAfter;
     private final RatisDecoder decoder;
@@ -96,11 +95,11 @@ final class SteppedGrpc {
     }
 
     /** Creates the transport. A stream that has been closed fails unless it has ended within {@code resetAfter}. */
-    SteppedGrpc(EmbeddedNode.Context context, RatisDecoder decoder, Duration resetAfter) {
+    SteppedGrpc(Testbed testbed, EmbeddedNode.Context context, RatisDecoder decoder, Duration resetAfter) {
         this.resetAfter = resetAfter;
         this.context = context;
         this.decoder = decoder;
-        testbed = new Testbed(context.data().resolveSibling(context.name() + "-standalone"));
+        this.testbed = testbed;
     }
 
     void addService(ServerServiceDefinition service) {

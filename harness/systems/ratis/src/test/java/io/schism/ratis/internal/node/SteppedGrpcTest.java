@@ -25,7 +25,7 @@ class SteppedGrpcTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void completesAUnaryCallOnlyIfTheServerClosesIt(boolean closes) throws IOException {
-        SteppedGrpc grpc = new SteppedGrpc(loopback(), new RatisDecoder(PeerIds.NAMES), Duration.ofDays(1));
+        SteppedGrpc grpc = new SteppedGrpc(new Testbed(Path.of("unused")), loopback(), new RatisDecoder(PeerIds.NAMES), Duration.ofDays(1));
         var service = new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {
             @Override
             public void startLeaderElection(
@@ -48,15 +48,11 @@ class SteppedGrpcTest {
         assertThat(response.isDone()).isEqualTo(closes);
     }
 
-    /** Returns a context that has a name and a data directory, and collects what is sent. */
+    /** Returns a context that has a name, and collects what is sent. */
     private EmbeddedNode.Context loopback() {
         return (EmbeddedNode.Context) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {EmbeddedNode.Context.class},
-                (proxy, method, arguments) -> switch (method.getName()) {
-                    case "send" -> sent.add(arguments[2]);
-                    case "data" -> Path.of("n1");
-                    default -> "n1";
-                });
+                (proxy, method, arguments) -> method.getName().equals("send") ? sent.add(arguments[2]) : "n1");
     }
 }
