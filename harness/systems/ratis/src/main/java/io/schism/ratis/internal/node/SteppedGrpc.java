@@ -322,7 +322,7 @@ final class SteppedGrpc {
         private final Meaning meaning;
         private final ServerCall.Listener<Q> listener;
 
-        /** The last response, which ends the call, and so is sent only when the server closes it. */
+        /** The last response. It waits until the server closes the call, which it ends unless an error follows. */
         private @Nullable Message buffered;
 
         private String kind = "";
@@ -371,28 +371,29 @@ final class SteppedGrpc {
             if (last) {
                 buffered = (Message) response;
             } else {
-                send((Message) response);
+                send((Message) response, false);
             }
         }
 
-        private void send(Message body) {
+        private void send(Message body, boolean endsCall) {
             if (cancelled) {
                 return;
             }
             context.send(
                     key.client(),
                     kind + "-response",
-                    new CallResponse(key.call(), responses++, body, last),
+                    new CallResponse(key.call(), responses++, body, endsCall),
                     meaning.of(body, false));
         }
 
         @Override
         public void close(Status status, Metadata trailers) {
             closed = true;
+            if (buffered != null) {
+                send(buffered, status.isOk());
+            }
             if (!status.isOk() && !cancelled) {
                 fail(key, status.withCause(null), trailers);
-            } else if (buffered != null) {
-                send(buffered);
             }
         }
 

@@ -10,22 +10,26 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Future;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SteppedGrpcTest {
     private final Queue<Object> sent = new ArrayDeque<>();
+    private final SteppedGrpc grpc = new SteppedGrpc(new Testbed(Path.of("unused")), loopback(), new RatisDecoder(PeerIds.NAMES), Duration.ofDays(1));
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void completesAUnaryCallOnlyIfTheServerClosesIt(boolean closes) throws IOException {
-        SteppedGrpc grpc = new SteppedGrpc(new Testbed(Path.of("unused")), loopback(), new RatisDecoder(PeerIds.NAMES), Duration.ofDays(1));
         var service = new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {
             @Override
             public void startLeaderElection(
@@ -41,11 +45,52 @@ class SteppedGrpcTest {
         Future<?> response = RaftServerProtocolServiceGrpc.newFutureStub(grpc.new PeerChannel())
                 .withExecutor(Runnable::run)
                 .startLeaderElection(StartLeaderElectionRequestProto.getDefaultInstance());
+        deliverAll();
+
+        assertThat(response.isDone()).isEqualTo(closes);
+    }
+
+    @Test
+    void deliversTheLastResponseAndTheErrorThatFollowsIt() throws IOException {
+        var service = new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {
+            @Override
+            public void startLeaderElection(
+                    StartLeaderElectionRequestProto request, StreamObserver<StartLeaderElectionReplyProto> responses) {
+                responses.onNext(StartLeaderElectionReplyProto.getDefaultInstance());
+                responses.onError(Status.INTERNAL.asException());
+            }
+        };
+        grpc.addService(service.bindService());
+        List<Object> received = new ArrayList<>();
+        var observer = new StreamObserver<StartLeaderElectionReplyProto>() {
+            @Override
+            public void onNext(StartLeaderElectionReplyProto response) {
+                received.add(response);
+            }
+
+            @Override
+            public void onError(Throwable error) {
+                received.add(Status.fromThrowable(error).getCode());
+            }
+
+            @Override
+            public void onCompleted() {
+                received.add(Status.Code.OK);
+            }
+        };
+
+        RaftServerProtocolServiceGrpc.newStub(grpc.new PeerChannel())
+                .withExecutor(Runnable::run)
+                .startLeaderElection(StartLeaderElectionRequestProto.getDefaultInstance(), observer);
+        deliverAll();
+
+        assertThat(received).containsExactly(StartLeaderElectionReplyProto.getDefaultInstance(), Status.Code.INTERNAL);
+    }
+
+    private void deliverAll() throws IOException {
         while (!sent.isEmpty()) {
             grpc.receive("n1", sent.remove());
         }
-
-        assertThat(response.isDone()).isEqualTo(closes);
     }
 
     /** Returns a context that has a name, and collects what is sent. */
