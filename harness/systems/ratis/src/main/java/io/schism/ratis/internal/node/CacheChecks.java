@@ -68,9 +68,11 @@ final class CacheChecks {
         }
     }
 
-    /** Returns the entry as it is read now. */
-    @SuppressWarnings(
-            "ReferenceEquality") // an entry that was evicted is read from its segment again, as another object
+    /**
+     * Requires that an entry has left the cache, and returns the reloaded one. A cache hit returns the same object,
+     * whereas a miss parses a new one from the segment file.
+     */
+    @SuppressWarnings("ReferenceEquality")
     private static LogEntryProto requireEvicted(RaftLog log, LogEntryProto cached, String occasion) throws IOException {
         settle();
         LogEntryProto entry = log.get(cached.getIndex());
