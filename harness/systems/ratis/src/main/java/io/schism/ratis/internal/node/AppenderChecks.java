@@ -23,6 +23,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.SetConfigurationException;
@@ -41,6 +42,7 @@ final class AppenderChecks {
     private static final Duration HALF_A_LEASE = Duration.ofMillis(500);
 
     private static final String QUICK_RETRIES = "1ms,1000";
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration APPEND_INTERVAL = Duration.ofMillis(400);
 
     private AppenderChecks() {}
@@ -175,12 +177,26 @@ final class AppenderChecks {
         }
     }
 
+    /** A transfer fails at once if its target cannot lead, and after its own timeout if the target does not campaign. */
     static void failTransfer(Testbed testbed) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
-            group.node().set("read.option", "LINEARIZABLE");
+        try (ScriptedGroup group = ScriptedGroup.withPriorities(testbed, 0, 1)) {
+            group.node().set("read.option", "LINEARIZABLE").set("rpc.request.timeout", "1min");
             group.elect();
+            DirectClient client = group.node().client();
+            for (RaftPeerId ineligible : List.of(group.first().peer().getId(), RaftPeerId.valueOf("stranger"))) {
+                CompletableFuture<RaftClientReply> rejected = client.transferTo(ineligible);
+                settle();
+                require(rejected.isDone(), "a transfer to " + ineligible + " got no immediate reply");
+                expectError(TransferLeadershipException.class, () -> rejected);
+            }
+
+            long start = System.nanoTime();
             CompletableFuture<RaftClientReply> ignored =
-                    group.node().client().transferTo(group.second().peer().getId());
+                    client.transferTo(group.second().peer().getId(), TRANSFER_TIMEOUT);
+            await(ignored::isDone, "a transfer outlasted its timeout");
+            require(
+                    System.nanoTime() - start > TRANSFER_TIMEOUT.toNanos() / 2,
+                    "a transfer ended long before its timeout");
             expectError(TransferLeadershipException.class, () -> ignored);
             group.write(1);
             group.holdResponses();
