@@ -5,6 +5,7 @@ import io.schism.api.system.RaftProtocol;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Decodes the writes to one segment of etcd's write-ahead log. */
 final class WalSegment implements RaftProtocol.FileDecoder {
@@ -36,14 +37,22 @@ final class WalSegment implements RaftProtocol.FileDecoder {
         frames.add(ByteBuffer.wrap(bytes));
     }
 
-    /** A record follows its little-endian length, whose top byte holds the number of padding bytes. */
-    private boolean record(ByteBuffer bytes) throws IOException {
+    /**
+     * Consumes a frame and returns its record, or null if it is incomplete. A record follows its little-endian length,
+     * whose top byte holds the number of padding bytes. Preallocated space reads as empty records.
+     */
+    static @Nullable ByteBuffer takeRecord(ByteBuffer bytes) throws IOException {
         if (bytes.remaining() < Long.BYTES) {
-            return false;
+            return null;
         }
         long header = Long.reverseBytes(bytes.getLong());
-        ByteBuffer frame = FrameBuffer.take(bytes, header & ((1L << LENGTH_BITS) - 1));
-        if (frame == null || FrameBuffer.take(bytes, (header >>> LENGTH_BITS) & 7) == null) {
+        ByteBuffer record = FrameBuffer.take(bytes, header & ((1L << LENGTH_BITS) - 1));
+        return record == null || FrameBuffer.take(bytes, (header >>> LENGTH_BITS) & 7) == null ? null : record;
+    }
+
+    private boolean record(ByteBuffer bytes) throws IOException {
+        ByteBuffer frame = takeRecord(bytes);
+        if (frame == null) {
             return false;
         }
         ProtoFields record = new ProtoFields(frame);

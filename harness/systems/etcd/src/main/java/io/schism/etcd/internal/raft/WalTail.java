@@ -25,8 +25,11 @@ enum WalTail {
     private static final int SECTOR_BYTES = 512;
     private static final int RECORD_BYTES = 2048;
 
-    /** The type of an entry, a checksum, and the length of the data that fills the rest of the record. */
-    private static final byte[] FIELDS = {0x08, 0x02, 0x10, 0x01, 0x1a, (byte) 0xf9, 0x0f};
+    /**
+     * The start of a {@code walpb.Record} in protobuf: type 2 (an entry), CRC 1, and the tag and length of the 2,041
+     * bytes of data that remain. Such a record can be parsed, and fails only its checksum.
+     */
+    private static final byte[] RECORD_PREFIX = {0x08, 0x02, 0x10, 0x01, 0x1a, (byte) 0xf9, 0x0f};
 
     void appendTo(Path wal) throws IOException {
         if (this == INTACT) {
@@ -37,24 +40,25 @@ enum WalTail {
                 .max(Comparator.naturalOrder())
                 .orElseThrow(() -> new IOException(wal + " has no segment"));
         byte[] old = Files.readAllBytes(segment);
-        int end = endOfRecords(ByteBuffer.wrap(old).order(ByteOrder.LITTLE_ENDIAN));
+        int end = endOfRecords(ByteBuffer.wrap(old));
         int body = end + Long.BYTES;
         byte[] bytes = Arrays.copyOf(old, body + RECORD_BYTES - (this == TRUNCATED ? 1 : 0));
         ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putLong(end, RECORD_BYTES);
         Arrays.fill(bytes, body, bytes.length, (byte) (this == BLANK ? 0 : 0xff));
         if (this == HOLED) {
-            System.arraycopy(FIELDS, 0, bytes, body, FIELDS.length);
+            System.arraycopy(RECORD_PREFIX, 0, bytes, body, RECORD_PREFIX.length);
             int hole = (body / SECTOR_BYTES + 2) * SECTOR_BYTES;
             Arrays.fill(bytes, hole, hole + SECTOR_BYTES, (byte) 0);
         }
         Files.write(segment, bytes);
     }
 
-    /** A record follows its length, and is padded to a multiple of eight bytes. */
-    private static int endOfRecords(ByteBuffer segment) {
+    private static int endOfRecords(ByteBuffer segment) throws IOException {
         int end = 0;
-        while (end < segment.limit() && segment.getInt(end) != 0) {
-            end += Long.BYTES + (segment.getInt(end) + Long.BYTES - 1) / Long.BYTES * Long.BYTES;
+        ByteBuffer record = WalSegment.takeRecord(segment);
+        while (record != null && record.hasRemaining()) {
+            end = segment.position();
+            record = WalSegment.takeRecord(segment);
         }
         return end;
     }
