@@ -44,15 +44,6 @@ import java.util.stream.Collectors;
  */
 public final class EtcdDriver implements LockStep.Driver {
 
-    private static final String RESPONSE = "-response";
-
-    /** The kinds of the requests that only a real peer can respond to, by their paths without IDs. */
-    private static final Map<String, String> RELAYED = Map.of(
-            "/leases", "keep-alive",
-            "/leases/internal", "time-to-live",
-            "/members/promote", "promote",
-            "/members/hashkv", "hash");
-
     private static final byte[] NO_BODY = new byte[0];
 
     private final Program program;
@@ -71,15 +62,13 @@ public final class EtcdDriver implements LockStep.Driver {
     private final Map<Node, UnixGrpcClient> clients = new HashMap<>();
     private final RunbookClient runbooks;
     private final PeerFaults faults;
+    private final PeerRelay relay;
     private final SteppedStore store;
 
     private String clusterId = "";
 
     /** The response for a member that is joining. */
     private Optional<String> memberList = Optional.empty();
-
-    /** A {@linkplain #RELAYED relayed} request, or the response to it. */
-    private record Forwarded(Connection caller, ByteBuffer bytes) {}
 
     /**
      * What is the same for all members.
@@ -110,6 +99,7 @@ public final class EtcdDriver implements LockStep.Driver {
         this.host = host;
         runbooks = new RunbookClient(host.directory().resolve("scratch"));
         faults = new PeerFaults(version, runbooks::peersOf);
+        relay = new PeerRelay(host, sockets, runbooks);
         store = new SteppedEtcdStore(
                 (node, method, receiver) -> client(node).call(method, receiver), serializable, checkedIssues);
         sockets.listen(
@@ -242,18 +232,7 @@ public final class EtcdDriver implements LockStep.Driver {
             }
             return;
         }
-        String relayed = RELAYED.get(path.replaceFirst("/\\d+$", ""));
-        if (relayed != null) {
-            connection.openedBy(host.reacting());
-            String token = request.headers().get("Authorization", "");
-            Map<String, String> headers = Map.of("X-Etcd-Cluster-ID", clusterId, "Authorization", token);
-            byte[] copy = HttpCodecs.request(request.method(), path, headers, ByteBufUtil.getBytes(request.content()));
-            host.sent(new Message(
-                    relayed,
-                    host.reacting(),
-                    peer,
-                    Optional.empty(),
-                    new Forwarded(connection, ByteBuffer.wrap(copy))));
+        if (relay.forward(peer, connection, request, clusterId)) {
             return;
         }
         HttpResponseStatus status = HttpResponseStatus.OK;
@@ -342,8 +321,8 @@ public final class EtcdDriver implements LockStep.Driver {
 
     @Override
     public void deliver(Message message) throws IOException {
-        if (message.payload() instanceof Forwarded forwarded) {
-            relay(message, forwarded);
+        if (PeerRelay.carries(message)) {
+            relay.deliver(message, socket("raft", message.to()));
             return;
         }
         var unused = transmit(message, true);
@@ -373,10 +352,8 @@ public final class EtcdDriver implements LockStep.Driver {
     public void disconnect(Node end, Message message) throws IOException {
         Node peer = end.equals(message.to()) ? message.from() : message.to();
         List<Connection> broken = new ArrayList<>();
-        if (message.payload() instanceof Forwarded forwarded) {
-            if (end.equals(message.kind().endsWith(RESPONSE) ? message.to() : message.from())) {
-                broken.add(forwarded.caller());
-            }
+        if (PeerRelay.carries(message)) {
+            PeerRelay.callOf(end, message).ifPresent(broken::add);
         } else if (end.equals(message.to())) {
             transmit(message, false).ifPresent(broken::add);
             host.settle(end);
@@ -396,27 +373,6 @@ public final class EtcdDriver implements LockStep.Driver {
         for (Link inbound : partitioned ? transport.connectedLinksOf(node) : List.<Link>of()) {
             transport.close(inbound);
             host.settle(inbound.to());
-        }
-    }
-
-    private void relay(Message message, Forwarded forwarded) throws IOException {
-        byte[] bytes = new byte[forwarded.bytes().remaining()];
-        forwarded.bytes().get(0, bytes);
-        Connection caller = forwarded.caller();
-        if (!message.kind().endsWith(RESPONSE)) {
-            sockets.connect(
-                    message.to(),
-                    socket("raft", message.to()),
-                    bytes,
-                    HttpCodecs.rawResponseReceiver(response -> host.sent(new Message(
-                            message.kind() + RESPONSE,
-                            message.to(),
-                            message.from(),
-                            Optional.empty(),
-                            new Forwarded(caller, runbooks.relayed(message.to(), message.from(), response))))));
-        } else if (caller.isOpen()) {
-            caller.write(bytes);
-            caller.close();
         }
     }
 
