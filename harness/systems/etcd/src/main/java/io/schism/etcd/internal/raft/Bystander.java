@@ -7,13 +7,14 @@ import io.schism.etcd.internal.raft.UnixSockets.Connection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** A peer URL without a node, at which a runbook sees whether a member sends messages there. Not thread-safe. */
 final class Bystander {
-    static final String SOCKET = "bystander:1";
+    private static final String SOCKET = "bystander:1";
 
     private static final int MSG_HEARTBEAT = 8;
 
@@ -21,6 +22,7 @@ final class Bystander {
     private static final int STALE_TERM = 1;
 
     private final Set<String> addressees = new TreeSet<>();
+    private boolean listening;
 
     /** Returns a serialized heartbeat between the IDs in the headers. It gets a response, and changes nothing. */
     static byte[] staleHeartbeat(Map<String, String> headers) {
@@ -38,8 +40,17 @@ final class Bystander {
         return message.toByteArray();
     }
 
+    /** Opens the socket before the first request that gives a member its URL. */
+    void listenIfNamedIn(EtcdRunbooks.Check check, UnixSockets sockets, Path directory) throws IOException {
+        String url = "unix://" + SOCKET;
+        if (!listening && (check.body().contains(url) || check.headers().containsValue(url))) {
+            sockets.listen(directory.resolve(SOCKET), () -> HttpCodecs.requestReceiver(this::serve));
+            listening = true;
+        }
+    }
+
     /** Accepts single messages, and nothing else. */
-    void serve(Connection connection, FullHttpRequest request) throws IOException {
+    private void serve(Connection connection, FullHttpRequest request) throws IOException {
         HttpResponseStatus status = HttpResponseStatus.NOT_FOUND;
         if (request.uri().equals("/raft")) {
             addressees.add(

@@ -102,9 +102,6 @@ public final class EtcdDriver implements LockStep.Driver {
         relay = new PeerRelay(host, sockets, runbooks);
         store = new SteppedEtcdStore(
                 (node, method, receiver) -> client(node).call(method, receiver), serializable, checkedIssues);
-        sockets.listen(
-                host.directory().resolve(Bystander.SOCKET),
-                () -> HttpCodecs.requestReceiver(runbooks.bystander::serve));
         for (Node voter : voters) {
             advertise(voter);
         }
@@ -408,6 +405,7 @@ public final class EtcdDriver implements LockStep.Driver {
         } else if (check.isPresent() && check.get().target().isLocal()) {
             response.accept(runbooks.inspect(check.get()));
         } else if (check.isPresent()) {
+            runbooks.bystander.listenIfNamedIn(check.get(), sockets, host.directory());
             sockets.connect(
                     node,
                     socket(check.get().target() == Target.PEER ? "raft" : "client", node),

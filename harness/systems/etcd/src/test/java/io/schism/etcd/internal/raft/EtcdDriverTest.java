@@ -2,9 +2,12 @@ package io.schism.etcd.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
+import io.schism.etcd.internal.raft.UnixSockets.Connection;
 import io.schism.etcd.internal.release.EtcdVersion;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -26,48 +30,121 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class EtcdDriverTest {
     private static final Node N1 = new Node("n1");
+    private static final Node N2 = new Node("n2");
 
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void breaksTheConnectionOfAMemberToItself(@TempDir Path directory) throws IOException {
-        RecordingHost host = new RecordingHost(directory, N1, new ArrayList<>());
-        EtcdDriver.Program program = new EtcdDriver.Program(
-                new LaunchSpec(List.of("etcd"), Map.of()),
-                Map.of(),
-                new EtcdRunbooks(new EtcdVersion(3, 7, "3.7.5"), List.of(), false));
-        try (EtcdDriver driver = new EtcdDriver(program, "3.7.5", false, Set.of(), List.of(N1), host);
+        try (ScriptedMembers cluster = new ScriptedMembers(directory);
                 SocketChannel member = SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve("peer-n1:1")))) {
             member.write(StandardCharsets.US_ASCII.encode("POST /leases HTTP/1.1\r\nContent-Length: 0\r\n\r\n"));
-            while (host.messages().isEmpty()) {
-                driver.poll();
+            while (cluster.messages.isEmpty()) {
+                cluster.driver.poll();
             }
 
-            driver.disconnect(N1, host.messages().get(0));
-            driver.poll();
+            cluster.driver.disconnect(N1, cluster.messages.get(0));
+            cluster.driver.poll();
 
             assertThat(member.read(ByteBuffer.allocate(1))).isEqualTo(-1);
         }
     }
 
-    private record RecordingHost(Path directory, Node reacting, List<LockStep.Message> messages)
-            implements LockStep.Host {
+    @Test
+    void opensTheSocketOfTheBystanderOnDemand(@TempDir Path directory) throws IOException {
+        try (ScriptedMembers cluster = new ScriptedMembers(directory)) {
+            cluster.requestStream();
+            cluster.driver.invoke(N2, new LockStep.Request.Maintain("add-peer"), response -> {});
+            assertThat(directory.resolve("bystander:1")).doesNotExist();
+
+            for (int attempt = 0; attempt < 2; attempt++) {
+                cluster.driver.invoke(N2, new LockStep.Request.Maintain("update-peer"), response -> {});
+                assertThat(directory.resolve("bystander:1")).exists();
+            }
+        }
+    }
+
+    private static String member(Node node, boolean learner) {
+        return "{\"peerURLs\":[\"" + EtcdDriver.peerUrl(node) + "\"],\"isLearner\":" + learner + "}";
+    }
+
+    /** A driver whose members run on the thread of the test. n1 is the initial voter, and n2 joins. */
+    private static final class ScriptedMembers implements LockStep.Host, AutoCloseable {
+        final List<LockStep.Message> messages = new ArrayList<>();
+        final EtcdDriver driver;
+        List<String> members = List.of(member(N1, false), member(N2, false));
+
+        private final UnixSockets sockets = new UnixSockets();
+        private final Path directory;
+
+        ScriptedMembers(Path directory) throws IOException {
+            this.directory = directory;
+            EtcdDriver.Program program = new EtcdDriver.Program(
+                    new LaunchSpec(List.of("etcd"), Map.of()),
+                    Map.of(),
+                    new EtcdRunbooks(new EtcdVersion(3, 7, "3.7.5"), List.of(), false));
+            driver = new EtcdDriver(program, "3.7.5", false, Set.of(), List.of(N1), this);
+            serve("raft-n1:1", 200, () -> members.toString());
+            serve("raft-n2:1", 200, () -> members.toString());
+        }
+
+        /** Responds to every request, except those for a stream. */
+        void serve(String socket, int status, Supplier<String> body) throws IOException {
+            sockets.listen(directory.resolve(socket), () -> HttpCodecs.requestReceiver((connection, request) -> {
+                if (!request.uri().startsWith("/raft/stream/")) {
+                    connection.write(HttpCodecs.responseHead(HttpResponseStatus.valueOf(status), Map.of()));
+                    connection.write(body.get().getBytes(StandardCharsets.UTF_8));
+                    connection.close();
+                }
+            }));
+        }
+
+        /** Opens the stream on which n2 reads the messages of n1. */
+        Connection requestStream() throws IOException {
+            Map<String, String> headers =
+                    Map.of("X-PeerURLs", EtcdDriver.peerUrl(N2), "X-Server-From", "2", "X-Raft-To", "1");
+            byte[] request = HttpCodecs.request(HttpMethod.GET, "/raft/stream/message/2", headers, new byte[0]);
+            Connection stream = sockets.connect(N2, directory.resolve("peer-n1:1"), request, (connection, bytes) -> {})
+                    .orElseThrow();
+            settle(N2);
+            return stream;
+        }
+
+        @Override
+        public Path directory() {
+            return directory;
+        }
+
+        @Override
+        public Node reacting() {
+            return N1;
+        }
+
+        @Override
+        public void close() throws IOException {
+            try (sockets) {
+                driver.close();
+            }
+        }
+
         @Override
         public void sent(LockStep.Message message) {
             messages.add(message);
         }
 
         @Override
-        public void settle(Node node) {}
+        public void settle(Node node) throws IOException {
+            do {
+                sockets.poll();
+            } while (driver.poll());
+        }
 
         @Override
         public Path dataDirectory(Node node) {
-            throw new UnsupportedOperationException();
+            return directory.resolve(node.name());
         }
 
         @Override
-        public void launch(Node node, LaunchSpec program, Map<Long, Long> variables) {
-            throw new UnsupportedOperationException();
-        }
+        public void launch(Node node, LaunchSpec program, Map<Long, Long> variables) {}
 
         @Override
         public LockStep.Driver embed(EmbeddedServers servers, List<Node> voters) {
