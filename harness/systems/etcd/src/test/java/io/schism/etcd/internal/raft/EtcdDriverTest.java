@@ -26,6 +26,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @EnabledOnOs(OS.LINUX)
 class EtcdDriverTest {
@@ -60,6 +63,35 @@ class EtcdDriverTest {
                 cluster.driver.invoke(N2, new LockStep.Request.Maintain("update-peer"), response -> {});
                 assertThat(directory.resolve("bystander:1")).exists();
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void reportsAStreamThatOutlivesTheRemovalOfItsPeer(boolean outlives, @TempDir Path directory) throws IOException {
+        try (ScriptedMembers cluster = new ScriptedMembers(directory)) {
+            Connection stream = cluster.requestStream();
+            assertThat(cluster.driver.brokenInvariants(N2)).doesNotContainKey("removed-peers");
+
+            cluster.members = List.of(member(N2, false));
+            if (!outlives) {
+                stream.close();
+            }
+
+            assertThat(cluster.driver.brokenInvariants(N2).containsKey("removed-peers")).isEqualTo(outlives);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 200, true", "true, 503, false", "false, 200, false"})
+    void reportsALearnerThatListsLeases(boolean learner, int status, boolean broken, @TempDir Path directory)
+            throws IOException {
+        try (ScriptedMembers cluster = new ScriptedMembers(directory)) {
+            cluster.members = List.of(member(N1, false), member(N2, learner));
+            assertThat(cluster.driver.start(N2, List.of(N1))).isTrue();
+            cluster.serve("client-n2:1", status, () -> "{}");
+
+            assertThat(cluster.driver.brokenInvariants(N2).containsKey("learner-requests")).isEqualTo(broken);
         }
     }
 
