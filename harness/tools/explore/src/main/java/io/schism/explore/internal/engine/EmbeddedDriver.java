@@ -17,25 +17,19 @@ import io.schism.api.system.SteppedStore;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
-import io.schism.checkers.store.StoreResponse;
 import io.schism.explore.internal.process.BlockingCalls;
 import io.schism.explore.internal.process.RewritingLoader;
 import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.nemesis.control.Node;
-import io.schism.statemachine.Route;
-import io.schism.statemachine.StateMachineClient;
 import io.schism.statemachine.Transport;
 import io.schism.workloads.client.Outcome;
-import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -54,8 +48,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs each node as an {@link EmbeddedNode} in a {@link VirtualProcess}. Not thread-safe. */
 final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
-    private static final String KEY = "list";
-    private static final String PADDING = "x";
     private static final Pattern KIND = Pattern.compile("[a-z]+(-[a-z]+)*");
 
     private final EmbeddedServers servers;
@@ -152,7 +144,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         Member member = member(node);
         member.process.spawn("client", () -> {
             try {
-                listener.received(member.execute(request, id));
+                listener.received(member.requests.execute(request, id));
             } catch (RuntimeException e) {
                 member.process.abortIfNotAtFault(e);
                 listener.failed(asStoreException(e));
@@ -165,7 +157,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         Member member = member(node);
         Transport transport = request -> {
             try {
-                return member.serve(request, callId);
+                return member.requests.serve(request, callId);
             } catch (RuntimeException e) {
                 member.process.abortIfNotAtFault(e);
                 throw asStoreException(e.getCause() instanceof StoreException cause ? cause : e);
@@ -219,7 +211,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         member.process.spawn("client", () -> {
             Response result;
             try {
-                result = new Response(Optional.empty(), member.execute(request, callId));
+                result = new Response(Optional.empty(), member.requests.execute(request, callId));
             } catch (Exception e) {
                 member.process.abortIfNotAtFault(e);
                 result = new Response(Optional.of(e.toString()), List.of());
@@ -278,6 +270,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
         final Node node;
         final ClassLoader loader;
         private final VirtualProcess process;
+        private final EmbeddedRequests requests;
         private final List<PolledWatches> streams = new ArrayList<>();
         private @Nullable EmbeddedNode started;
         private List<Object> lastReport = List.of();
@@ -286,6 +279,7 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
             this.loader = loader;
             this.node = node;
             this.process = process;
+            requests = new EmbeddedRequests(node, process, this::started);
         }
 
         void start() {
@@ -313,25 +307,6 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
             return Objects.requireNonNull(started);
         }
 
-        /** Returns the list that a read returns, and otherwise an empty one. */
-        List<Long> execute(Request request, long callId) throws Exception {
-            if (request instanceof Request.Append append) {
-                int padding = append.large() ? EmbeddedServers.LARGE_COMMAND_BYTES : 0;
-                var unused = execute(new StoreRequest.Append(KEY, append.element() + PADDING.repeat(padding)), callId);
-            } else if (request instanceof Request.Read read) {
-                var get = new StoreRequest.Get(KeyRange.one(KEY), 0, 0, null, StoreRequest.Part.ENTRIES, read.local());
-                return ((StoreResponse.GetResult) execute(get, 0))
-                        .entries().stream()
-                                .flatMap(list -> Arrays.stream(
-                                        Objects.requireNonNull(list.value()).split(" ")))
-                                .map(element -> Long.valueOf(element.replace(PADDING, "")))
-                                .toList();
-            } else {
-                var unused = join(started().administer(request));
-            }
-            return List.of();
-        }
-
         /** Runs on the thread of the episode, while the node is idle. */
         void poll() {
             EmbeddedNode server = started;
@@ -339,26 +314,6 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
                 streams.forEach(stream -> stream.poll(name(), server::readLocal));
                 cluster.log.observed(NodeActivity.Aspect.STATE, node + " has", server.state());
             }
-        }
-
-        private StoreResponse execute(StoreRequest request, long callId) {
-            try (StateMachineClient client = new StateMachineClient(name(), bytes -> serve(bytes, callId))) {
-                return client.require(RevisionedStore.class).execute(request);
-            }
-        }
-
-        private byte[] serve(byte[] request, long callId) {
-            EmbeddedNode server = started();
-            return switch (Route.of(request)) {
-                case WRITE -> join(callId == 0 ? server.write(request) : server.write(request, callId));
-                case READ -> join(server.read(request));
-                case LOCAL -> server.readLocal(request);
-            };
-        }
-
-        private <T> T join(CompletableFuture<T> result) {
-            process.await(result::isDone);
-            return result.join();
         }
 
         @Override
