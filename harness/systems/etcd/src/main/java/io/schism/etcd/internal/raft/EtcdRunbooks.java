@@ -71,7 +71,7 @@ public final class EtcdRunbooks {
      */
     public EtcdRunbooks(EtcdVersion version, List<String> flags, boolean comparesHashes) {
         for (JsonNode runbook : DEFINITIONS) {
-            if (version.atLeast(3, runbook.path("since-minor").asInt())
+            if (appliesTo(version, runbook)
                     && flags.stream().noneMatch(flag -> conflicts(runbook, flag))
                     && flags.containsAll(textsOf(runbook.path("only-with")))
                     && (comparesHashes || !runbook.path("needs-hash-checks").asBoolean())) {
@@ -80,6 +80,10 @@ public final class EtcdRunbooks {
                 tasks.put(runbook.path("name").asText(), List.copyOf(steps));
             }
         }
+    }
+
+    private static boolean appliesTo(EtcdVersion version, JsonNode runbookOrTask) {
+        return version.atLeast(3, runbookOrTask.path("since-minor").asInt());
     }
 
     private static boolean conflicts(JsonNode runbook, String flag) {
@@ -108,6 +112,8 @@ public final class EtcdRunbooks {
                 case "restart-leader" -> List.of(new Task(new Request.ShutDown(), true));
                 default -> throw new IllegalStateException("unknown task " + task);
             };
+        } else if (!appliesTo(version, task)) {
+            return List.of();
         } else if (task.has("partitioned")) {
             List<Task> inner = new ArrayList<>();
             task.path("partitioned").forEach(each -> inner.addAll(tasksOf(each, version)));

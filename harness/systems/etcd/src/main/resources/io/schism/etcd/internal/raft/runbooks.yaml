@@ -14,6 +14,8 @@
 #   list    instead, a part of the scratch directory, whose file names are the response
 #   heard   instead, `bystander`; the response is the member IDs for which unix://bystander:1 has received messages
 #   once    the first response must be the expected one
+#   since-minor
+#           leaves the task out on older versions
 #   after-seconds
 #           how far the clock of the receiver jumps first
 #   headers further HTTP headers
@@ -1045,6 +1047,55 @@
     - name: apply-snapshot-to-auth-store
       post: auth/role/get
       body: {role: missed}
+    # Three started voters are a quorum of four or five, but not of six. Two are no quorum of four.
+    - name: add-fourth-voting-member
+      at: leader
+      post: cluster/member/add
+      body: {peerURLs: ["unix://fourth:1"]}
+      expect: '"members"|Peer URLs already exists'
+    - name: list-fourth-voter
+      at: leader
+      post: cluster/member/list
+      expect: '"ID":"(\d+)"[^}]*fourth'
+      save: FOURTH
+    # Earlier versions may add a member only while all voters are connected.
+    - name: add-fifth-voting-member
+      since-minor: 7
+      at: leader
+      post: cluster/member/add
+      body: {peerURLs: ["unix://fifth:1"]}
+      expect: '"members"|not enough started members'
+    - name: list-fifth-voter
+      since-minor: 7
+      at: leader
+      post: cluster/member/list
+      expect: '"ID":"(\d+)"[^}]*fifth'
+      save: FIFTH
+    - name: refuse-to-add-sixth-voting-member
+      since-minor: 7
+      at: leader
+      post: cluster/member/add
+      body: {peerURLs: ["unix://sixth:1"]}
+      expect: 'not enough started members'
+      once: true
+    - name: refuse-to-remove-third-started-member
+      since-minor: 7
+      at: leader
+      post: cluster/member/remove
+      body: {ID: $ID}
+      expect: 'not enough started members'
+      once: true
+    - name: remove-fifth-voting-member
+      since-minor: 7
+      at: leader
+      post: cluster/member/remove
+      body: {ID: $FIFTH}
+      expect: '^(?!.*fifth).*"members"|member not found'
+    - name: remove-fourth-voting-member
+      at: leader
+      post: cluster/member/remove
+      body: {ID: $FOURTH}
+      expect: '^(?!.*fourth).*"members"|member not found'
 
 - name: startup
   not-with: [wal-dir]
