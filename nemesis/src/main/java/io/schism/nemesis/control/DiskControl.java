@@ -3,6 +3,7 @@ package io.schism.nemesis.control;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -127,9 +128,9 @@ public interface DiskControl {
      * The operations that a listener receives. Each costs the node a round trip to the harness.
      */
     record Interest(Set<FileOperation.Kind> kinds, Set<FileOperation.Phase> phases) {
-        /** All operations in both phases. */
+        /** All changes in both phases. */
         public static final Interest ALL =
-                new Interest(Set.of(FileOperation.Kind.values()), Set.of(FileOperation.Phase.values()));
+                new Interest(FileOperation.Kind.changes(), Set.of(FileOperation.Phase.values()));
 
         public Interest {
             kinds = Set.copyOf(kinds);
@@ -138,13 +139,13 @@ public interface DiskControl {
     }
 
     /**
-     * A system call that changes a node's disk. An operation that fails has no phase {@code AFTER}, and changes to an
+     * A system call that reads or changes a node's disk. An operation that fails has no phase {@code AFTER}, and changes to an
      * unlinked file are not reported. A write with {@code O_SYNC} is a write and a sync. The kernel's periodic write-back is not reported.
      *
      * @param path the path, relative to the node's data directory
      * @param target the new path of a rename or link, otherwise empty
-     * @param file identifies the file across renames and is never reused; 0 for a directory and before a create
-     * @param offset the offset of a write, or the size after a truncation or allocation, in bytes
+     * @param file identifies the file across renames and is never reused; 0 for a directory, a read and before a create
+     * @param offset the offset of a read or write, or the size after a truncation or allocation, in bytes
      * @param data the bytes of a write, in a journal of writes; a {@link FileListener} gets none
      */
     record FileOperation(
@@ -168,7 +169,17 @@ public interface DiskControl {
             UNLINK,
             MKDIR,
             RMDIR,
-            SYNC_DIRECTORY;
+            SYNC_DIRECTORY,
+            /**
+             * Has only the phase {@code BEFORE}. A mounted disk reports it for a file that was opened during the
+             * subscription, if that is read-only or in the journal of writes. Access to mapped memory is no read.
+             */
+            READ;
+
+            /** Returns the kinds that change a disk, in the order of their declaration. */
+            public static Set<Kind> changes() {
+                return EnumSet.complementOf(EnumSet.of(READ));
+            }
 
             /** Returns the name in plans and reports, such as {@code sync-directory}. */
             public String id() {

@@ -82,6 +82,14 @@ public interface LockStep extends VariedSettings {
             return Map.of();
         }
 
+        /**
+         * Returns the settings for a tour of the repair of a torn log, with which a large write does not fill a log
+         * file. Empty, as by default, if a member may refuse to start from such a log.
+         */
+        default Optional<Map<String, String>> logRepairSettings() {
+            return Optional.empty();
+        }
+
         /** Returns the driver of a new cluster. */
         Driver drive(List<Node> voters, Host host) throws IOException;
     }
@@ -170,7 +178,9 @@ public interface LockStep extends VariedSettings {
         /** Any majority of the voters elects a leader as soon as its timeouts allow, and serves writes on its own. */
         FAILS_OVER,
         /** The members of a settled cluster have no {@linkplain Driver#brokenInvariants broken invariants}. */
-        KEEPS_INVARIANTS
+        KEEPS_INVARIANTS,
+        /** A member loses nothing if a read fails while it restarts. It may exit. Only then does a search fail reads. */
+        SURVIVES_READ_ERRORS
     }
 
     /** What Schism provides to a {@link Driver}. */

@@ -2,13 +2,16 @@ package io.schism.explore;
 
 import io.schism.api.system.EmbeddedNode;
 import io.schism.statemachine.KeyValueStateMachine;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32;
 
@@ -17,6 +20,11 @@ public final class RecoveringStore extends ToyStore {
     @Override
     public Class<? extends EmbeddedNode> nodeClass() {
         return Repairer.class;
+    }
+
+    @Override
+    public Set<Guarantee> guarantees() {
+        return Set.of(Guarantee.SURVIVES_READ_ERRORS);
     }
 
     /** Logs the length, content and checksum of each command. An empty file marks a log that is in use. */
@@ -36,8 +44,21 @@ public final class RecoveringStore extends ToyStore {
             marker = context.data().resolve("used");
             Path file = context.data().resolve("log-1");
             records = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-            records.truncate(Files.exists(marker) ? replay(ByteBuffer.wrap(Files.readAllBytes(file))) : 0);
+            records.truncate(Files.exists(marker) ? replay(load(file)) : 0);
             records.force(true);
+        }
+
+        private ByteBuffer load(Path file) throws IOException {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            try (InputStream in = Files.newInputStream(file)) {
+                bytes.write(in.readNBytes(Integer.BYTES));
+                in.transferTo(bytes);
+            } catch (IOException e) {
+                if (!bug.equals("eof") || bytes.size() == 0) {
+                    throw e;
+                }
+            }
+            return ByteBuffer.wrap(bytes.toByteArray());
         }
 
         /** Applies the intact records, and returns their size. */

@@ -41,7 +41,7 @@ import java.util.function.Predicate;
  */
 record FailedOperation(Kind kind, Phase phase, String path, List<Node> nodes, Controls controls) implements Fault {
     private static final Parameter<Kind> OPERATION =
-            Parameter.choice("operation", "sync", "the operation that fails", List.of(Kind.values()), Kind::id);
+            Parameter.choice("operation", "sync", "the operation that fails", List.copyOf(Kind.changes()), Kind::id);
     private static final Parameter<Phase> PHASE = Parameter.choice(
             "phase",
             "before",

@@ -180,7 +180,7 @@ public final class CrashPointSweep {
     /** Sweeps until the nemesis stops. */
     public void run() {
         // A round trip for every written page would slow the nodes down, so writes are inferred from their syncs.
-        Interest interest = new Interest(EnumSet.complementOf(EnumSet.of(Kind.WRITE)), Set.of(Phase.BEFORE));
+        Interest interest = new Interest(EnumSet.complementOf(EnumSet.of(Kind.WRITE, Kind.READ)), Set.of(Phase.BEFORE));
         try (PerNode<Subscription> listeners = PerNode.of(
                 observesFiles ? controls.nodes() : List.of(),
                 node -> controls.get(Control.DISKS).listen(node, interest, this::performed))) {
@@ -291,7 +291,7 @@ public final class CrashPointSweep {
         observers.put(node, step -> chooser.passedAfter(last, step));
         Ambush ambush = new Ambush(
                 step -> chooser.nextAfter(last, step, pending.values()), (crash, waited) -> arm(crash, node, waited));
-        Interest interest = new Interest(EnumSet.allOf(Kind.class), Set.of(Phase.BEFORE));
+        Interest interest = new Interest(Kind.changes(), Set.of(Phase.BEFORE));
         try (PerNode<Subscription> listener = PerNode.of(
                 observesFiles && pending.size() < MAX_CRASHES_IN_A_ROW ? List.of(node) : List.of(),
                 each -> controls.get(Control.DISKS).listen(each, interest, ambush))) {

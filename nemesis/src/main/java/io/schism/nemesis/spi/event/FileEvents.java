@@ -20,12 +20,12 @@ import java.util.stream.Stream;
 
 /** File operations as triggers. The system call does not return until the fault has landed. */
 public final class FileEvents implements EventSource {
-    private static final Set<Kind> ANY = Set.of(Kind.values());
+    private static final Set<Kind> ANY = Set.copyOf(Kind.changes());
     private static final Parameter<Set<Kind>> OPERATION = Parameter.choice(
             "operation",
             "any",
             "the system call",
-            Stream.concat(Stream.of(ANY), Stream.of(Kind.values()).map(Set::of)).toList(),
+            Stream.concat(Stream.of(ANY), Kind.changes().stream().map(Set::of)).toList(),
             kinds -> kinds.equals(ANY) ? "any" : kinds.iterator().next().id());
     private static final Parameter<Phase> PHASE =
             Parameter.choice("phase", Phase.BEFORE, "whether the operation has taken effect");

@@ -191,6 +191,12 @@ final class SteppedEtcd implements LockStep.Servers {
         return all;
     }
 
+    /** The default would be slow, because each repair copies the whole preallocated segment. */
+    @Override
+    public Optional<Map<String, String>> logRepairSettings() {
+        return Optional.of(Map.of(EtcdSettings.WAL_SEGMENT_BYTES.name(), "1500000"));
+    }
+
     @Override
     public Set<LockStep.Guarantee> guarantees() {
         Set<LockStep.Guarantee> guarantees = EnumSet.of(
@@ -201,7 +207,8 @@ final class SteppedEtcd implements LockStep.Servers {
                 LockStep.Guarantee.FOLLOWERS_CAMPAIGN,
                 LockStep.Guarantee.FOLLOWERS_SERVE_READS,
                 LockStep.Guarantee.FOLLOWERS_SERVE_WRITES,
-                LockStep.Guarantee.KEEPS_INVARIANTS);
+                LockStep.Guarantee.KEEPS_INVARIANTS,
+                LockStep.Guarantee.SURVIVES_READ_ERRORS);
         // A native flag can override the setting.
         if (EtcdFlags.ofSettings(release.version(), settings).stream()
                 .filter(flag -> flag.contains("-pre-vote"))

@@ -244,6 +244,10 @@ final class SteppedRatis implements EmbeddedServers {
         if (!settings.get(LibraryUsage.REJECTIONS)) {
             guarantees.add(LockStep.Guarantee.COMPLETES_RETRIES);
         }
+        // That policy asks Ratis to drop whatever it cannot read.
+        if (!"WARN_AND_RETURN".equalsIgnoreCase(nodeSettings.get(RaftServerConfigKeys.Log.CORRUPTION_POLICY_KEY))) {
+            guarantees.add(LockStep.Guarantee.SURVIVES_READ_ERRORS);
+        }
         // A native property can override either setting.
         boolean overridden =
                 nodeSettings.keySet().stream().anyMatch(name -> name.startsWith("raft.server.leaderelection."));

@@ -136,21 +136,25 @@ final class DiskChannel extends FileChannel {
 
     @Override
     public int read(ByteBuffer target) throws IOException {
+        disk.changes.beforeRead(path, position(), CALLER);
         return file.read(target);
     }
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
+        disk.changes.beforeRead(path, position, CALLER);
         return file.read(target, position);
     }
 
     @Override
     public long read(ByteBuffer[] targets, int offset, int length) throws IOException {
+        disk.changes.beforeRead(path, position(), CALLER);
         return file.read(targets, offset, length);
     }
 
     @Override
     public long transferTo(long position, long count, WritableByteChannel target) throws IOException {
+        disk.changes.beforeRead(path, position, CALLER);
         return file.transferTo(position, count, target);
     }
 

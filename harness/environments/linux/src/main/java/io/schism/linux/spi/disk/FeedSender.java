@@ -76,6 +76,14 @@ final class FeedSender implements ReportingVolume.Feed {
         mask = newMask;
     }
 
+    /** Any other writable file may be a mapped database, whose mapping needs its writes to go through the cache. */
+    @Override
+    public boolean needsDirectIo(String path, boolean writes) {
+        Recorded log = recorded;
+        return (mask & FeedFormat.bit(Kind.READ, Phase.BEFORE)) != 0
+                && (!writes || (log != null && log.paths().matcher(path.substring(1)).matches()));
+    }
+
     /**
      * Reports a call, if it is selected, and waits for the response.
      *

@@ -22,6 +22,12 @@ final class FuseSession {
      */
     private static final int FEATURES = 1 | 1 << 5;
 
+    /** {@code FUSE_INIT_EXT}, which announces a second word of features. */
+    private static final int EXTENDED = 1 << 30;
+
+    /** {@code FUSE_DIRECT_IO_ALLOW_MMAP} of Linux 6.6, so that a file whose reads are reported can be mapped. */
+    private static final int EXTENDED_FEATURES = 1 << 4;
+
     private static final int MAX_WRITE_BYTES = 128 << 10;
     private static final int REPLY_HEADER_BYTES = 16;
     private static final int MAX_IDLE_THREADS = 10;
@@ -89,8 +95,11 @@ final class FuseSession {
     private static int init(FuseRequest request, ByteBuffer out) {
         int readAhead = request.body().getInt(8);
         int offered = request.body().getInt(12);
-        out.putInt(MAJOR_VERSION).putInt(MINOR_VERSION).putInt(readAhead).putInt(offered & FEATURES);
+        out.putInt(MAJOR_VERSION).putInt(MINOR_VERSION).putInt(readAhead).putInt(offered & (FEATURES | EXTENDED));
         out.putInt(0).putInt(MAX_WRITE_BYTES); // 0 keeps the kernel's limits on background requests
+        if ((offered & EXTENDED) != 0) {
+            out.putLong(0).putInt(request.body().getInt(16) & EXTENDED_FEATURES).put(new byte[28]);
+        }
         return 0;
     }
 }

@@ -4,7 +4,9 @@ import io.schism.nemesis.control.DiskControl.FileListener.Decision;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskControl.Loss;
 import io.schism.nemesis.control.Node;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -41,7 +43,7 @@ public final class InProcessDisk implements AutoCloseable {
     /**
      * Creates a disk on an empty directory.
      *
-     * @param listener receives each change before and after it is made, on the thread that makes it
+     * @param listener receives each change before and after it is made, and each read before, on the calling thread
      */
     public InProcessDisk(Node node, Path directory, Function<FileOperation, Decision> listener) {
         root = directory.toAbsolutePath().normalize();
@@ -89,6 +91,42 @@ public final class InProcessDisk implements AutoCloseable {
             delete(path);
         }
         return channel;
+    }
+
+    /** Like {@link Files#newInputStream}. Unlike a stream over a channel, it survives an interrupt. */
+    public InputStream newInputStream(Path path, OpenOption... options) throws IOException {
+        String name = name(path);
+        return new FilterInputStream(Files.newInputStream(path, options)) {
+            private long position;
+
+            @Override
+            public int read() throws IOException {
+                byte[] one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+            }
+
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                if (length > 0) {
+                    changes.beforeRead(name, position, CALLER);
+                }
+                int count = in.read(bytes, offset, length);
+                position += Math.max(0, count);
+                return count;
+            }
+
+            @Override
+            public long skip(long count) throws IOException {
+                long skipped = in.skip(count);
+                position += skipped;
+                return skipped;
+            }
+        };
+    }
+
+    /** Reports that a whole file is about to be read, and throws if the listener fails that. */
+    public void beforeRead(Path path) throws IOException {
+        changes.beforeRead(name(path), 0, CALLER);
     }
 
     /** Does what opening a file for writing does: creates it if it is missing, and optionally empties it. */

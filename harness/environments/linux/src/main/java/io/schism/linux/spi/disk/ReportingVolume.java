@@ -23,6 +23,11 @@ final class ReportingVolume {
     /** Receives the changes, and may hold or refuse them. */
     interface Feed {
         void report(Call call, Phase phase, Caller caller) throws IOException;
+
+        /** Returns whether the reads of a file that is being opened must bypass the page cache to be reported. */
+        default boolean needsDirectIo(String path, boolean writes) {
+            return false;
+        }
     }
 
     ReportingVolume(Volume volume, Feed feed) {
@@ -46,6 +51,17 @@ final class ReportingVolume {
             throw e;
         }
         return handle;
+    }
+
+    /** Reports a read that is about to happen, and throws if it is refused. */
+    void beforeRead(String path, long offset, Caller caller) throws IOException {
+        if (!path.equals(UNLINKED)) {
+            feed.report(Call.of(Kind.READ, path, 0, offset), Phase.BEFORE, caller);
+        }
+    }
+
+    boolean needsDirectIo(String path, boolean writes) {
+        return feed.needsDirectIo(path, writes);
     }
 
     void write(String path, long handle, byte[] bytes, long offset, Caller caller) throws IOException {

@@ -49,6 +49,10 @@ final class VolumeFileSystem {
 
     private static final int FALLOC_FL_KEEP_SIZE = 1;
     private static final int FSYNC_FDATASYNC = 1;
+    private static final int FOPEN_DIRECT_IO = 1;
+
+    /** Marks the direct read of a system call, as opposed to read-ahead or a page fault. */
+    private static final int READ_LOCKOWNER = 1 << 1;
 
     private static final int FATTR_MODE = 1;
     private static final int FATTR_UID = 1 << 1;
@@ -172,8 +176,12 @@ final class VolumeFileSystem {
             case FuseRequest.LINK -> link(request, out);
             case FuseRequest.CREATE -> create(request, out);
             case FuseRequest.OPEN -> open(request, out);
-            case FuseRequest.READ ->
+            case FuseRequest.READ -> {
+                if ((in.getInt(20) & READ_LOCKOWNER) != 0) {
+                    changes.beforeRead(currentPath(request), in.getLong(8), caller);
+                }
                 volume.read(request.handle(), out.limit(out.position() + in.getInt(16)), in.getLong(8), caller);
+            }
             case FuseRequest.WRITE -> {
                 byte[] data = new byte[in.getInt(16)];
                 in.get(40, data);
@@ -262,7 +270,7 @@ final class VolumeFileSystem {
         withPath(request, Name.in(request.inode(), request.nameAt(16)), path -> {
             long handle = changes.create(path, mode, synchronous, request.caller());
             assignToCaller(request, path);
-            putHandle(putEntry(path, out), handle, out);
+            putHandle(putEntry(path, out), handle, 0, out);
         });
     }
 
@@ -276,15 +284,16 @@ final class VolumeFileSystem {
     private void open(FuseRequest request, ByteBuffer out) throws IOException {
         int flags = request.body().getInt(0);
         withPath(request, path -> {
-            long handle = volume.open(path, (flags & O_ACCMODE) != 0, (flags & O_DSYNC) != 0, request.caller());
-            putHandle(inodes.get(request.inode()), handle, out);
+            boolean writes = (flags & O_ACCMODE) != 0;
+            long handle = volume.open(path, writes, (flags & O_DSYNC) != 0, request.caller());
+            putHandle(inodes.get(request.inode()), handle, changes.needsDirectIo(path, writes) ? FOPEN_DIRECT_IO : 0, out);
         });
     }
 
-    /** Appends {@code fuse_open_out}. Without flags, the kernel drops the pages that it has cached. */
-    private void putHandle(Inode inode, long handle, ByteBuffer out) throws IOException {
+    /** Appends {@code fuse_open_out}. Without {@code FOPEN_KEEP_CACHE}, the kernel drops the pages that it has cached. */
+    private void putHandle(Inode inode, long handle, int flags, ByteBuffer out) throws IOException {
         inode.size = volume.size(handle);
-        out.putLong(handle).putLong(0);
+        out.putLong(handle).putInt(flags).putInt(0);
     }
 
     private void link(FuseRequest request, ByteBuffer out) throws IOException {

@@ -16,6 +16,9 @@ sealed interface Disks extends AutoCloseable permits FuseDisks, JavaDisks {
     /** Connects the new process of a node, before it runs. */
     void attach(SteppedNode node);
 
+    /** Ends the part of a process's life in which its reads reach the trigger. */
+    default void endStart() {}
+
     /** Passes a node's file operations to its trigger for the rest of the episode. Idempotent. */
     void watch(SteppedNode node);
 

@@ -15,11 +15,14 @@ final class FileActivity {
     private static final Pattern NUMBERS =
             Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}|\\p{XDigit}{8,}|\\d+");
 
+    private static final Set<FileOperation.Kind> IGNORED =
+            Set.of(FileOperation.Kind.READ, FileOperation.Kind.WRITE, FileOperation.Kind.ALLOCATE);
+
     private final Set<String> operations = new TreeSet<>();
 
-    /** Records an operation. Writes are left out, because their number and order depend on buffering. */
+    /** Records an operation. Reads and writes are left out, because their number and order depend on buffering. */
     synchronized void add(FileOperation operation) {
-        if (operation.kind() != FileOperation.Kind.WRITE && operation.kind() != FileOperation.Kind.ALLOCATE) {
+        if (!IGNORED.contains(operation.kind())) {
             operations.add("calls " + operation.kind().id() + " on " + operation.path());
         }
     }

@@ -60,6 +60,16 @@ final class FileFaults {
         }
     }
 
+    /** Disarms a fault at a read that a start has not reached. */
+    void endStart(SteppedNode node) throws IOException {
+        if (node.trigger.awaitsRead()) {
+            node.trigger.disarm();
+        }
+        if (supported) {
+            workspace.disks().endStart();
+        }
+    }
+
     /** Records the fault that was chosen for an idle node, and its I/O error. */
     void observe(SteppedNode node) {
         EpisodeLog log = cluster.log;

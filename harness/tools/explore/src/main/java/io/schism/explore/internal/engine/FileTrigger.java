@@ -11,10 +11,16 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The file operation at which a node is killed or gets an I/O error. It stays armed across restarts. Thread-safe. */
+/**
+ * The file operation at which a node is killed or gets an I/O error. It stays armed across restarts, but for a read only
+ * until the next one ends. Thread-safe.
+ */
 final class FileTrigger {
     /** The operations of the current step, as long as there is a chooser. */
     private final List<FileOperation> operations = new ArrayList<>();
+
+    /** The reads that it has seen since it was last armed. */
+    private final List<FileOperation> reads = new ArrayList<>();
 
     private @Nullable Function<List<FileOperation>, Optional<StepKind>> chooser;
     private @Nullable ScheduleStep armed;
@@ -37,6 +43,7 @@ final class FileTrigger {
         armed = step;
         selects = selector(step);
         skip = step.option("skip");
+        reads.clear();
     }
 
     private static Predicate<FileOperation> selector(ScheduleStep step) {
@@ -58,7 +65,13 @@ final class FileTrigger {
     synchronized Fate decide(FileOperation operation) {
         if (crashed.isPresent()) {
             return Fate.CRASH;
-        } else if (armed != null && selects.test(operation) && skip-- == 0) {
+        } else if (operation.kind() == FileOperation.Kind.READ) {
+            if (!awaitsRead()) {
+                return Fate.PROCEED;
+            }
+            reads.add(operation);
+        }
+        if (armed != null && selects.test(operation) && skip-- == 0) {
             return fire(armed, operation);
         } else if (chooser == null) {
             return Fate.PROCEED;
@@ -103,6 +116,15 @@ final class FileTrigger {
     /** Returns the operation before which the node was killed. */
     synchronized Optional<FileOperation> crashed() {
         return crashed;
+    }
+
+    /** Returns whether it is armed for a read. Neither {@code any} nor a chooser selects one. */
+    synchronized boolean awaitsRead() {
+        return armed != null && armed.subject().equals(FileOperation.Kind.READ.id());
+    }
+
+    synchronized List<FileOperation> reads() {
+        return List.copyOf(reads);
     }
 
     /** Returns whether an operation may be selected. */

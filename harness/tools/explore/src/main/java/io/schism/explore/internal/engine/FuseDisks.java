@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -29,7 +30,8 @@ final class FuseDisks implements Disks {
     private static final Interest SYNCS =
             new Interest(Set.of(FileOperation.Kind.SYNC), Set.of(FileOperation.Phase.BEFORE));
     private static final Interest OTHERS =
-            new Interest(EnumSet.complementOf(EnumSet.of(FileOperation.Kind.SYNC)), SYNCS.phases());
+            new Interest(EnumSet.complementOf(EnumSet.of(FileOperation.Kind.SYNC, FileOperation.Kind.READ)), SYNCS.phases());
+    private static final Interest READS = new Interest(Set.of(FileOperation.Kind.READ), SYNCS.phases());
 
     /** The other operations also come from background threads, whose timing varies between runs. */
     private static final Interest COMPARED =
@@ -40,6 +42,7 @@ final class FuseDisks implements Disks {
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final Set<Node> watched = new HashSet<>();
     private final Map<Node, SteppedProcess> processes = new ConcurrentHashMap<>();
+    private Optional<Subscription> reads = Optional.empty();
 
     FuseDisks(NodeDisks disks, Pattern logFiles) throws IOException {
         this.disks = disks;
@@ -62,14 +65,29 @@ final class FuseDisks implements Disks {
                 return Decision.PROCEED;
             }));
         }
+        // Only on demand, because the kernel splits the writes to an uncached file differently, which renumbers them.
+        if (node.trigger.awaitsRead()) {
+            endStart();
+            reads = Optional.of(consultTrigger(node, READS));
+        }
+    }
+
+    @Override
+    public void endStart() {
+        reads.ifPresent(Subscription::close);
+        reads = Optional.empty();
     }
 
     @Override
     public void watch(SteppedNode node) {
         if (watched.add(node.name())) {
-            subscriptions.add(disks.listen(
-                    node.name(), OTHERS, operation -> refuses(node, operation) ? Decision.FAIL : Decision.PROCEED));
+            subscriptions.add(consultTrigger(node, OTHERS));
         }
+    }
+
+    private Subscription consultTrigger(SteppedNode node, Interest interest) {
+        return disks.listen(
+                node.name(), interest, operation -> refuses(node, operation) ? Decision.FAIL : Decision.PROCEED);
     }
 
     /** At a crash, the signal is pending before the system call returns, so the node never sees it fail. */
@@ -95,6 +113,7 @@ final class FuseDisks implements Disks {
 
     @Override
     public void clear(List<Node> nodes) throws IOException {
+        endStart();
         subscriptions.forEach(Subscription::close);
         subscriptions.clear();
         processes.clear();

@@ -46,7 +46,10 @@ final class JavaDisks implements Disks {
     }
 
     private Decision observe(SteppedNode node, FileOperation operation) {
-        if (operation.phase() == FileOperation.Phase.BEFORE) {
+        if (operation.kind() == FileOperation.Kind.READ && !node.restarting) {
+            // It may come from one of Schism's own checks, which run inside the node.
+            return Decision.PROCEED;
+        } else if (operation.phase() == FileOperation.Phase.BEFORE) {
             node.files.add(operation);
             FileTrigger.Fate fate = node.trigger.decide(operation);
             if (fate == FileTrigger.Fate.CRASH && node.process instanceof VirtualProcess process) {

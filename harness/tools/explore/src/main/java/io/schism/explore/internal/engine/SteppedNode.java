@@ -3,6 +3,7 @@ package io.schism.explore.internal.engine;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.explore.internal.process.ControlledProcess;
 import io.schism.explore.internal.process.VirtualProcess;
+import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RoleChange.Role;
 import java.time.Instant;
@@ -114,6 +115,11 @@ public final class SteppedNode {
     /** Returns whether it has had an I/O error since its latest start. */
     public boolean impaired() {
         return impaired;
+    }
+
+    /** Returns the reads of the restart after its latest {@code fail-at read}, up to the one that failed. */
+    public List<FileOperation> recoveryReads() {
+        return trigger.reads();
     }
 
     /** Thread-safe, because the disk of a native process calls it. */

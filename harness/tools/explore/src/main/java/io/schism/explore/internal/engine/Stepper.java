@@ -278,6 +278,11 @@ public final class Stepper {
         cluster.fileFaults.chooser = chooser;
     }
 
+    /** Returns whether the system has {@link LockStep.Guarantee#SURVIVES_READ_ERRORS} with this episode's settings. */
+    public boolean survivesReadErrors() {
+        return cluster.guarantees.contains(LockStep.Guarantee.SURVIVES_READ_ERRORS);
+    }
+
     /** Applies a step as a part of the current one, and returns whether it applied. */
     boolean perform(ScheduleStep step) throws IOException {
         requireWanted();

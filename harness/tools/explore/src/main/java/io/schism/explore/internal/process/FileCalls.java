@@ -6,6 +6,7 @@ import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.RandomAccessFile;
@@ -144,6 +145,21 @@ public final class FileCalls {
     public static SeekableByteChannel newByteChannel(
             Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes) throws IOException {
         return open(path, options, attributes);
+    }
+
+    @Replaces(Files.class)
+    public static InputStream newInputStream(Path path, OpenOption... options) throws IOException {
+        InProcessDisk disk = diskOf(path);
+        return disk == null ? Files.newInputStream(path, options) : disk.newInputStream(path, options);
+    }
+
+    @Replaces(Files.class)
+    public static byte[] readAllBytes(Path path) throws IOException {
+        InProcessDisk disk = diskOf(path);
+        if (disk != null && exists(path)) {
+            disk.beforeRead(path);
+        }
+        return Files.readAllBytes(path);
     }
 
     @Replaces(Files.class)

@@ -27,7 +27,7 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
 
     /** The form of an argument that selects a file operation. */
     static final String FILE_OPERATION =
-            "(any|create|write|sync|truncate|allocate|rename|link|unlink|mkdir|rmdir|sync-directory)"
+            "(any|read|create|write|sync|truncate|allocate|rename|link|unlink|mkdir|rmdir|sync-directory)"
                     + "( file=[\\w./*#-]+)?( skip=\\d{1,4})?";
 
     private static final Pattern NODE = Pattern.compile("n[1-" + MAX_NODES + "]");

@@ -6,21 +6,32 @@ import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.linux.spi.disk.PowerCut;
+import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.Node;
+import io.schism.nemesis.spi.event.PathPattern;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The tours of recovery from disks. Single-use. */
 sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
     private static final int MAX_ROUNDS = 24;
     private static final int MAX_IDLE_ROUNDS = 8;
     private static final int QUEUED_WRITES = 4;
+    private static final int MAX_PASSES = 3;
+
+    /** No restart gets this far, so it only reveals the reads. */
+    private static final String UNREACHED_READ = "read skip=9999";
 
     RecoveryTours(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
@@ -77,6 +88,68 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
         });
         // A wrong repair shows only when the entries after it are read.
         inOrder(() -> restartAll(StepKind.CRASH));
+    }
+
+    /**
+     * Fails reads while a follower recovers. Only it and the leader have the latest writes, and the others must then serve
+     * them without that leader.
+     *
+     * @param torn whether its log has a torn tail, so that reads also fail in the repair, which truncates the log
+     */
+    void failReads(boolean torn) throws IOException {
+        if (!cluster.survivesReadErrors()) {
+            return;
+        }
+        inOrder(() -> {
+            Node leader = leader();
+            SteppedNode follower = anyNode(1, node -> !node.leads());
+            burst();
+            apply(StepKind.COMPACT, follower.name());
+            network.isolate(Set.copyOf(List.of(leader, follower.name())));
+            apply(StepKind.WRITE_LARGE, leader);
+            write();
+            if (torn) {
+                apply(StepKind.WRITE_LARGE, leader);
+            }
+            restartFailing(follower, UNREACHED_READ, torn);
+            for (String read : selectReads(follower.recoveryReads())) {
+                restartFailing(follower, read, torn);
+            }
+            apply(StepKind.CRASH, follower.name());
+            network.isolate(Set.of(leader));
+            campaign(follower, leader);
+            network.isolate(Set.of());
+        });
+    }
+
+    /** A node that is running has repaired its log, so the leader must resend the entry that is to be torn. */
+    private void restartFailing(SteppedNode node, String read, boolean torn) throws IOException {
+        if (!isHealthy()) {
+            return;
+        } else if (torn && node.running()) {
+            apply(StepKind.HOLD_SYNC, node.name());
+            apply(StepKind.TICK, leader());
+            flow();
+        }
+        cluster.apply(ScheduleStep.of(StepKind.FAIL_AT, node.name()).with(read));
+        cluster.apply(ScheduleStep.of(StepKind.POWER, node.name()).with(torn ? "zeros=50" : ""));
+    }
+
+    /** Selects the first read of each kind of file, and the second of each early pass over the last such file. */
+    private static List<String> selectReads(List<FileOperation> reads) {
+        Map<String, List<FileOperation>> kinds = reads.stream()
+                .collect(Collectors.groupingBy(
+                        read -> PathPattern.of(read.path()), LinkedHashMap::new, Collectors.toList()));
+        List<String> selected = new ArrayList<>();
+        kinds.forEach((kind, all) -> {
+            String last = all.get(all.size() - 1).path();
+            selected.add("read file=" + kind);
+            IntStream.range(1, all.size())
+                    .filter(i -> all.get(i).path().equals(last) && all.get(i).offset() > 0 && all.get(i - 1).offset() == 0)
+                    .limit(MAX_PASSES)
+                    .forEach(i -> selected.add("read file=" + kind + " skip=" + i));
+        });
+        return selected;
     }
 
     void interruptAppending(StepKind fault) throws IOException {

@@ -11,6 +11,8 @@ import io.schism.linux.spi.disk.PowerCut;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -32,8 +34,12 @@ public final class Tour {
 
     private final Script script;
 
-    /** The cluster that a tour needs. */
-    record Setup(int voters, boolean disks, boolean store) {}
+    /** The cluster that a tour needs. Its settings override the drawn ones. */
+    record Setup(int voters, boolean disks, boolean store, Map<String, String> settings) {
+        Setup(int voters, boolean disks, boolean store) {
+            this(voters, disks, store, Map.of());
+        }
+    }
 
     private interface Script {
         void play(Stepper cluster, RandomGenerator random) throws IOException;
@@ -87,6 +93,11 @@ public final class Tour {
                 tours.add(replication.tour(policy -> policy.complete(name), topicsOf(name, tasks)));
             }
         });
+        if (servers.guarantees().contains(LockStep.Guarantee.SURVIVES_READ_ERRORS)) {
+            Optional<Map<String, String>> repair = servers.logRepairSettings();
+            tours.add(new Family<>(new Setup(voters, true, false, repair.orElse(Map.of())), RecoveryTours::new)
+                    .tour(policy -> policy.failReads(repair.isPresent()), "wal reader decode repair load metadata"));
+        }
         tours.addAll(ofFileFaults(recovery, servers));
         tours.removeIf(tour -> tour.setup.disks() && !hasDisks);
         return tours;

@@ -154,6 +154,7 @@ public final class TourGuide implements SearchGuide {
         if (next.keepsDefaults || (next.plays > 1 && random.nextInt(KEEPS_DEFAULTS) == 0)) {
             settings.keySet().retainAll(chosen.keySet());
         }
+        settings.putAll(next.tour.setup.settings());
         return Optional.of(new Proposal(shapeOf(next.tour.setup, settings), List.of(), Optional.of(next.tour)));
     }
 

@@ -47,6 +47,9 @@ class RecoveryStepsTest {
         "marker, write n1; STEP; heal, power n1 rewind=100, power n1 undo=100",
         "careless, STEP; write n1; heal, fail-at n1 write, fail-at n1 write file=other",
         "careless, write n1; STEP; write n1; power n1; heal, fail-at n1 sync, crash-at n1 sync",
+        "eof, write n1; STEP; crash n1; heal, fail-at n1 read skip=1, fail-at n1 read",
+        "eof, write n1; STEP; crash n1; heal, fail-at n1 read file=log-# skip=1, fail-at n1 any skip=1",
+        "eof, write n1; STEP; crash n1; crash n1; heal, fail-at n1 read skip=1, fail-at n1 read skip=4",
         "stream, write n1; STEP; heal, break chunk n1>n1, drop chunk n1>n1"
     })
     void exposesASeededBugThatASimilarStepMisses(String flaw, String steps, String needed, String similar)
@@ -57,6 +60,21 @@ class RecoveryStepsTest {
         Episode control = play("none", steps.replace("STEP", needed));
         assertThat(control.failures()).isEmpty();
         assertThat(control.steps()).hasSameSizeAs(steps.split("; "));
+    }
+
+    @Test
+    void theTourOfReadErrorsExposesAnErrorThatIsTakenForTheEndOfTheLog() throws IOException {
+        Stepper.Script tour = cluster -> {
+            RecoveryTours policy = new RecoveryTours(cluster, new SplittableRandom(1));
+            policy.failReads(false);
+            policy.heal();
+        };
+        Episode found = play(new RecoveringStore(), "eof", tour);
+
+        assertThat(found.failures()).isNotEmpty();
+        assertThat(play(new RecoveringStore(), "eof", Stepper.Script.of(found.steps())).lines())
+                .isEqualTo(found.lines());
+        assertThat(play(new RecoveringStore(), "none", tour).failures()).isEmpty();
     }
 
     @Test
