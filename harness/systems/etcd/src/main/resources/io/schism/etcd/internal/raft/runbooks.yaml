@@ -151,6 +151,10 @@
       post: cluster/member/update
       body: {ID: $LEARNER, peerURLs: ["unix://absent:2"]}
       expect: '"unix://absent:2"'
+    - name: list-updated-learner
+      since-minor: 7
+      post: cluster/member/list
+      expect: '"unix://absent:2"[^}]*"isLearner":true'
     - name: remove-absent-learner
       post: cluster/member/remove
       body: {ID: $LEARNER}
