@@ -207,8 +207,11 @@ final class SteppedEtcd implements LockStep.Servers {
                 LockStep.Guarantee.FOLLOWERS_CAMPAIGN,
                 LockStep.Guarantee.FOLLOWERS_SERVE_READS,
                 LockStep.Guarantee.FOLLOWERS_SERVE_WRITES,
-                LockStep.Guarantee.KEEPS_INVARIANTS,
-                LockStep.Guarantee.SURVIVES_READ_ERRORS);
+                LockStep.Guarantee.KEEPS_INVARIANTS);
+        // Earlier versions set aside a snapshot file that they have failed to read.
+        if (release.version().atLeast(3, 7)) {
+            guarantees.add(LockStep.Guarantee.SURVIVES_READ_ERRORS);
+        }
         // A native flag can override the setting.
         if (EtcdFlags.ofSettings(release.version(), settings).stream()
                 .filter(flag -> flag.contains("-pre-vote"))

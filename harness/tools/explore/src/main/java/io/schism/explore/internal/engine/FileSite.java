@@ -9,8 +9,8 @@ import java.util.List;
  * from outside. Immutable.
  *
  * @param file the {@link PathPattern} of the file
- * @param calls the operation, after those that directly preceded it on the same file. They distinguish the first write
- *     of a new file from an append, for example.
+ * @param calls the operation, after those that directly preceded it on such a file. They distinguish the first write
+ *     of a new file from an append, for example, and the first of several removals from the second.
  */
 public record FileSite(Stage stage, String file, List<String> calls) {
     private static final int MAX_CALLS = 3;
@@ -27,12 +27,17 @@ public record FileSite(Stage stage, String file, List<String> calls) {
 
     /** Returns the site of the last of a step's operations. */
     static FileSite of(Stage stage, List<FileOperation> operations) {
-        String path = operations.get(operations.size() - 1).path();
+        String file = PathPattern.of(operations.get(operations.size() - 1).path());
         List<String> calls = operations.subList(Math.max(0, operations.size() - MAX_CALLS), operations.size()).stream()
-                .filter(operation -> operation.path().equals(path))
+                .filter(operation -> PathPattern.of(operation.path()).equals(file))
                 .map(FileSite::call)
                 .toList();
-        return new FileSite(stage, PathPattern.of(path), calls);
+        return new FileSite(stage, file, calls);
+    }
+
+    /** Returns whether the operation is of this kind. A write that spans sectors is of none. */
+    public boolean endsWith(FileOperation.Kind kind) {
+        return calls.get(calls.size() - 1).equals(kind.id());
     }
 
     /** A write that can be torn is a kind of its own. Only the disks of Java nodes report its length. */

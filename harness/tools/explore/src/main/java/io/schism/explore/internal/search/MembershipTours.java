@@ -37,15 +37,34 @@ final class MembershipTours extends TourPolicy {
         Node newcomer = ClusterShape.node(cluster.nodeCount() + 1);
         inOrder(() -> {
             network.isolate(Set.of(lagging));
-            request(StepKind.ADD_VOTER, former, newcomer);
-            apply(StepKind.JOIN, newcomer);
-            for (int i = 0; i < TICKS_TO_JOIN; i++) {
-                apply(StepKind.TICK, former);
-                flow();
-            }
+            addAndJoin(former, newcomer);
             request(StepKind.TRANSFER, former, newcomer);
             network.isolate(Set.of());
         });
+    }
+
+    /** A member must learn of a change from a snapshot, lead with the new members, and remember them after a restart. */
+    void missChanges() throws IOException {
+        step(StepKind.CHECK_STABILITY, "");
+        Node lagging = follower();
+        inOrder(
+                () -> {
+                    network.isolate(Set.of(lagging));
+                    addAndJoin(leader(), ClusterShape.node(cluster.nodeCount() + 1));
+                    leaveBehind(lagging);
+                    network.isolate(Set.of());
+                },
+                () -> transferTo(lagging),
+                () -> apply(StepKind.CRASH, lagging));
+    }
+
+    private void addAndJoin(Node leader, Node newcomer) throws IOException {
+        request(StepKind.ADD_VOTER, leader, newcomer);
+        apply(StepKind.JOIN, newcomer);
+        for (int i = 0; i < TICKS_TO_JOIN; i++) {
+            apply(StepKind.TICK, leader);
+            flow();
+        }
     }
 
     private void add(Node newcomer) throws IOException {
@@ -66,12 +85,16 @@ final class MembershipTours extends TourPolicy {
                 () -> request(StepKind.REMOVE, leader(), learner));
     }
 
-    /** A promotion must survive a restart. Only some systems forward the request, so the leader gets it too. */
+    /**
+     * A learner may take its role only when it restarts, and a promotion must survive the next restart.
+     * Only some systems forward the request, so the leader gets it too.
+     */
     void promoteLearner() throws IOException {
         step(StepKind.CHECK_STABILITY, "");
         Node learner = ClusterShape.node(cluster.nodeCount() + 1);
         inOrder(
                 () -> request(StepKind.ADD_LEARNER, leader(), learner),
+                () -> apply(StepKind.CRASH, learner),
                 () -> request(StepKind.PROMOTE, follower(), learner),
                 () -> request(StepKind.PROMOTE, leader(), learner),
                 () -> restartAll(StepKind.RESTART));

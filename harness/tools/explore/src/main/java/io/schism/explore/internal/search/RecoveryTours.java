@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 
 /** The tours of recovery from disks. Single-use. */
 sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
-    private static final int MAX_ROUNDS = 24;
+    private static final int MAX_ROUNDS = 32;
     private static final int MAX_IDLE_ROUNDS = 8;
     private static final int QUEUED_WRITES = 4;
     private static final int MAX_PASSES = 3;
@@ -174,17 +174,39 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
         injectAtEachSite(fault, during(FileSite.Stage.REWRITE).or(during(FileSite.Stage.RECOVERY)), () -> {});
     }
 
-    /** Interrupts the local work of maintenance requests. The entries that some of them append are like any others. */
-    void interruptMaintenance(StepKind fault) throws IOException {
+    /** Interrupts the removal of several log files, of which any prefix may be gone. */
+    void interruptPurging() throws IOException {
         Node follower = follower();
-        AtomicBoolean maintaining = new AtomicBoolean();
-        injectAtEachSite(fault, site -> maintaining.get(), () -> {
-            // Each attempt finds changes that are not on disk yet, and whatever the previous one has left behind.
-            beforeStage();
-            maintaining.set(true);
-            maintainAll(follower);
-            maintaining.set(false);
+        injectAtEachSite(StepKind.CRASH_AT, site -> site.endsWith(FileOperation.Kind.UNLINK), () -> {
+            burst();
+            apply(StepKind.COMPACT, follower);
         });
+    }
+
+    /**
+     * Repeats each maintenance request until it gets through its local work. An attempt finds recent changes, and
+     * whatever the previous attempt has left behind. The entries that some requests append are like any others.
+     */
+    void interruptMaintenance(StepKind fault) throws IOException {
+        Node node = follower();
+        Set<FileSite> visited = ConcurrentHashMap.newKeySet();
+        for (String operation : cluster.maintenance()) {
+            boolean interrupted = true;
+            for (int i = 0; i < MAX_ROUNDS && interrupted && isHealthy(); i++) {
+                beforeStage();
+                write();
+                int known = visited.size();
+                cluster.failWhere(site -> visited.add(site) ? Optional.of(fault) : Optional.empty());
+                cluster.apply(ScheduleStep.of(StepKind.MAINTAIN, node).with(operation));
+                cluster.failWhere(site -> Optional.empty());
+                interrupted = visited.size() > known;
+                if (interrupted) {
+                    restartFailedNodes();
+                    step(StepKind.SETTLE, "");
+                }
+            }
+        }
+        inOrder(() -> restartAll(StepKind.POWER));
     }
 
     private static Predicate<FileSite> during(FileSite.Stage stage) {

@@ -14,6 +14,9 @@ import java.util.random.RandomGenerator;
 
 /** The tours of replication and leadership, and those of the runbooks. Single-use. */
 final class ReplicationTours extends TourPolicy {
+    /** As many writes as a node may have open. */
+    private static final int LONG_TAIL = 8;
+
     ReplicationTours(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
     }
@@ -38,6 +41,23 @@ final class ReplicationTours extends TourPolicy {
                 this::campaignAlone,
                 () -> step(StepKind.CHECK_STABILITY, ""));
         prefer(follower());
+    }
+
+    /** A snapshot replaces a diverged log that ends before it, and one that extends beyond it. */
+    void replaceDivergedLog() throws IOException {
+        inAnyOrder(() -> rejoinBySnapshot(1, this::burst), () -> rejoinBySnapshot(LONG_TAIL, this::write));
+        inOrder(() -> restartAll(StepKind.CRASH));
+    }
+
+    private void rejoinBySnapshot(int uncommitted, Stage missed) throws IOException {
+        Node former = leader();
+        Optional<Node> successor = depose(former, uncommitted);
+        if (successor.isPresent()) {
+            cluster.apply(ScheduleStep.of(StepKind.CUT, successor.get(), former));
+            missed.run();
+            apply(StepKind.COMPACT, successor.get());
+        }
+        network.isolate(Set.of());
     }
 
     void complete(String runbook) throws IOException {

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.StoreClients;
 import java.util.List;
 import io.schism.checkers.store.StoreRequest.Grant;
@@ -64,8 +65,6 @@ final class StandingClients {
         if (lease != 0) {
             send(node, new Grant(RequestSource.ENDLESS_TTL, lease));
             leases.add(lease);
-            // The leader may not have applied a grant that a follower has acknowledged.
-            send(node, new KeepAlive(lease));
         }
         List<StoreRequest> puts = new ArrayList<>();
         for (int i = 0; i < KEYS_PER_LEASE; i++) {
@@ -75,6 +74,15 @@ final class StandingClients {
         send(node, new Txn(List.of(), puts));
         if (leases.size() > LIVE_LEASES) {
             send(node, new Revoke(leases.remove()));
+        }
+    }
+
+    /** Sends each node a keep-alive for each lease, whether or not it has applied the grant. */
+    void renew() throws IOException {
+        for (SteppedNode node : cluster.running()) {
+            for (long lease : leases) {
+                send(node.name(), new KeepAlive(lease));
+            }
         }
     }
 

@@ -83,14 +83,20 @@ final class StoreRecoveryTours extends RecoveryTours {
     }
 
     private void applyLate(Node slow, Node endpoint) throws IOException {
+        write();
         cluster.apply(ScheduleStep.of(StepKind.HOLD_SYNC, slow).with("state"));
-        // Its next periodic sync blocks.
+        // Its next periodic sync blocks, and so does the next entry. The later ones are not even begun.
         apply(StepKind.TICK, slow);
+        write();
         clients.rotateLeases(endpoint);
+        clients.renew();
         clients.watch(slow);
         cluster.apply(StoreTraffic.fullRead(slow, false));
         flow();
         apply(StepKind.SYNC, slow);
+        flow();
+        clients.rotateLeases(endpoint);
+        clients.renew();
     }
 
     void holdLeases() throws IOException {

@@ -74,7 +74,7 @@ public final class Tour {
             return tours;
         }
         if (hasOwnStore(servers)) {
-            tours.addAll(ofStore(voters, chosenVoters.isEmpty()));
+            tours.addAll(ofStore(voters, chosenVoters.orElse(1)));
         }
         Setup plain = new Setup(voters, false, false);
         var replication = new Family<>(plain, ReplicationTours::new);
@@ -82,6 +82,7 @@ public final class Tour {
         tours.add(replication.tour(
                 ReplicationTours::replicate,
                 "append pipeline stream transport rafthttp grpc peer retry snapshot stop"));
+        tours.add(replication.tour(ReplicationTours::replaceDivergedLog, "snapshot install truncate"));
         tours.add(recovery.tour(RecoveryTours::losePower, "wal log segment storage snapshot truncate bootstrap"));
         tours.add(replication.tour(
                 ReplicationTours::changeLeaders, "leader election vote reject transfer priority read"));
@@ -93,12 +94,15 @@ public final class Tour {
                 tours.add(replication.tour(policy -> policy.complete(name), topicsOf(name, tasks)));
             }
         });
+        if (hasOwnStore(servers)) {
+            tours.addAll(ofStoreOnDisks(voters, chosenVoters.orElse(1)));
+        }
+        tours.addAll(ofFileFaults(recovery, servers));
         if (servers.guarantees().contains(LockStep.Guarantee.SURVIVES_READ_ERRORS)) {
             Optional<Map<String, String>> repair = servers.logRepairSettings();
             tours.add(new Family<>(new Setup(voters, true, false, repair.orElse(Map.of())), RecoveryTours::new)
-                    .tour(policy -> policy.failReads(repair.isPresent()), "wal reader decode repair load metadata"));
+                    .tour(policy -> policy.failReads(repair.isPresent()), "wal reader decode repair load"));
         }
-        tours.addAll(ofFileFaults(recovery, servers));
         tours.removeIf(tour -> tour.setup.disks() && !hasDisks);
         return tours;
     }
@@ -108,24 +112,30 @@ public final class Tour {
         return servers.storeSupport().isPresent() && !(servers instanceof EmbeddedServers);
     }
 
-    private static List<Tour> ofStore(int voters, boolean mayRunAlone) {
+    private static List<Tour> ofStore(int voters, int fewestVoters) {
         Setup replicated = new Setup(voters, false, true);
-        Setup smallest = mayRunAlone ? new Setup(1, false, true) : replicated;
-        var onDisks = new Family<>(new Setup(voters, true, true), StoreRecoveryTours::new);
+        Setup smallest = new Setup(fewestVoters, false, true);
         List<Tour> tours = new ArrayList<>();
-        if (mayRunAlone) {
+        if (fewestVoters == 1) {
             tours.add(new Family<>(smallest, StoreTours::new)
                     .tour(StoreTours::alone, "mvcc kvstore txn range delete revision watch compact backend"));
         }
         tours.add(new Family<>(replicated, StoreRecoveryTours::new)
-                .tour(StoreRecoveryTours::installSnapshots, "snapshot restore recover watch lease revoke"));
+                .tour(StoreRecoveryTours::installSnapshots, "snapshot restore apply watch lease"));
         tours.add(new Family<>(replicated, StoreTours::new)
                 .tour(StoreTours::replicated, "mvcc lease watch restore apply linearizable"));
         tours.add(new Family<>(smallest, StoreRecoveryTours::new)
                 .tour(StoreRecoveryTours::restartAfterEachRequest, "apply entry consistent index restore compact"));
-        tours.add(onDisks.tour(StoreRecoveryTours::applyLate, "applied index wait linearizable lease renew"));
-        tours.add(onDisks.tour(StoreRecoveryTours::holdLeases, "lease lessor renew expire leader"));
         return tours;
+    }
+
+    private static List<Tour> ofStoreOnDisks(int voters, int fewestVoters) {
+        var replicated = new Family<>(new Setup(voters, true, true), StoreRecoveryTours::new);
+        var smallest = new Family<>(new Setup(fewestVoters, true, true), StoreRecoveryTours::new);
+        return List.of(
+                replicated.tour(StoreRecoveryTours::applyLate, "applied index wait linearizable lease renew"),
+                replicated.tour(StoreRecoveryTours::holdLeases, "lease lessor renew expire leader"),
+                smallest.tour(policy -> policy.interruptMaintenance(StepKind.CRASH_AT), "defragment backend batch commit"));
     }
 
     private static String topicsOf(String runbook, List<LockStep.Task> tasks) {
@@ -143,6 +153,7 @@ public final class Tour {
                 family.tour(MembershipTours::shrinkAndGrow, "member configuration cluster single quorum remove"),
                 family.tour(
                         MembershipTours::followUnknownLeader, "member configuration peer remote transport pipeline"),
+                family.tour(MembershipTours::missChanges, "member configuration snapshot install recover"),
                 family.tour(MembershipTours::loseChange, "member configuration truncate pending")));
         if (servers instanceof EmbeddedServers library
                 && library.supports(new Request.Replace(ClusterShape.node(1), ClusterShape.node(2)))) {
@@ -162,13 +173,15 @@ public final class Tour {
                 family.tour(policy -> policy.interruptInstalling(StepKind.FAIL_AT), "snapshot install save fail"),
                 family.tour(policy -> policy.interruptTruncating(StepKind.CRASH_AT), "truncate recover metadata open"),
                 family.tour(policy -> policy.interruptTruncating(StepKind.FAIL_AT), "truncate recover open fail")));
+        if (servers instanceof EmbeddedServers library && library.supports(new Request.Compact())) {
+            tours.add(family.tour(RecoveryTours::interruptPurging, "purge delete segment"));
+        }
         if (!servers.maintenance().isEmpty()) {
             String topics = String.join(" ", servers.maintenance());
-            Family<? extends RecoveryTours> crashes = hasOwnStore(servers)
-                    ? new Family<>(new Setup(family.setup().voters(), true, true), StoreRecoveryTours::new)
-                    : family;
-            tours.add(crashes.tour(policy -> policy.interruptMaintenance(StepKind.CRASH_AT), topics + " backend commit"));
             tours.add(family.tour(policy -> policy.interruptMaintenance(StepKind.FAIL_AT), topics));
+            if (!hasOwnStore(servers)) {
+                tours.add(family.tour(policy -> policy.interruptMaintenance(StepKind.CRASH_AT), topics));
+            }
         }
         return tours;
     }

@@ -86,18 +86,24 @@ abstract sealed class TourPolicy extends Policy permits MembershipTours, Recover
      * @return the successor, if one was elected
      */
     final Optional<Node> strand(Node leader) throws IOException {
+        Optional<Node> successor = depose(leader, BURST_OF_WRITES);
+        network.isolate(Set.of());
+        return successor;
+    }
+
+    /** Like {@link #strand}, with any number of entries. The former leader stays isolated. */
+    final Optional<Node> depose(Node leader, int entries) throws IOException {
         SteppedNode candidate = anyNode(
                 1,
                 node -> !node.name().equals(leader)
                         && cluster.membership().stayingVoters().contains(node));
         network.isolate(Set.of(leader));
-        for (int i = 0; i < BURST_OF_WRITES; i++) {
+        for (int i = 0; i < entries; i++) {
             apply(StepKind.WRITE, leader);
         }
         Optional<Node> successor = campaign(candidate, leader);
         // The former leader must not serve this read from its stale state, not even when it steps down.
         apply(StepKind.READ, leader);
-        network.isolate(Set.of());
         return successor;
     }
 
