@@ -19,11 +19,12 @@ public interface SearchGuide {
      *
      * @param prefix its first steps; if there are none, the episode has the usual length
      * @param tour what it continues with instead, if anything
+     * @param detours whether random disruptions come between the stages of that tour
      */
-    record Proposal(ClusterShape shape, List<ScheduleStep> prefix, Optional<Tour> tour) {
+    record Proposal(ClusterShape shape, List<ScheduleStep> prefix, Optional<Tour> tour, boolean detours) {
         /** Creates a proposal that continues with random steps. */
         public Proposal(ClusterShape shape, List<ScheduleStep> prefix) {
-            this(shape, prefix, Optional.empty());
+            this(shape, prefix, Optional.empty(), false);
         }
     }
 

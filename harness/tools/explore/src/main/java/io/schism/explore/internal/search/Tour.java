@@ -42,7 +42,7 @@ public final class Tour {
     }
 
     private interface Script {
-        void play(Stepper cluster, RandomGenerator random) throws IOException;
+        void play(Stepper cluster, RandomGenerator random, boolean detours) throws IOException;
     }
 
     private interface Route<P extends TourPolicy> {
@@ -52,8 +52,11 @@ public final class Tour {
     /** Creates the tours of one policy on one kind of cluster. */
     private record Family<P extends TourPolicy>(Setup setup, BiFunction<Stepper, RandomGenerator, P> policies) {
         Tour tour(Route<P> route, String topics) {
-            return new Tour(setup, topics, (cluster, random) -> {
+            return new Tour(setup, topics, (cluster, random, detours) -> {
                 P policy = policies.apply(cluster, random);
+                if (detours) {
+                    policy.allowDetours();
+                }
                 route.follow(policy);
                 policy.heal();
             });
@@ -186,8 +189,8 @@ public final class Tour {
         return tours;
     }
 
-    /** Applies its steps, and heals the cluster. */
-    void play(Stepper cluster, RandomGenerator random) throws IOException {
-        script.play(cluster, random);
+    /** Applies its steps, with or without {@linkplain TourPolicy#allowDetours detours}, and heals the cluster. */
+    void play(Stepper cluster, RandomGenerator random, boolean detours) throws IOException {
+        script.play(cluster, random, detours);
     }
 }

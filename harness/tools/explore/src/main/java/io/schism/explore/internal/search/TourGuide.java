@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Opens a search with {@linkplain Tour tours}, and adds more at intervals. Only a repeat has drawn settings. It
- * prefers the tours and the settings that are {@linkplain Relevance named like} the change, or that run its lines. Not
- * thread-safe.
+ * Opens a search with {@linkplain Tour tours}, and adds more at intervals. Only a repeat has drawn settings and
+ * detours. It prefers the tours and the settings that are {@linkplain Relevance named like} the change, or that run its
+ * lines. Not thread-safe.
  */
 public final class TourGuide implements SearchGuide {
     /** How many tours at most precede the first random episode. */
@@ -155,7 +155,7 @@ public final class TourGuide implements SearchGuide {
             settings.keySet().retainAll(chosen.keySet());
         }
         settings.putAll(next.tour.setup.settings());
-        return Optional.of(new Proposal(shapeOf(next.tour.setup, settings), List.of(), Optional.of(next.tour)));
+        return Optional.of(new Proposal(shapeOf(next.tour.setup, settings), List.of(), Optional.of(next.tour), next.plays > 1));
     }
 
     /** Counts an episode, and returns whether it is a tour. */

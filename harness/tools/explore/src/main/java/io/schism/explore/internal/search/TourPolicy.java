@@ -18,7 +18,10 @@ abstract sealed class TourPolicy extends Policy permits MembershipTours, Recover
 
     private static final int MAX_CAMPAIGNS = 4;
 
+    private static final double DETOUR_RATE = 0.4;
+
     private final List<Stage> stages = new ArrayList<>();
+    private boolean detours;
 
     /** Applies some steps. */
     interface Stage {
@@ -48,6 +51,30 @@ abstract sealed class TourPolicy extends Policy permits MembershipTours, Recover
     final void next() throws IOException {
         beforeStage();
         stages.remove(random.nextInt(stages.size())).run();
+        if (isHealthy()) {
+            settle();
+        }
+        if (detours && isHealthy() && chance(DETOUR_RATE)) {
+            detour();
+        }
+    }
+
+    /**
+     * Lets a restart, a snapshot or a change of leader follow some stages. Many bugs need two operations, of which one
+     * only changes how a node has come by its state.
+     */
+    final void allowDetours() {
+        detours = true;
+    }
+
+    private void detour() throws IOException {
+        List<Stage> choices = new ArrayList<>(List.of(
+                () -> act(anyOf(RESTARTS), anyOf(cluster.runningOrAll()).name()), () -> restartAll(StepKind.CRASH)));
+        if (cluster.membership().stayingVoters().size() > 2) {
+            choices.add(() -> leaveBehind(anyNode(1, node -> !node.leads()).name()));
+            choices.add(() -> transferTo(follower()));
+        }
+        anyOf(choices).run();
         if (isHealthy()) {
             settle();
         }

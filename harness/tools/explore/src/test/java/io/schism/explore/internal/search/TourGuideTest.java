@@ -72,7 +72,7 @@ class TourGuideTest {
             for (Tour tour : Tour.allOf(pool.servers(Map.of()), OptionalInt.empty(), true)) {
                 assertThat(pool.run(
                                 new ClusterShape(1, 0, true, Map.of()),
-                                cluster -> tour.play(cluster, new SplittableRandom(1)),
+                                cluster -> tour.play(cluster, new SplittableRandom(1), true),
                                 () -> true))
                         .as(tour.topics)
                         .hasValueSatisfying(
@@ -114,6 +114,16 @@ class TourGuideTest {
                 .flatMap(Optional::stream)
                 .limit(count)
                 .toList();
+    }
+
+    @Test
+    void onlyARepeatHasDetours() throws IOException {
+        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
+
+            assertThat(take(guide, guide.openingLength())).noneMatch(Proposal::detours);
+            assertThat(take(guide, guide.openingLength())).allMatch(Proposal::detours);
+        }
     }
 
     @Test
