@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.cli.CommandRun;
-import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.search.EpisodePool;
-import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.SearchGuide.Proposal;
 import io.schism.explore.internal.search.TourGuide;
 import io.schism.ratis.internal.RatisProvider;
@@ -22,7 +20,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -217,6 +214,23 @@ class SeededRatisIT {
     }
 
     @Test
+    void aTourDetectsALogThatIgnoresAnInstalledSnapshot() throws IOException {
+        Path build = buildWith("raftlog/segmented/SegmentedRaftLogWorker.class", "syncWithSnapshot", Opcodes.RETURN);
+
+        assertThat(anomaliesOfTour("installTruncate", Optional.of(build.toString())))
+                .isNotEmpty();
+        assertThat(anomaliesOfTour("installTruncate", Optional.empty())).isEmpty();
+    }
+
+    @Test
+    void aTourCrashesBetweenTheRemovalsOfTwoSegments() throws IOException {
+        try (EpisodePool pool = new EpisodePool(new RatisProvider(), Optional.empty(), 1)) {
+            assertThat(OpeningTour.play(pool, "purgeDelete").steps())
+                    .anyMatch(step -> step.toString().matches("crash-at n. unlink file=.*/log_# skip=1"));
+        }
+    }
+
+    @Test
     void aRelevantTourIsPlayedWithAndWithoutItsOverrides() throws IOException {
         try (EpisodePool pool = new EpisodePool(new RatisProvider(), Optional.empty(), 1)) {
             ClusterShape usual =
@@ -233,21 +247,9 @@ class SeededRatisIT {
         }
     }
 
-    /** Plays the tour with which a search opens if a function of the given name has changed. */
     private static List<String> anomaliesOfTour(String changed, Optional<String> build) throws IOException {
         try (EpisodePool pool = new EpisodePool(new RatisProvider(), build, 1)) {
-            pool.open(Optional.of(pool.servers(pool.settingSpace().usual())));
-            RandomSearch search = new RandomSearch(pool, 1);
-            search.guideBy(new TourGuide(pool, OptionalInt.empty()));
-            search.aimAt(Set.of(changed));
-            List<Episode> played = new CopyOnWriteArrayList<>();
-            RandomSearch.Examiner recorder = (episode, origin) -> {
-                played.add(episode);
-                return Optional.empty();
-            };
-            search.explore(OptionalInt.empty(), pool.settingSpace(), recorder, played::isEmpty);
-            assertThat(played.get(0).stuck()).isEmpty();
-            return played.get(0).failures().stream()
+            return OpeningTour.play(pool, changed).failures().stream()
                     .map(failure -> failure.anomaly().toString())
                     .filter(anomaly -> !anomaly.equals("read-index-confirmed"))
                     .toList();
