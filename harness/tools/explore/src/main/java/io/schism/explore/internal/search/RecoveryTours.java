@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -25,7 +24,7 @@ import java.util.stream.IntStream;
 
 /** The tours of recovery from disks. Single-use. */
 sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
-    private static final int MAX_ROUNDS = 32;
+    private static final int MAX_ROUNDS = 24;
     private static final int MAX_IDLE_ROUNDS = 8;
     private static final int QUEUED_WRITES = 4;
     private static final int MAX_PASSES = 3;
@@ -145,7 +144,9 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
             String last = all.get(all.size() - 1).path();
             selected.add("read file=" + kind);
             IntStream.range(1, all.size())
-                    .filter(i -> all.get(i).path().equals(last) && all.get(i).offset() > 0 && all.get(i - 1).offset() == 0)
+                    .filter(i -> all.get(i).path().equals(last)
+                            && all.get(i).offset() > 0
+                            && all.get(i - 1).offset() == 0)
                     .limit(MAX_PASSES)
                     .forEach(i -> selected.add("read file=" + kind + " skip=" + i));
         });

@@ -58,6 +58,10 @@ final class ReplicationTours extends TourPolicy {
             apply(StepKind.COMPACT, successor.get());
         }
         network.isolate(Set.of());
+        step(StepKind.SETTLE, "");
+        // The invariants come after a write, because only a conflicting entry is sure to remove what follows a
+        // snapshot.
+        write();
     }
 
     void complete(String runbook) throws IOException {
