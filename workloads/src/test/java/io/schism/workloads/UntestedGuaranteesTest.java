@@ -53,8 +53,8 @@ class UntestedGuaranteesTest {
             int index = operations.size();
             boolean ok = attempt == failures;
             operations.add(new Operation(index, index, 0, Type.INVOKE, "read", "a", null, null));
-            operations.add(
-                    new Operation(index + 1, index + 1, 0, ok ? Type.OK : Type.FAIL, "read", "a", 1L, ok ? null : error));
+            operations.add(new Operation(
+                    index + 1, index + 1, 0, ok ? Type.OK : Type.FAIL, "read", "a", 1L, ok ? null : error));
         }
 
         assertThat(FinalReads.ofKeys("read")

@@ -1,6 +1,5 @@
 package io.schism.api.system;
 
-import java.util.OptionalLong;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreResponse;
@@ -10,6 +9,7 @@ import io.schism.workloads.client.StoreException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 

@@ -129,7 +129,8 @@ public final class ProgressCheck {
             polled = now;
             boolean independent = worksWithout(waiting, statuses);
             List<Node> expected = waiting.stream()
-                    .filter(node -> !isFutile(node, independent ? List.of(node) : environment.nodes(), catchUp.idle(node, now)))
+                    .filter(node ->
+                            !isFutile(node, independent ? List.of(node) : environment.nodes(), catchUp.idle(node, now)))
                     .toList();
             if (expected.isEmpty() || (expected.size() < waiting.size() && !independent)) {
                 break;

@@ -104,7 +104,9 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
         List<String> messages = exit.log().stream()
                 .filter(line -> !line.isEmpty() && !Character.isWhitespace(line.charAt(0)))
                 .toList();
-        return messages.stream().skip(Math.max(0, messages.size() - LAST_MESSAGES)).anyMatch(pattern.asPredicate());
+        return messages.stream()
+                .skip(Math.max(0, messages.size() - LAST_MESSAGES))
+                .anyMatch(pattern.asPredicate());
     }
 
     /** Returns whether the exit status reports a failure, but the log has no error in a known format. */

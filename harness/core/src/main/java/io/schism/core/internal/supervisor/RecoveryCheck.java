@@ -197,7 +197,8 @@ public final class RecoveryCheck {
 
     private boolean advancedAfter(Node node, long time) {
         long indexes = run.observations().stream()
-                .filter(poll -> poll.node().equals(node.name()) && poll.occasion().requestTime() > time)
+                .filter(poll ->
+                        poll.node().equals(node.name()) && poll.occasion().requestTime() > time)
                 .filter(Observation.Status.class::isInstance)
                 .mapToLong(poll -> ((Observation.Status) poll).applied())
                 .filter(applied -> applied > 0)

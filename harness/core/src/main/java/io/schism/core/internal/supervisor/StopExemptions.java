@@ -94,7 +94,8 @@ final class StopExemptions {
         return switch (hazard) {
             case CORRUPTION -> true;
             case IO_ERROR, IO_STALL -> diagnosis.loggedLast(IO_FAILURE) || diagnosis.logged(ERRNO);
-            case MEMORY_LIMIT -> diagnosis.loggedLast(NO_MEMORY) || diagnosis.exit().oomKilled();
+            case MEMORY_LIMIT ->
+                diagnosis.loggedLast(NO_MEMORY) || diagnosis.exit().oomKilled();
             case MEMBERSHIP_CHANGE -> diagnosis.loggedLast(MEMBERSHIP);
         };
     }

@@ -237,7 +237,10 @@ class IdleFaultsTest {
             assertThat(progress.hasReported()).isEqualTo(fails);
         }
 
-        assertThat(incidents.result().allEvidence().anyMatch(found -> found.message().contains("n3 lagged")))
+        assertThat(incidents
+                        .result()
+                        .allEvidence()
+                        .anyMatch(found -> found.message().contains("n3 lagged")))
                 .isEqualTo(fails);
     }
 

@@ -81,7 +81,9 @@ final class FeedSender implements ReportingVolume.Feed {
     public boolean needsDirectIo(String path, boolean writes) {
         Recorded log = recorded;
         return (mask & FeedFormat.bit(Kind.READ, Phase.BEFORE)) != 0
-                && (!writes || (log != null && log.paths().matcher(path.substring(1)).matches()));
+                && (!writes
+                        || (log != null
+                                && log.paths().matcher(path.substring(1)).matches()));
     }
 
     /**

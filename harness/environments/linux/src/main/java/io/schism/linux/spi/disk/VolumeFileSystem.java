@@ -286,7 +286,11 @@ final class VolumeFileSystem {
         withPath(request, path -> {
             boolean writes = (flags & O_ACCMODE) != 0;
             long handle = volume.open(path, writes, (flags & O_DSYNC) != 0, request.caller());
-            putHandle(inodes.get(request.inode()), handle, changes.needsDirectIo(path, writes) ? FOPEN_DIRECT_IO : 0, out);
+            putHandle(
+                    inodes.get(request.inode()),
+                    handle,
+                    changes.needsDirectIo(path, writes) ? FOPEN_DIRECT_IO : 0,
+                    out);
         });
     }
 

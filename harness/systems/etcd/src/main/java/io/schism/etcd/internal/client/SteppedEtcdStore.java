@@ -1,6 +1,5 @@
 package io.schism.etcd.internal.client;
 
-import java.util.OptionalLong;
 import io.etcd.jetcd.api.HashKVRequest;
 import io.etcd.jetcd.api.HashKVResponse;
 import io.etcd.jetcd.api.MaintenanceGrpc;
@@ -32,6 +31,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -175,7 +175,11 @@ public final class SteppedEtcdStore implements SteppedStore {
         public void received(byte[] message) throws IOException {
             HashKVResponse response = HashKVResponse.parseFrom(message);
             long compacted = Math.max(0, response.getCompactRevision());
-            listener.accept(new Hash(revision, compacted, Integer.toUnsignedLong(response.getHash()), compacted == 0 ? expected : OptionalLong.empty()));
+            listener.accept(new Hash(
+                    revision,
+                    compacted,
+                    Integer.toUnsignedLong(response.getHash()),
+                    compacted == 0 ? expected : OptionalLong.empty()));
         }
 
         @Override
@@ -230,7 +234,9 @@ public final class SteppedEtcdStore implements SteppedStore {
             if (watch == null || revision == 1) {
                 return;
             }
-            OptionalLong expected = watch.hash().revision() == revision ? OptionalLong.of(watch.hash().value()) : OptionalLong.empty();
+            OptionalLong expected = watch.hash().revision() == revision
+                    ? OptionalLong.of(watch.hash().value())
+                    : OptionalLong.empty();
             HashKVRequest request =
                     HashKVRequest.newBuilder().setRevision(revision).build();
             Receiver receiver = new HashCall(revision, expected, listener);

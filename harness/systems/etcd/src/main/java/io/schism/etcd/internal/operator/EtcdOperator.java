@@ -91,7 +91,8 @@ public record EtcdOperator(
 
     private List<Node> runningExcept(Set<Node> nodes) {
         return environment().nodes().stream()
-                .filter(node -> !nodes.contains(node) && environment().processes().state(node) == State.RUNNING)
+                .filter(node ->
+                        !nodes.contains(node) && environment().processes().state(node) == State.RUNNING)
                 .toList();
     }
 

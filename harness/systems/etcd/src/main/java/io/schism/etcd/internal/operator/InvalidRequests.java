@@ -221,7 +221,10 @@ public record InvalidRequests(List<Node> targets, Controls controls, EtcdOperato
             operator.tested(
                     "rejection-has-no-effect",
                     Optional.of(new OperatorViolation(
-                            Anomaly.of("invalid-request-accepted"), message, request.name(), Map.of(targets.get(0).name(), "accepted"))));
+                            Anomaly.of("invalid-request-accepted"),
+                            message,
+                            request.name(),
+                            Map.of(targets.get(0).name(), "accepted"))));
         }
         return false;
     }

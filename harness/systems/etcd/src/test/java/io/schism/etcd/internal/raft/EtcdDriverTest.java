@@ -78,7 +78,8 @@ class EtcdDriverTest {
                 stream.close();
             }
 
-            assertThat(cluster.driver.brokenInvariants(N2).containsKey("removed-peers")).isEqualTo(outlives);
+            assertThat(cluster.driver.brokenInvariants(N2).containsKey("removed-peers"))
+                    .isEqualTo(outlives);
         }
     }
 
@@ -91,7 +92,8 @@ class EtcdDriverTest {
             assertThat(cluster.driver.start(N2, List.of(N1))).isTrue();
             cluster.serve("client-n2:1", status, () -> "{}");
 
-            assertThat(cluster.driver.brokenInvariants(N2).containsKey("learner-requests")).isEqualTo(broken);
+            assertThat(cluster.driver.brokenInvariants(N2).containsKey("learner-requests"))
+                    .isEqualTo(broken);
         }
     }
 
@@ -121,13 +123,15 @@ class EtcdDriverTest {
 
         /** Responds to every request, except those for a stream. */
         void serve(String socket, int status, Supplier<String> body) throws IOException {
-            sockets.listen(directory.resolve(socket), () -> HttpCodecs.requestReceiver((connection, request) -> {
-                if (!request.uri().startsWith("/raft/stream/")) {
-                    connection.write(HttpCodecs.responseHead(HttpResponseStatus.valueOf(status), Map.of()));
-                    connection.write(body.get().getBytes(StandardCharsets.UTF_8));
-                    connection.close();
-                }
-            }));
+            sockets.listen(
+                    directory.resolve(socket),
+                    () -> HttpCodecs.requestReceiver((connection, request) -> {
+                        if (!request.uri().startsWith("/raft/stream/")) {
+                            connection.write(HttpCodecs.responseHead(HttpResponseStatus.valueOf(status), Map.of()));
+                            connection.write(body.get().getBytes(StandardCharsets.UTF_8));
+                            connection.close();
+                        }
+                    }));
         }
 
         /** Opens the stream on which n2 reads the messages of n1. */

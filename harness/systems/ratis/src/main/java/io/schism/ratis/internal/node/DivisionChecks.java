@@ -109,7 +109,10 @@ final class DivisionChecks {
         try (ScriptedGroup group = ScriptedGroup.withPriorities(testbed, 0, 0)) {
             group.node().start();
             for (TermIndex last : List.of(SHORT_LOG, LONG_LOG)) {
-                requireVote(true, group.first().caller.requestPreVote(group.node().server(), last), "a log that beats an empty one");
+                requireVote(
+                        true,
+                        group.first().caller.requestPreVote(group.node().server(), last),
+                        "a log that beats an empty one");
             }
         }
     }
@@ -236,7 +239,9 @@ final class DivisionChecks {
                     "the reported match indexes differ from the acknowledged ones");
             expectSuccess(node.client().transferTo(null));
             requireEqual(
-                    node.client().groupInfo().getCommitInfos().size(), group.voters().size(), "the number of commit indexes");
+                    node.client().groupInfo().getCommitInfos().size(),
+                    group.voters().size(),
+                    "the number of commit indexes");
         }
     }
 
@@ -259,14 +264,14 @@ final class DivisionChecks {
                             RatisConfiguration.GROUP,
                             client.nextCallId(),
                             group.voters()))));
-            expectError(
-                    NotLeaderException.class,
-                    () -> client.transferBlocking(server.getId()));
+            expectError(NotLeaderException.class, () -> client.transferBlocking(server.getId()));
         }
         try (StandaloneServer node = StandaloneServer.leader(testbed)) {
             node.set("read.option", "LINEARIZABLE").start();
             node.stateMachine().queryResult = CompletableFuture.failedFuture(new EOFException("scripted failure"));
-            expectError(EOFException.class, () -> node.client().submitBlocking(RaftClientRequest.readRequestType(), Message.EMPTY));
+            expectError(
+                    EOFException.class,
+                    () -> node.client().submitBlocking(RaftClientRequest.readRequestType(), Message.EMPTY));
             node.division().close();
             expectError(
                     ServerNotReadyException.class,

@@ -180,7 +180,9 @@ public final class EmbeddedRatis implements EmbeddedNode {
 
     /** Returns an unconnected transport once the member has started, so that a {@link StandaloneServer} gets none of its messages. */
     private SteppedGrpc transportOfNewServer() {
-        return division == null ? grpc : new SteppedGrpc(testbed, context, new RatisDecoder(stateMachine.ids()), Duration.ZERO);
+        return division == null
+                ? grpc
+                : new SteppedGrpc(testbed, context, new RatisDecoder(stateMachine.ids()), Duration.ZERO);
     }
 
     /** Empties the static maps in which Ratis would retain crashed servers: its gauges, and its batched log messages. */

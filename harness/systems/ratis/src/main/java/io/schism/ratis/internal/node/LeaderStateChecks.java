@@ -276,10 +276,7 @@ final class LeaderStateChecks {
                     ReconfigurationInProgressException.class,
                     () -> node.client().setMembers(pair, List.of()));
             require(
-                    !group.second()
-                            .caller
-                            .requestPreVote(node.server(), last)
-                            .getShouldShutdown(),
+                    !group.second().caller.requestPreVote(node.server(), last).getShouldShutdown(),
                     "a voter got a shutdown request before its removal was committed");
             CompletableFuture<RaftClientReply> transfer =
                     node.client().transferTo(group.first().peer().getId());

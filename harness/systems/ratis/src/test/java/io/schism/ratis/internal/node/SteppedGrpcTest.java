@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SteppedGrpcTest {
     private final Queue<Object> sent = new ArrayDeque<>();
-    private final SteppedGrpc grpc = new SteppedGrpc(new Testbed(Path.of("unused")), loopback(), new RatisDecoder(PeerIds.NAMES), Duration.ofDays(1));
+    private final SteppedGrpc grpc = new SteppedGrpc(
+            new Testbed(Path.of("unused")), loopback(), new RatisDecoder(PeerIds.NAMES), Duration.ofDays(1));
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

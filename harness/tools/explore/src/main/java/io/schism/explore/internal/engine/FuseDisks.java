@@ -29,8 +29,8 @@ import java.util.regex.Pattern;
 final class FuseDisks implements Disks {
     private static final Interest SYNCS =
             new Interest(Set.of(FileOperation.Kind.SYNC), Set.of(FileOperation.Phase.BEFORE));
-    private static final Interest OTHERS =
-            new Interest(EnumSet.complementOf(EnumSet.of(FileOperation.Kind.SYNC, FileOperation.Kind.READ)), SYNCS.phases());
+    private static final Interest OTHERS = new Interest(
+            EnumSet.complementOf(EnumSet.of(FileOperation.Kind.SYNC, FileOperation.Kind.READ)), SYNCS.phases());
     private static final Interest READS = new Interest(Set.of(FileOperation.Kind.READ), SYNCS.phases());
 
     /** The other operations also come from background threads, whose timing varies between runs. */

@@ -1,7 +1,6 @@
 package io.schism.explore.internal.engine;
 
 import io.schism.api.spi.process.CrashReport;
-import io.schism.api.system.SteppedStore;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.store.Entry;
@@ -211,10 +210,13 @@ final class StoreAudit {
 
     /** The hash of an empty store, or at the compacted revision, may depend on how far the compaction has got. */
     private void verifyHash(SteppedNode node, GetResult data) throws IOException {
-        boolean comparable = store.compacted() == 0 || (data.revision() > store.compacted() && !data.entries().isEmpty());
+        boolean comparable = store.compacted() == 0
+                || (data.revision() > store.compacted() && !data.entries().isEmpty());
         if (comparable && !stepper.ended()) {
             Node name = node.name();
-            cluster.prompt(node, () -> store.watches.requestHash(name, data.revision(), hash -> store.hashes.check(name, hash)));
+            cluster.prompt(
+                    node,
+                    () -> store.watches.requestHash(name, data.revision(), hash -> store.hashes.check(name, hash)));
         }
     }
 

@@ -1,10 +1,10 @@
 package io.schism.explore.internal.engine;
 
-import io.schism.nemesis.control.Node;
-import io.schism.checkers.Anomaly;
-import java.util.Map;
-import java.util.HashMap;
 import io.schism.api.system.SteppedStore.Hash;
+import io.schism.checkers.Anomaly;
+import io.schism.nemesis.control.Node;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Checks the hashes of an episode against the events of their node, and against each other. The first finds a hash that
@@ -23,7 +23,8 @@ final class StoreHashes {
     }
 
     void check(Node node, Hash hash) {
-        FirstHash first = earlier.putIfAbsent(new HashedRange(hash.compacted(), hash.revision()), new FirstHash(node, hash.reported()));
+        FirstHash first = earlier.putIfAbsent(
+                new HashedRange(hash.compacted(), hash.revision()), new FirstHash(node, hash.reported()));
         if (first != null || hash.expected().isPresent()) {
             history.checked("hashes");
         }
@@ -36,7 +37,10 @@ final class StoreHashes {
     }
 
     private void report(Node node, Hash hash, String contradiction) {
-        history.violated(Anomaly.of("wrong-hash"), node,
-                "Wrong hash: %s returned %x for revision %s, but %s".formatted(node, hash.reported(), hash.revision(), contradiction));
+        history.violated(
+                Anomaly.of("wrong-hash"),
+                node,
+                "Wrong hash: %s returned %x for revision %s, but %s"
+                        .formatted(node, hash.reported(), hash.revision(), contradiction));
     }
 }

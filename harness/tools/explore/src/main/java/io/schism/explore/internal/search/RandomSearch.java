@@ -201,7 +201,10 @@ public final class RandomSearch {
                 Stepper.Script script = cluster -> {
                     Stepper.Script.of(prefix).play(cluster);
                     if (proposal.get().tour().isPresent()) {
-                        proposal.get().tour().get().play(cluster, random, proposal.get().detours());
+                        proposal.get()
+                                .tour()
+                                .get()
+                                .play(cluster, random, proposal.get().detours());
                         checkLogs(cluster);
                     } else {
                         play(

@@ -1,31 +1,31 @@
 package io.schism.explore.internal.search;
 
-import io.schism.explore.internal.engine.SteppedNode;
-import io.schism.explore.internal.engine.StoreClients;
-import java.util.List;
-import io.schism.checkers.store.StoreRequest.Grant;
-import java.util.Queue;
-import io.schism.checkers.store.StoreRequest.Get;
-import io.schism.checkers.store.StoreRequest.Compact;
-import io.schism.checkers.store.StoreRequest.Revoke;
-import io.schism.explore.internal.schedule.StepKind;
-import io.schism.workloads.client.RevisionedStore.Feature;
-import io.schism.explore.internal.schedule.RequestText;
-import io.schism.checkers.store.StoreRequest;
-import io.schism.workloads.spi.RequestSource;
-import io.schism.nemesis.control.Node;
 import io.schism.checkers.store.KeyRange;
-import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
-import io.schism.explore.internal.schedule.ScheduleStep;
-import java.util.ArrayList;
+import io.schism.checkers.store.StoreRequest.Compact;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Grant;
 import io.schism.checkers.store.StoreRequest.KeepAlive;
-import java.util.ArrayDeque;
 import io.schism.checkers.store.StoreRequest.Part;
-import io.schism.workloads.client.RevisionedStore.LeaseStore;
 import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Revoke;
+import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.engine.StoreClients;
+import io.schism.explore.internal.schedule.RequestText;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.RevisionedStore.Feature;
+import io.schism.workloads.client.RevisionedStore.LeaseStore;
+import io.schism.workloads.spi.RequestSource;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
 
 /**
  * Clients whose leases and watches outlast a fault. A node keeps part of that state only in memory, and has to rebuild

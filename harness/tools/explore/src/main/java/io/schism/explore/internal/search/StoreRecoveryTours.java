@@ -1,12 +1,12 @@
 package io.schism.explore.internal.search;
 
-import io.schism.nemesis.control.Node;
-import io.schism.explore.internal.schedule.StepKind;
-import java.util.random.RandomGenerator;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.nemesis.control.Node;
 import java.io.IOException;
+import java.util.random.RandomGenerator;
 
 /** The tours that take {@link StandingClients} through each way in which a node loses or replaces its state. Single-use. */
 final class StoreRecoveryTours extends RecoveryTours {
@@ -40,10 +40,12 @@ final class StoreRecoveryTours extends RecoveryTours {
 
     /** The first snapshot has all events that the watches have missed, and the second lacks some. */
     void installSnapshots() throws IOException {
-        inOrder(() -> installAfter(this::burst), () -> installAfter(() -> {
-            burst();
-            clients.compact(leader());
-        }));
+        inOrder(
+                () -> installAfter(this::burst),
+                () -> installAfter(() -> {
+                    burst();
+                    clients.compact(leader());
+                }));
     }
 
     private void installAfter(Stage missed) throws IOException {

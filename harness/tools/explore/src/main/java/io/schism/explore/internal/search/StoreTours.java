@@ -46,10 +46,7 @@ final class StoreTours extends TourPolicy {
 
     void replicated() throws IOException {
         verifyHashes();
-        inAnyOrder(
-                () -> restartAll(StepKind.CRASH),
-                this::catchUp,
-                () -> step(StepKind.CHECK_FAILOVER, ""));
+        inAnyOrder(() -> restartAll(StepKind.CRASH), this::catchUp, () -> step(StepKind.CHECK_FAILOVER, ""));
     }
 
     /** The audit can verify hashes only until the first compaction. */

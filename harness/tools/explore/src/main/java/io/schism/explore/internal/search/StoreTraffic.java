@@ -1,6 +1,5 @@
 package io.schism.explore.internal.search;
 
-import io.schism.workloads.client.RevisionedStore.LeaseStore;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Get;
@@ -19,6 +18,7 @@ import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.catalog.Workloads;
+import io.schism.workloads.client.RevisionedStore.LeaseStore;
 import io.schism.workloads.spi.RequestSource;
 import io.schism.workloads.spi.RequestSource.Family;
 import java.io.IOException;

@@ -138,7 +138,8 @@ public final class Tour {
         return List.of(
                 replicated.tour(StoreRecoveryTours::applyLate, "applied index wait linearizable lease renew"),
                 replicated.tour(StoreRecoveryTours::holdLeases, "lease lessor renew expire leader"),
-                smallest.tour(policy -> policy.interruptMaintenance(StepKind.CRASH_AT), "defragment backend batch commit"));
+                smallest.tour(
+                        policy -> policy.interruptMaintenance(StepKind.CRASH_AT), "defragment backend batch commit"));
     }
 
     private static String topicsOf(String runbook, List<LockStep.Task> tasks) {

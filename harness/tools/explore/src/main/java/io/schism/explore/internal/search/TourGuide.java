@@ -155,7 +155,8 @@ public final class TourGuide implements SearchGuide {
             settings.keySet().retainAll(chosen.keySet());
         }
         settings.putAll(next.tour.setup.settings());
-        return Optional.of(new Proposal(shapeOf(next.tour.setup, settings), List.of(), Optional.of(next.tour), next.plays > 1));
+        return Optional.of(
+                new Proposal(shapeOf(next.tour.setup, settings), List.of(), Optional.of(next.tour), next.plays > 1));
     }
 
     /** Counts an episode, and returns whether it is a tour. */

@@ -1,6 +1,5 @@
 package io.schism.explore.internal.engine;
 
-import java.util.OptionalLong;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.SteppedStore;
@@ -32,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -168,12 +168,13 @@ public final class LeasedStore extends ToyStore {
 
         @Override
         public void requestHash(long id, long revision, Consumer<Hash> listener) {
-            listener.accept(switch (flaw) {
-                case "unhashed" -> new Hash(revision, 0, 0, OptionalLong.of(revision));
-                case "rehashing" -> new Hash(revision, 1, ++hashes, OptionalLong.empty());
-                case "compacting" -> new Hash(revision, ++hashes, hashes, OptionalLong.empty());
-                default -> new Hash(revision, 0, revision, OptionalLong.of(revision));
-            });
+            listener.accept(
+                    switch (flaw) {
+                        case "unhashed" -> new Hash(revision, 0, 0, OptionalLong.of(revision));
+                        case "rehashing" -> new Hash(revision, 1, ++hashes, OptionalLong.empty());
+                        case "compacting" -> new Hash(revision, ++hashes, hashes, OptionalLong.empty());
+                        default -> new Hash(revision, 0, revision, OptionalLong.of(revision));
+                    });
         }
 
         @Override

@@ -72,7 +72,8 @@ class RecoveryStepsTest {
         Episode found = play(new RecoveringStore(), "eof", tour);
 
         assertThat(found.failures()).isNotEmpty();
-        assertThat(play(new RecoveringStore(), "eof", Stepper.Script.of(found.steps())).lines())
+        assertThat(play(new RecoveringStore(), "eof", Stepper.Script.of(found.steps()))
+                        .lines())
                 .isEqualTo(found.lines());
         assertThat(play(new RecoveringStore(), "none", tour).failures()).isEmpty();
     }
