@@ -92,13 +92,17 @@ final class FuseSession {
         }
     }
 
-    private static int init(FuseRequest request, ByteBuffer out) {
+    private int init(FuseRequest request, ByteBuffer out) {
         int readAhead = request.body().getInt(8);
         int offered = request.body().getInt(12);
         out.putInt(MAJOR_VERSION).putInt(MINOR_VERSION).putInt(readAhead).putInt(offered & (FEATURES | EXTENDED));
         out.putInt(0).putInt(MAX_WRITE_BYTES); // 0 keeps the kernel's limits on background requests
         if ((offered & EXTENDED) != 0) {
-            out.putLong(0).putInt(request.body().getInt(16) & EXTENDED_FEATURES).put(new byte[28]);
+            int extended = request.body().getInt(16) & EXTENDED_FEATURES;
+            out.putLong(0).putInt(extended).put(new byte[28]);
+            if (extended != 0) {
+                files.allowDirectIo();
+            }
         }
         return 0;
     }

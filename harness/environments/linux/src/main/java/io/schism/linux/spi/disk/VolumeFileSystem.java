@@ -69,6 +69,7 @@ final class VolumeFileSystem {
     private final Volume volume;
     private final ReportingVolume changes;
     private final Inodes inodes = new Inodes();
+    private volatile boolean directIo;
     /** The names in each open directory when it was last read from the start. */
     private final Map<Long, List<String>> listings = new ConcurrentHashMap<>();
 
@@ -289,9 +290,14 @@ final class VolumeFileSystem {
             putHandle(
                     inodes.get(request.inode()),
                     handle,
-                    changes.needsDirectIo(path, writes) ? FOPEN_DIRECT_IO : 0,
+                    directIo && changes.needsDirectIo(path, writes) ? FOPEN_DIRECT_IO : 0,
                     out);
         });
+    }
+
+    /** Lets files bypass the page cache. Call this only if they can still be mapped, or a node could fail to start. */
+    void allowDirectIo() {
+        directIo = true;
     }
 
     /** Appends {@code fuse_open_out}. Without {@code FOPEN_KEEP_CACHE}, the kernel drops the pages that it has cached. */
