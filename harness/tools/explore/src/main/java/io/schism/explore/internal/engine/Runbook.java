@@ -15,7 +15,6 @@ import io.schism.results.Incident.StallKind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -39,18 +38,44 @@ public final class Runbook {
     private final Stepper stepper;
     private final SteppedCluster cluster;
     private final String name;
+    private final List<Task> tasks;
     private List<SteppedNode> voters = List.of();
     private Optional<SteppedNode> partitioned = Optional.empty();
 
-    Runbook(Stepper stepper, String name) {
+    Runbook(Stepper stepper, ScheduleStep step) {
         this.stepper = stepper;
-        this.name = name;
         cluster = stepper.cluster;
+        name = step.subject();
+        tasks = tasksOf(step, cluster.servers);
+    }
+
+    /** Returns the tasks that a step selects; none if the system lacks them. */
+    static List<Task> tasksOf(ScheduleStep step, LockStep.Servers servers) {
+        return servers.runbooks().getOrDefault(step.subject(), List.of()).stream()
+                .filter(task -> step.argument().equals(step.subject())
+                        || alone(step, task).equals(Optional.of(step)))
+                .toList();
+    }
+
+    /** Returns a step for each isolated operation that a {@code runbook} step selects. */
+    public static List<ScheduleStep> isolatedSteps(ScheduleStep step, LockStep.Servers servers) {
+        return tasksOf(step, servers).stream()
+                .flatMap(task -> alone(step, task).stream())
+                .toList();
+    }
+
+    private static Optional<ScheduleStep> alone(ScheduleStep step, Task task) {
+        return isolatedOperation(task).map(operation -> step.with(step.subject() + " " + operation));
+    }
+
+    private static Optional<String> isolatedOperation(Task task) {
+        return task.options().contains(Option.ISOLATED) && task.request() instanceof Request.Maintain maintain
+                ? Optional.of(maintain.operation())
+                : Optional.empty();
     }
 
     void run() throws IOException {
         voters = new Settling(stepper, cluster).awaitHealthyVoters(2);
-        List<Task> tasks = Objects.requireNonNull(cluster.servers.runbooks().get(name));
         if (voters.isEmpty()) {
             return;
         } else if (!canRun(tasks, cluster.servers, voters.size())) {
@@ -124,8 +149,8 @@ public final class Runbook {
                 + OwedRequests.lastError(attempts);
         if (maxAttempts(task) > 1 || attempts.isEmpty() || isPending(attempts)) {
             rounds.reportStall(StallKind.RUNBOOK, nodes, "the runbook " + name + " did not get past " + request);
-        } else if (task.options().contains(Option.ISOLATED) && task.request() instanceof Request.Maintain maintain) {
-            cluster.nonfatalFailures.add(wrongResponse(maintain.operation(), nodes.get(0), request));
+        } else if (isolatedOperation(task).isPresent()) {
+            cluster.nonfatalFailures.add(wrongResponse(isolatedOperation(task).get(), nodes.get(0), request));
         } else {
             cluster.failures.add(wrongResponse(StallKind.RUNBOOK.signature(), nodes.get(0), request));
         }

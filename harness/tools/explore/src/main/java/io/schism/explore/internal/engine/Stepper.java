@@ -381,7 +381,7 @@ public final class Stepper {
                 auditStore();
             }
             case ADMINISTER -> new Settling(this, cluster).runFor(step);
-            case RUNBOOK -> new Runbook(this, step.argument()).run();
+            case RUNBOOK -> new Runbook(this, step).run();
             case CHECK_FAILOVER -> new LeaderChecks(this).checkFailover();
             case CHECK_STABILITY -> new LeaderChecks(this).checkStability();
             case CHECK_ELECTION -> new ElectionCheck(this).run();

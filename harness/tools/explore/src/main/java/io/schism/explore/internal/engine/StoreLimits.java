@@ -101,7 +101,11 @@ public final class StoreLimits {
             return Optional.of("Schism's own state machine; remove it");
         } else if (step.kind() == StepKind.RUNBOOK) {
             Set<String> names = new TreeSet<>(servers.runbooks().keySet());
-            return unless(names.contains(step.argument()), "a runbook of this system; use one of " + names)
+            return unless(names.contains(step.subject()), "a runbook of this system; use one of " + names)
+                    .or(() -> unless(
+                            step.argument().equals(step.subject())
+                                    || !Runbook.tasksOf(step, servers).isEmpty(),
+                            "an isolated operation of that runbook; remove the name to run all of it"))
                     .or(() ->
                             unless(!kind.store(), "the append workload; remove workload=store from the cluster line"));
         } else if (step.kind() == StepKind.CHECK_INVARIANTS) {

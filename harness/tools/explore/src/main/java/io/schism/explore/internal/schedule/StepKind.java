@@ -100,8 +100,8 @@ public enum StepKind {
     SERVE(1, CommandText.OPTIONAL, CommandText.EXAMPLE),
     /** Like {@link #SETTLE}, after which the leader must complete a transfer, remove a follower, or add a member and remove it again. */
     ADMINISTER(0, "transfer|add-voter|add-learner|remove", "transfer"),
-    /** Like {@link #SETTLE}, after which the cluster must complete one of the system's runbooks. */
-    RUNBOOK(0, "[a-z]+(-[a-z]+)*", "alarms"),
+    /** Like {@link #SETTLE}, after which the cluster must complete a runbook, or one isolated operation of it. */
+    RUNBOOK(0, "[a-z]+(-[a-z]+)*( [a-z]+(-[a-z]+)*)?", "alarms"),
     /** Like {@link #SETTLE}, after which the leader is isolated until the others have served a write. */
     CHECK_FAILOVER(0),
     /** Like {@link #SETTLE}, after which a leader must stay in office, even if one follower times out. */

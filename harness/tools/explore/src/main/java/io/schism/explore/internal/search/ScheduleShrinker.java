@@ -1,8 +1,10 @@
 package io.schism.explore.internal.search;
 
 import io.schism.api.spi.shrink.DeltaDebugging;
+import io.schism.api.system.LockStep;
 import io.schism.explore.internal.engine.ApplicationClients;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Runbook;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.EpisodeWorkload;
@@ -17,6 +19,7 @@ import io.schism.results.RoleChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +75,7 @@ public final class ScheduleShrinker {
         if (current.shape().kind().application()) {
             shrinkOutline();
         }
+        simplify(this::singleOperations);
         var unusedSuffix = indexOfFailing(suffixes());
         var unusedStages = indexOfFailing(sinceSettling());
         for (ShrinkTrial before = null; !current.equals(before) && proceed.getAsBoolean(); ) {
@@ -109,6 +113,19 @@ public final class ScheduleShrinker {
 
     private static ShrinkTrial trialOf(Hit hit) {
         return ShrinkTrial.of(hit.episode(), hit.step());
+    }
+
+    /** Together, these trials take about as long as their runbook. The operation that a failure names comes first. */
+    private List<ShrinkTrial> singleOperations() {
+        LockStep.Servers servers = pool.servers(current.shape().settings());
+        String message = best.failure().message();
+        return current.steps().stream()
+                .filter(step -> step.kind() == StepKind.RUNBOOK)
+                .flatMap(whole -> Runbook.isolatedSteps(whole, servers).stream()
+                        .sorted(Comparator.comparing(part -> !message.contains(
+                                part.argument().substring(part.subject().length()))))
+                        .map(part -> current.replacing(whole.argument(), part.argument())))
+                .toList();
     }
 
     /** Many failures need only their last steps. Together, these trials have fewer steps than the schedule. */

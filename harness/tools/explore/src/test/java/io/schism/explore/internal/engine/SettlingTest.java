@@ -1,11 +1,13 @@
 package io.schism.explore.internal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Task.Option;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.ToyStore;
@@ -13,7 +15,10 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.explore.internal.search.ScheduleShrinker;
 import io.schism.explore.internal.search.SearchTotals;
+import io.schism.results.Failure;
 import io.schism.statemachine.KeyValueStateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +38,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SettlingTest {
 
@@ -130,6 +136,36 @@ class SettlingTest {
         assertThat(failures("failing-admin", "runbook isolated"))
                 .containsOnly("impossible-response (vacuum)", "impossible-response (sweep)");
         assertThat(failures("none", "runbook isolated")).isEmpty();
+    }
+
+    @Test
+    void shrinkingSelectsTheIsolatedOperationThatFailed() throws IOException {
+        Episode whole = run(new PrimaryBackup(), 3, "failing-admin", "runbook isolated");
+        Failure sweep = whole.failures().stream()
+                .filter(failure -> failure.anomaly().id().equals("impossible-response (sweep)"))
+                .findFirst()
+                .orElseThrow();
+
+        try (EpisodePool pool = new EpisodePool(new PrimaryBackup(), Optional.empty(), 1)) {
+            pool.open(Optional.empty());
+            assertThat(ScheduleShrinker.shrink(pool, new Hit(whole, sweep), () -> true)
+                            .steps())
+                    .containsExactly(ScheduleStep.parse("runbook isolated sweep"));
+        }
+        assertThat(failures("failing-admin", "runbook isolated sweep")).containsOnly("impossible-response (sweep)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"runbook isolated mop", "runbook vacuum vacuum"})
+    void onlyAnIsolatedOperationCanRunAlone(String step) throws IOException {
+        try (EpisodePool pool = new EpisodePool(new PrimaryBackup(), Optional.empty(), 1)) {
+            LockStep.Servers servers = pool.servers(Map.of());
+
+            assertThatThrownBy(() -> StoreLimits.require(
+                            servers, StoreLimits.usualKind(servers), List.of(ScheduleStep.parse(step))))
+                    .isInstanceOf(UsageException.class)
+                    .hasMessageContaining("an isolated operation");
+        }
     }
 
     @ParameterizedTest
