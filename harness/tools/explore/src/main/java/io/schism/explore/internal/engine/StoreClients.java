@@ -1,5 +1,6 @@
 package io.schism.explore.internal.engine;
 
+import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.LockStep.Response;
 import io.schism.api.system.SteppedStore;
@@ -33,6 +34,7 @@ import io.schism.workloads.client.StoreException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -344,6 +346,13 @@ public final class StoreClients {
             if (call.request.readOnly() && isUnexplained(call.request, error)) {
                 call.rejection = Optional.of(error);
                 rejectedReads.add(call.request);
+            } else if (error.kind() == StoreException.Kind.INVALID_REQUEST && !mayWriteTwice(call.request)) {
+                // A write takes effect after every revision that it names, so no fault can make it invalid.
+                history.violated(
+                        Anomaly.of("valid-write-rejected"),
+                        attempt.node(),
+                        "Valid write rejected: " + call.request + " on " + attempt.node() + " failed with \""
+                                + CrashReport.printable(String.valueOf(error.getMessage())) + "\"");
             }
         }
         if (call.response.isEmpty() && call.ended()) {
@@ -356,6 +365,22 @@ public final class StoreClients {
                             ? Outcome.of(error, call.request.readOnly())
                             : Outcome.info(ErrorKind.UNAVAILABLE, String.valueOf(error.getMessage())));
         }
+    }
+
+    /** Returns whether a request has overlapping writes, which a store may reject even in different branches. */
+    private static boolean mayWriteTwice(StoreRequest request) {
+        List<String> puts = new ArrayList<>();
+        List<KeyRange> deletes = new ArrayList<>();
+        RequestText.parts(request).forEach(part -> {
+            if (part instanceof Put put) {
+                puts.add(put.key());
+            } else if (part instanceof Delete delete) {
+                deletes.add(delete.keys());
+            }
+        });
+        return puts.stream()
+                .anyMatch(key -> Collections.frequency(puts, key) > 1
+                        || deletes.stream().anyMatch(range -> range.contains(key)));
     }
 
     private static boolean isUnexplained(StoreRequest request, StoreException error) {

@@ -112,6 +112,10 @@ public final class LeasedStore extends ToyStore {
             if (flaw.equals("unreadable") && request.equals(new Get(KeyRange.from("!")))) {
                 return;
             }
+            if (flaw.equals("no-transactions") && request instanceof StoreRequest.Txn) {
+                listener.failed(new StoreException(StoreException.Kind.INVALID_REQUEST, "bad transaction", null));
+                return;
+            }
             if (request instanceof Get get
                     && get.limit() > 0
                     && (flaw.equals("limitless") || (flaw.equals("hiccup") && hiccups++ == 0))) {

@@ -111,6 +111,18 @@ class StoreEpisodeTest {
     }
 
     @Test
+    void onlyAWriteThatChangesAKeyTwiceMayBeRejectedAsInvalid() throws IOException {
+        String steps = """
+            request n1 txn {"then":[["put",{"key":"a","value":"v1"}],["put",{"key":"a","value":"v2"}]]}
+            request n1 txn {"then":[["put",{"key":"a","value":"v3"}],["delete",{"key":"a","to":"c"}]]}
+            request n1 txn {"then":[["put",{"key":"a","value":"v4"}],["delete",{"key":"b"}]]}
+            """;
+
+        assertThat(play("no-transactions", steps).violations())
+                .containsExactly(new Occurrence(3, Anomaly.of("valid-write-rejected")));
+    }
+
+    @Test
     void countsAnAuditOfLeasesWhoseReadGetsNoResponse() throws IOException {
         assertThat(play("unreadable", STEPS).counts().unsettled()).isOne();
         assertThat(play("none", STEPS).counts().unsettled()).isZero();
