@@ -52,6 +52,7 @@ final class Settling {
 
     private final List<StoreClients.Attempt> awaitedOfStore;
     private long term = -1;
+    private boolean checksReads = true;
 
     /** The round since which neither the leader nor {@link #awaited} has changed. */
     private int stableSince;
@@ -90,10 +91,11 @@ final class Settling {
     }
 
     /**
-     * Settles, and returns the {@linkplain AcknowledgedMembers#healthyVoters healthy voters}. If there are too few for
+     * Settles without a linearizable read, and returns the {@linkplain AcknowledgedMembers#healthyVoters healthy voters}. If there are too few for
      * the caller's check, it returns none and counts that check as waived.
      */
     List<SteppedNode> awaitHealthyVoters(int minimum) throws IOException {
+        checksReads = false;
         if (!settle()) {
             return List.of();
         }
@@ -224,7 +226,7 @@ final class Settling {
             stalls = unanswered(leader, followers);
         }
         // The queries of an application are steps of their own.
-        if (!stalls.isEmpty() || cluster.application.isPresent()) {
+        if (!stalls.isEmpty() || !checksReads || cluster.application.isPresent()) {
             return stalls;
         }
         if (reads.isEmpty() && !followers.isEmpty()) {
