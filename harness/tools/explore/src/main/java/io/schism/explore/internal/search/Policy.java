@@ -42,14 +42,10 @@ abstract sealed class Policy permits SingleSteps, Rounds, TourPolicy, WholeOpera
     private final double staleResponses;
     private final double impatience;
 
-    /** How often a membership change gets a ready leader and a newcomer that catches up, and so reaches the log. */
-    private final double smoothChanges;
-
     /** Whether writes have call IDs, where the system supports them. */
     private final boolean retriable;
 
-    private final int minVoters;
-    private final Set<Node> learners = new HashSet<>();
+    private final RandomMembership membership;
     private int largeWrites;
     private String maintenance = "";
 
@@ -62,17 +58,13 @@ abstract sealed class Policy permits SingleSteps, Rounds, TourPolicy, WholeOpera
         requestsOnElection = oneOf(0.1, 0.5);
         readsOnCommit = oneOf(0, 0, 0.5);
         requestsOnApply = cluster.application().isPresent() ? oneOf(0.05, 0.2, 0.4) : 0;
-        smoothChanges = oneOf(0.3, 0.7, 0.9);
+        double smoothChanges = oneOf(0.3, 0.7, 0.9);
         impatience = oneOf(0.1, 0.4, 0.7);
         staleResponses = oneOf(0.1, 0.5, 0.9);
         outages = new RandomOutages(this, cluster, extras);
         preemption = new RandomPreemption(this, cluster, extras);
         retriable = chance(0.6);
-        // The rules of Raft cannot be checked once a single voter is left.
-        minVoters = chance(0.4) ? 1 : 2;
-        if (cluster.shape().learners() > 0) {
-            learners.add(ClusterShape.node(cluster.shape().size()));
-        }
+        membership = new RandomMembership(this, cluster, smoothChanges);
     }
 
     /** Applies random steps until the episode has the given length, and then heals the cluster. */
@@ -379,7 +371,7 @@ abstract sealed class Policy permits SingleSteps, Rounds, TourPolicy, WholeOpera
             case WRITE_LARGE -> apply(largeWrites++ < MAX_LARGE_WRITES ? kind : StepKind.WRITE, node);
             case TRANSFER ->
                 apply(kind, node, anyNode(1, peer -> !peer.name().equals(node)).name());
-            case ADD_VOTER, ADD_LEARNER, REPLACE, REMOVE, PROMOTE, PREFER -> reconfigure(kind, node);
+            case ADD_VOTER, ADD_LEARNER, REPLACE, REMOVE, PROMOTE, PREFER -> membership.reconfigure(kind, node);
             case MAINTAIN -> maintain(node);
             default -> apply(kind, node);
         }
@@ -406,35 +398,6 @@ abstract sealed class Policy permits SingleSteps, Rounds, TourPolicy, WholeOpera
         }
     }
 
-    private void reconfigure(StepKind kind, Node node) throws IOException {
-        boolean smooth = chance(smoothChanges);
-        if (smooth) {
-            deliverPromptly(held -> true);
-            // A rejected addition uses up a node, and a rejected removal keeps one from crashing.
-            if (!hasLeader()) {
-                return;
-            }
-        }
-        Node target = smooth ? anyNode(1, SteppedNode::leads).name() : node;
-        Node newcomer = ClusterShape.node(cluster.nodeCount() + 1);
-        switch (kind) {
-            case REMOVE -> remove(target);
-            case PREFER -> apply(kind, target, anyOf(cluster.runningOrAll()).name());
-            case PROMOTE -> {
-                Node learner =
-                        anyNode(1, peer -> learners.contains(peer.name())).name();
-                if (learners.contains(learner)) {
-                    apply(kind, target, learner);
-                }
-            }
-            default -> grow(kind, target);
-        }
-        if (smooth) {
-            deliverPromptly(held -> held.message().to().equals(newcomer)
-                    || held.message().from().equals(newcomer));
-        }
-    }
-
     /** Delivers messages in order and without delays, as far as the partition allows. */
     final void deliverPromptly(Predicate<Held> eligible) throws IOException {
         for (int i = 0; i < MAX_PROMPT_DELIVERIES; i++) {
@@ -447,30 +410,8 @@ abstract sealed class Policy permits SingleSteps, Rounds, TourPolicy, WholeOpera
         }
     }
 
-    private void grow(StepKind kind, Node node) throws IOException {
-        if (cluster.nodeCount() == ScheduleStep.MAX_NODES || cluster.running().size() > ClusterShape.MAX_VOTERS) {
-            return;
-        }
-        Node newcomer = ClusterShape.node(cluster.nodeCount() + 1);
-        if (kind == StepKind.REPLACE) {
-            apply(kind, node, anyOf(cluster.runningOrAll()).name(), newcomer);
-            return;
-        }
-        if (kind == StepKind.ADD_LEARNER) {
-            learners.add(newcomer);
-        }
-        apply(kind, node, newcomer);
-    }
-
-    private void remove(Node node) throws IOException {
-        Node member = anyNode(0.3, SteppedNode::leads).name();
-        long staying = cluster.membership().stayingVoters().stream()
-                .filter(peer -> !peer.name().equals(member))
-                .count();
-        if (staying >= minVoters) {
-            apply(StepKind.REMOVE, node, member);
-        }
-    }
+    /** Reacts to a message that {@link #deliverPromptly} has delivered. */
+    void afterPromptDelivery(Node receiver) throws IOException {}
 
     /** Sometimes starts a new member, or ends the hold of a sync with a crash or without. */
     final void followUp(double probability) throws IOException {
