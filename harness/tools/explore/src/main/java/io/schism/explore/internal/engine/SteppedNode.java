@@ -117,7 +117,7 @@ public final class SteppedNode {
         return impaired;
     }
 
-    /** Returns the reads of the restart after its latest {@code fail-at read}, up to the one that failed. */
+    /** Returns the file reads since a {@code fail-at read} step last armed it. The last one may have failed. */
     public List<FileOperation> recoveryReads() {
         return trigger.reads();
     }

@@ -27,7 +27,8 @@ import java.util.function.Function;
  * from one thread.
  */
 public final class Stepper {
-    private static final int MAX_OPEN_REQUESTS = 8;
+    /** A further request does not apply at a node that has this many without a response. */
+    public static final int MAX_OPEN_REQUESTS = 8;
 
     final SteppedCluster cluster;
     final TimeSteps time;

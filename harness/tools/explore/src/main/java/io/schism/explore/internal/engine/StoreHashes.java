@@ -36,11 +36,11 @@ final class StoreHashes {
         }
     }
 
-    private void report(Node node, Hash hash, String contradiction) {
+    private void report(Node node, Hash hash, String mismatch) {
         history.violated(
                 Anomaly.of("wrong-hash"),
                 node,
                 "Wrong hash: %s returned %x for revision %s, but %s"
-                        .formatted(node, hash.reported(), hash.revision(), contradiction));
+                        .formatted(node, hash.reported(), hash.revision(), mismatch));
     }
 }

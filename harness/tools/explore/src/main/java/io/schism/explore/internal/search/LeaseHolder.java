@@ -6,7 +6,6 @@ import io.schism.checkers.store.StoreRequest.KeepAlive;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
-import io.schism.explore.internal.schedule.RequestText;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
@@ -95,10 +94,6 @@ final class LeaseHolder {
     }
 
     private boolean send(SteppedNode node, StoreRequest request) throws IOException {
-        boolean applied = cluster.apply(
-                        ScheduleStep.of(StepKind.REQUEST, node.name()).with(RequestText.format(request)))
-                .isPresent();
-        policy.deliverPromptly(held -> true);
-        return applied;
+        return StoreTraffic.complete(policy, node.name(), request);
     }
 }

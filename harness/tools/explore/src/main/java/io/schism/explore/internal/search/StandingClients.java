@@ -14,9 +14,6 @@ import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.StoreClients;
-import io.schism.explore.internal.schedule.RequestText;
-import io.schism.explore.internal.schedule.ScheduleStep;
-import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.RevisionedStore.LeaseStore;
@@ -119,7 +116,6 @@ final class StandingClients {
     }
 
     private void send(Node node, StoreRequest request) throws IOException {
-        cluster.apply(ScheduleStep.of(StepKind.REQUEST, node).with(RequestText.format(request)));
-        policy.deliverPromptly(held -> true);
+        var unused = StoreTraffic.complete(policy, node, request);
     }
 }

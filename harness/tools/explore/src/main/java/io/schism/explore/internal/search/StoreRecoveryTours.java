@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
 
 /** The tours that take {@link StandingClients} through each way in which a node loses or replaces its state. Single-use. */
 final class StoreRecoveryTours extends RecoveryTours {
-    /** Enough for the first revocation. */
+    /** The third rotation of the leases is the first that revokes one. */
     private static final int ROTATIONS = 3;
 
     /** Enough for a snapshot at the lowest threshold. */
@@ -52,9 +52,7 @@ final class StoreRecoveryTours extends RecoveryTours {
         Node follower = follower();
         clients.watch(follower);
         tickAll();
-        cluster.apply(ScheduleStep.of(StepKind.CUT, leader(), follower));
-        missed.run();
-        apply(StepKind.COMPACT, leader());
+        leaveBehind(follower, missed);
         cluster.apply(ScheduleStep.of(StepKind.HEAL_LINK, leader(), follower));
         awaitBackgroundWork();
         clients.readCompacted(follower);

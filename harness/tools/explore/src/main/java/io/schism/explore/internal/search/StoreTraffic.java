@@ -179,6 +179,15 @@ final class StoreTraffic {
                 .with(RequestText.format(new Get(KeyRange.from("k"), 0, 0, null, Part.ENTRIES, local)));
     }
 
+    /** Sends a request, delivers the messages that follow, and returns whether the request applied. */
+    static boolean complete(Policy policy, Node node, StoreRequest request) throws IOException {
+        boolean applied = policy.cluster
+                .apply(ScheduleStep.of(StepKind.REQUEST, node).with(RequestText.format(request)))
+                .isPresent();
+        policy.deliverPromptly(held -> true);
+        return applied;
+    }
+
     /** Sends a request of any family, whatever the focus, and sometimes lets time pass or attends to a watch. */
     void sendAny(Node node) throws IOException {
         send(node, policy.anyOf(BALANCED));

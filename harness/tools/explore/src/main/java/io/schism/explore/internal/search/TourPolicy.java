@@ -92,9 +92,16 @@ abstract sealed class TourPolicy extends Policy permits MembershipTours, Recover
 
     /** Lets a follower miss entries that the leader then compacts. Their link stays cut. */
     final void leaveBehind(Node follower) throws IOException {
+        leaveBehind(follower, () -> {
+            burst();
+            burst();
+        });
+    }
+
+    /** Like {@link #leaveBehind(Node)}, with the entries of the given steps. */
+    final void leaveBehind(Node follower, Stage missed) throws IOException {
         cluster.apply(ScheduleStep.of(StepKind.CUT, leader(), follower));
-        burst();
-        burst();
+        missed.run();
         apply(StepKind.COMPACT, leader());
     }
 
