@@ -221,6 +221,11 @@ public final class Stepper {
         return cluster.elapsed();
     }
 
+    /** Returns the longest step of time that counts as one tick for elections. */
+    public StepKind longestTick() {
+        return time.longestTick();
+    }
+
     /** Returns the number of steps that have been applied. */
     public int length() {
         return cluster.log.lines.size();

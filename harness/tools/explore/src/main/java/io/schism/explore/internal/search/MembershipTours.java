@@ -10,8 +10,6 @@ import java.util.random.RandomGenerator;
 
 /** The tours of membership changes. Single-use. */
 final class MembershipTours extends TourPolicy {
-    private static final int TICKS_TO_JOIN = 3;
-
     MembershipTours(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
     }
@@ -25,13 +23,14 @@ final class MembershipTours extends TourPolicy {
                     () -> step(StepKind.HEAL, "campaign"),
                     () -> transferTo(newcomer),
                     () -> restartAll(StepKind.CRASH),
+                    this::ageConnections,
                     () -> request(StepKind.REMOVE, leader(), leader()));
         }
     }
 
     /** A member that has missed an addition must catch up from the new member, which it does not know yet. */
     void followUnknownLeader() throws IOException {
-        step(StepKind.CHECK_STABILITY, "");
+        ageConnections();
         Node former = leader();
         Node lagging = follower();
         Node newcomer = ClusterShape.node(cluster.nodeCount() + 1);
@@ -43,33 +42,32 @@ final class MembershipTours extends TourPolicy {
         });
     }
 
-    /** A member must learn of a change from a snapshot, lead with the new members, and remember them after a restart. */
+    /** A member must learn of changes from snapshots, lead with the new members, and remember them after a restart. */
     void missChanges() throws IOException {
-        step(StepKind.CHECK_STABILITY, "");
+        ageConnections();
         Node lagging = follower();
+        Node newcomer = ClusterShape.node(cluster.nodeCount() + 1);
         inOrder(
-                () -> {
-                    network.isolate(Set.of(lagging));
-                    addAndJoin(leader(), ClusterShape.node(cluster.nodeCount() + 1));
-                    leaveBehind(lagging);
-                    network.isolate(Set.of());
-                },
+                () -> miss(lagging, () -> addAndJoin(leader(), newcomer)),
+                () -> miss(lagging, () -> request(StepKind.REMOVE, leader(), otherFollower(lagging))),
                 () -> transferTo(lagging),
                 () -> apply(StepKind.CRASH, lagging));
     }
 
-    private void addAndJoin(Node leader, Node newcomer) throws IOException {
-        request(StepKind.ADD_VOTER, leader, newcomer);
-        apply(StepKind.JOIN, newcomer);
-        for (int i = 0; i < TICKS_TO_JOIN; i++) {
-            apply(StepKind.TICK, leader);
-            flow();
-        }
+    private void miss(Node lagging, Stage change) throws IOException {
+        network.isolate(Set.of(lagging));
+        change.run();
+        leaveBehind(lagging);
+        network.isolate(Set.of());
+    }
+
+    private Node otherFollower(Node excluded) {
+        return anyNode(1, node -> !node.leads() && !node.name().equals(excluded))
+                .name();
     }
 
     private void add(Node newcomer) throws IOException {
-        // A leader may reject additions until its connections are some seconds old.
-        step(StepKind.CHECK_STABILITY, "");
+        ageConnections();
         request(StepKind.ADD_VOTER, leader(), newcomer);
     }
 
@@ -90,7 +88,7 @@ final class MembershipTours extends TourPolicy {
      * Only some systems forward the request, so the leader gets it too.
      */
     void promoteLearner() throws IOException {
-        step(StepKind.CHECK_STABILITY, "");
+        ageConnections();
         Node learner = ClusterShape.node(cluster.nodeCount() + 1);
         inOrder(
                 () -> request(StepKind.ADD_LEARNER, leader(), learner),
@@ -107,7 +105,7 @@ final class MembershipTours extends TourPolicy {
 
     /** A member must forget a change that was truncated from its log, even if it leads again. */
     void loseChange() throws IOException {
-        step(StepKind.CHECK_STABILITY, "");
+        ageConnections();
         Node former = leader();
         inOrder(() -> {
             apply(StepKind.REMOVE, former, follower());

@@ -17,6 +17,10 @@ abstract sealed class TourPolicy extends Policy permits MembershipTours, Recover
     static final int BURST_OF_WRITES = 6;
 
     private static final int MAX_CAMPAIGNS = 4;
+    private static final int TICKS_TO_JOIN = 3;
+
+    /** etcd wants 5 s, and its longest tick takes 1 s in tours. */
+    private static final int TICKS_TO_TRUST_PEERS = 6;
 
     private static final double DETOUR_RATE = 0.4;
 
@@ -156,6 +160,24 @@ abstract sealed class TourPolicy extends Policy permits MembershipTours, Recover
             }
         }
         return Optional.empty();
+    }
+
+    /** Lets time pass for the leader, which may reject membership changes until its connections are some seconds old. */
+    final void ageConnections() throws IOException {
+        for (int i = 0; i < TICKS_TO_TRUST_PEERS && isHealthy(); i++) {
+            apply(cluster.longestTick(), leader());
+            flow();
+        }
+    }
+
+    final void addAndJoin(Node leader, Node newcomer) throws IOException {
+        apply(StepKind.ADD_VOTER, leader, newcomer);
+        flow();
+        apply(StepKind.JOIN, newcomer);
+        for (int i = 0; i < TICKS_TO_JOIN; i++) {
+            apply(StepKind.TICK, leader);
+            flow();
+        }
     }
 
     final void transferTo(Node voter) throws IOException {
