@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.explore.internal.engine.HeldMessages.Held;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -224,8 +225,17 @@ abstract sealed class TourPolicy extends Policy permits MembershipTours, Recover
         }
     }
 
+    /** Delivers messages. A leader may respond to each heartbeat response with a heartbeat, so this drops such an echo. */
     final void flow() throws IOException {
         deliverPromptly(held -> true);
+        if (!network.deliverable().isEmpty()) {
+            for (Held held : List.copyOf(cluster.messages().all())) {
+                if (held.message().kind().startsWith("heartbeat")) {
+                    cluster.apply(cluster.messages().stepFor(held).as(StepKind.DROP));
+                }
+            }
+            deliverPromptly(held -> true);
+        }
     }
 
     final Node leader() {
