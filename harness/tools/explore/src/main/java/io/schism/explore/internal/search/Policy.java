@@ -31,9 +31,9 @@ abstract sealed class Policy permits SingleSteps, Rounds, TourPolicy, WholeOpera
     final Stepper cluster;
     final RandomGenerator random;
     final RandomNetwork network;
+    final RandomOutages outages;
 
     private final StepWeights weights;
-    private final RandomOutages outages;
     private final RandomPreemption preemption;
     private final double crashesOnChange;
     private final double requestsOnElection;

@@ -33,6 +33,7 @@ final class RandomOutages {
     private final Map<List<Node>, String> delivered = new HashMap<>();
 
     private boolean owesCatchUp;
+    private boolean undoesDirectoryChanges;
 
     RandomOutages(Policy policy, Stepper cluster, Set<ExtraSteps> extras) {
         this.policy = policy;
@@ -73,10 +74,17 @@ final class RandomOutages {
         return breaks.selects(continues ? "next " + kind : kind) ? delivery.as(StepKind.BREAK) : delivery;
     }
 
+    /** Lets every later power failure undo the renames and removals that have not been synced. */
+    void undoDirectoryChanges() {
+        undoesDirectoryChanges = true;
+    }
+
     /** Returns a power failure. In an episode with crash points, it draws the state of the disk too. */
     ScheduleStep powerFailure(Node node) {
         ScheduleStep plain = ScheduleStep.of(StepKind.POWER, node);
-        if (crashPoints == 0 || policy.chance(0.15)) {
+        if (undoesDirectoryChanges) {
+            return plain.with(new PowerCut(PowerCut.Kind.UNDO, 100).toString());
+        } else if (crashPoints == 0 || policy.chance(0.15)) {
             return plain;
         } else if (cluster.application().isPresent()) {
             return plain.with(policy.anyOf(APPLICATION_POWER_CUTS));

@@ -66,10 +66,14 @@ abstract sealed class TourPolicy extends Policy permits MembershipTours, Recover
 
     /**
      * Lets a restart, a snapshot or a change of leader follow some stages. Many bugs need two operations, of which one
-     * only changes how a node has come by its state.
+     * only changes how a node has come by its state. In half of these tours, power failures also undo changes to
+     * directories.
      */
     final void allowDetours() {
         detours = true;
+        if (chance(0.5)) {
+            outages.undoDirectoryChanges();
+        }
     }
 
     private void detour() throws IOException {
