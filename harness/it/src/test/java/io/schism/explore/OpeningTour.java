@@ -2,10 +2,12 @@ package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.explore.internal.change.SourceFunction;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.TourGuide;
+import io.schism.explore.internal.search.TourIndex;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -13,15 +15,21 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Plays the tour with which a search opens if a function of a given name has changed. */
+/** Plays a tour as the first episode of a search. */
 final class OpeningTour {
     private OpeningTour() {}
 
-    static Episode play(EpisodePool pool, String changed) throws IOException {
+    /** Returns a guide that opens with a tour. */
+    static TourGuide guideTo(EpisodePool pool, String tour) {
+        TourGuide guide = new TourGuide(pool, OptionalInt.empty(), TourIndex.parse("file\n  function " + tour));
+        guide.aimAt(Set.of(new SourceFunction("file", "function")));
+        return guide;
+    }
+
+    static Episode play(EpisodePool pool, String tour) throws IOException {
         pool.open(Optional.of(pool.servers(pool.settingSpace().usual())));
         RandomSearch search = new RandomSearch(pool, 1);
-        search.guideBy(new TourGuide(pool, OptionalInt.empty()));
-        search.aimAt(Set.of(changed));
+        search.guideBy(guideTo(pool, tour));
         List<Episode> played = new CopyOnWriteArrayList<>();
         RandomSearch.Examiner recorder = (episode, origin) -> {
             played.add(episode);

@@ -17,8 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -217,15 +215,14 @@ class SeededRatisIT {
     void aTourDetectsALogThatIgnoresAnInstalledSnapshot() throws IOException {
         Path build = buildWith("raftlog/segmented/SegmentedRaftLogWorker.class", "syncWithSnapshot", Opcodes.RETURN);
 
-        assertThat(anomaliesOfTour("installTruncate", Optional.of(build.toString())))
-                .isNotEmpty();
-        assertThat(anomaliesOfTour("installTruncate", Optional.empty())).isEmpty();
+        assertThat(anomaliesOfTour("diverge", Optional.of(build.toString()))).isNotEmpty();
+        assertThat(anomaliesOfTour("diverge", Optional.empty())).isEmpty();
     }
 
     @Test
     void aTourCrashesBetweenTheRemovalsOfTwoSegments() throws IOException {
         try (EpisodePool pool = new EpisodePool(new RatisProvider(), Optional.empty(), 1)) {
-            assertThat(OpeningTour.play(pool, "purgeDelete").steps())
+            assertThat(OpeningTour.play(pool, "crash-purge").steps())
                     .anyMatch(step -> step.toString().matches("crash-at n. unlink file=.*/log_# skip=1"));
         }
     }
@@ -235,8 +232,7 @@ class SeededRatisIT {
         try (EpisodePool pool = new EpisodePool(new RatisProvider(), Optional.empty(), 1)) {
             ClusterShape usual =
                     new ClusterShape(3, 0, false, pool.settingSpace().usual());
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
-            guide.aimAt(Set.of("rafthttp"));
+            TourGuide guide = OpeningTour.guideTo(pool, "replicate");
             Proposal first =
                     guide.propose(usual, () -> usual, new SplittableRandom(1)).orElseThrow();
             Proposal second =
@@ -247,9 +243,9 @@ class SeededRatisIT {
         }
     }
 
-    private static List<String> anomaliesOfTour(String changed, Optional<String> build) throws IOException {
+    private static List<String> anomaliesOfTour(String tour, Optional<String> build) throws IOException {
         try (EpisodePool pool = new EpisodePool(new RatisProvider(), build, 1)) {
-            return OpeningTour.play(pool, changed).failures().stream()
+            return OpeningTour.play(pool, tour).failures().stream()
                     .map(failure -> failure.anomaly().toString())
                     .filter(anomaly -> !anomaly.equals("read-index-confirmed"))
                     .toList();

@@ -11,11 +11,6 @@ import java.util.stream.IntStream;
 
 /** A line of the tested build. The path of its file starts with the package. */
 record ChangedLine(String file, int number) {
-    /** Returns its directory and file, such as {@code wal/repair}. All lines of a program share the rest of the path. */
-    String shortPath() {
-        return file.replaceFirst("^.*/(?=[^/]+/)", "").replaceFirst("\\.\\w+$", "");
-    }
-
     /** Returns the coverage of lines whose ids are their indexes. */
     static ChangeCoverage coverage(List<ChangedLine> lines, Set<Integer> reached, List<String> notes) {
         Map<String, List<Integer>> byFile = IntStream.range(0, lines.size())

@@ -6,6 +6,7 @@ import io.schism.results.spi.comparison.ChangeCoverage;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -35,22 +36,21 @@ public sealed interface CodeChange permits JavaChange, GoChange, CodeChange.Unme
     /** Returns the number of lines; 0 if they are not known. */
     int size();
 
-    /** Returns the names of the changed functions, of their files and of those files' directories. */
-    Set<String> names();
+    /** Returns the function of each line, by its id. If the lines are not known, it has those that a diff names. */
+    List<SourceFunction> functions();
 
     /** Returns the result of a search, given the ids of the lines that ran in it. */
     ChangeCoverage coverage(Set<Integer> reached);
 
     /** A change whose lines are not known. The reason is one line, with a hint. */
-    record Unmeasured(String reason) implements CodeChange {
-        @Override
-        public int size() {
-            return 0;
+    record Unmeasured(String reason, List<SourceFunction> functions) implements CodeChange {
+        Unmeasured(String reason) {
+            this(reason, List.of());
         }
 
         @Override
-        public Set<String> names() {
-            return Set.of();
+        public int size() {
+            return 0;
         }
 
         @Override

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,7 @@ public final class GoChange implements CodeChange {
     private final Set<ChangedLine> lines = new LinkedHashSet<>();
     private final Map<GoCounters.FunctionId, List<CountedLine>> byFunction = new HashMap<>();
     private final List<String> filesWithoutCounters = new ArrayList<>();
-    private final Set<String> names = new HashSet<>();
+    private final List<SourceFunction> functions = new ArrayList<>();
     private int outsideBlocks;
     private volatile boolean sampled;
     private volatile boolean lostCounters;
@@ -46,7 +45,8 @@ public final class GoChange implements CodeChange {
         Optional<GoCounters> counters = Files.isRegularFile(program) ? GoCounters.locate(program) : Optional.empty();
         if (counters.isEmpty()) {
             return new Unmeasured(
-                    "the program has no coverage counters; build it with go build -cover, and use explore --diff");
+                    "the program has no coverage counters; build it with go build -cover, and use explore --diff",
+                    diff.map(UnifiedDiff::functions).orElse(List.of()));
         } else if (diff.isEmpty()) {
             return new Unmeasured(
                     "a Go binary does not show which lines changed; pass the output of git diff to explore --diff");
@@ -63,8 +63,7 @@ public final class GoChange implements CodeChange {
         if (block.isEmpty()) {
             outsideBlocks++;
         } else if (lines.add(line)) {
-            names.add(line.shortPath());
-            names.add(block.get().functionName());
+            functions.add(SourceFunction.of(file.path(), block.get().functionName()));
             byFunction
                     .computeIfAbsent(block.get().function(), first -> new ArrayList<>())
                     .add(new CountedLine(lines.size() - 1, block.get().counter()));
@@ -89,8 +88,8 @@ public final class GoChange implements CodeChange {
     }
 
     @Override
-    public Set<String> names() {
-        return Set.copyOf(names);
+    public List<SourceFunction> functions() {
+        return List.copyOf(functions);
     }
 
     @Override

@@ -28,7 +28,7 @@ public final class JavaChange implements CodeChange {
     private final Map<ChangedLine, Integer> ids = new LinkedHashMap<>();
     private final Set<String> withoutLines = new HashSet<>();
     private final Set<String> notes = new LinkedHashSet<>();
-    private final Set<String> names = new HashSet<>();
+    private final List<SourceFunction> functions = new ArrayList<>();
     private final LineProbes probes;
 
     private JavaChange(ClassIndex reference, ClassIndex tested) throws IOException {
@@ -56,9 +56,10 @@ public final class JavaChange implements CodeChange {
                     withoutLines.add(name);
                 } else if (position.line() > 0) { // an older javac gives no line to some code that it generates
                     ChangedLine line = new ChangedLine(file, position.line());
-                    positions.put(position, ids.computeIfAbsent(line, first -> ids.size()));
-                    names.add(line.shortPath());
-                    names.add(position.method().replaceFirst("\\(.*", ""));
+                    if (ids.putIfAbsent(line, ids.size()) == null) {
+                        functions.add(SourceFunction.of(file, position.method()));
+                    }
+                    positions.put(position, ids.get(line));
                 }
             }
         }
@@ -73,7 +74,7 @@ public final class JavaChange implements CodeChange {
     }
 
     /** Compares two class paths, each of which takes precedence over the fallback. */
-    static JavaChange between(List<Path> reference, List<Path> tested, ClassLoader fallback) throws IOException {
+    public static JavaChange between(List<Path> reference, List<Path> tested, ClassLoader fallback) throws IOException {
         try (ClassIndex before = new ClassIndex();
                 ClassIndex after = new ClassIndex()) {
             before.addBuild(reference, tested, fallback);
@@ -100,8 +101,8 @@ public final class JavaChange implements CodeChange {
     }
 
     @Override
-    public Set<String> names() {
-        return Set.copyOf(names);
+    public List<SourceFunction> functions() {
+        return List.copyOf(functions);
     }
 
     @Override

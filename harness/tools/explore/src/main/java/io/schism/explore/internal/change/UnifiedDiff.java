@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,7 +22,11 @@ public final class UnifiedDiff {
     private static final Pattern NO_CODE = Pattern.compile("[\\s(){},]*(//.*)?", Pattern.DOTALL);
     private static final Pattern INDENT = Pattern.compile("^[\\s}]*");
 
+    /** A declaration, in a line of the hunk or after the numbers in its header. */
+    private static final Pattern FUNCTION = Pattern.compile("(?:^|@@ )func (?:\\([^)]*\\) )?(\\w+)");
+
     private final Path path;
+    private final List<SourceFunction> functions = new ArrayList<>();
     private final Map<String, List<Place>> files = new TreeMap<>();
 
     /** A position in the new version of a file. Lines and columns count from 1, and columns are bytes. */
@@ -59,12 +64,28 @@ public final class UnifiedDiff {
             if (line.startsWith("+++ ")) {
                 file = line.replaceFirst("^\\+{3} (b/)?", "").replaceFirst("\t.*", "");
             } else if (hunk.lookingAt()) {
-                List<Place> places = placesIn(readHunk(hunk, rest));
+                List<Row> rows = readHunk(hunk, rest);
+                List<Place> places = placesIn(rows);
                 if (file.endsWith(".go") && !file.endsWith("_test.go") && !places.isEmpty()) {
                     files.computeIfAbsent(file, first -> new ArrayList<>()).addAll(places);
+                    addFunctions(file, line, rows);
                 }
             }
         }
+    }
+
+    private void addFunctions(String file, String header, List<Row> rows) {
+        String name = declaredIn(header).orElse("");
+        for (Row row : rows) {
+            name = declaredIn(row.text()).orElse(name);
+            if (row.sign() != ' ') {
+                functions.add(SourceFunction.of(file, name));
+            }
+        }
+    }
+
+    private static Optional<String> declaredIn(String line) {
+        return FUNCTION.matcher(line).results().findFirst().map(match -> match.group(1));
     }
 
     /**
@@ -95,6 +116,11 @@ public final class UnifiedDiff {
     /** Returns the start of each added line and a place next to each deletion, by the path of the file. */
     Map<String, List<Place>> files() {
         return Collections.unmodifiableMap(files);
+    }
+
+    /** Returns the functions around its added and deleted lines, as far as it shows their declarations. */
+    List<SourceFunction> functions() {
+        return functions.stream().distinct().toList();
     }
 
     private static List<Row> readHunk(Matcher header, Iterator<String> rest) {

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Gathers the {@link ChangeReport} of a search whose builds differ. Not thread-safe. */
 final class ChangeAnalysis {
@@ -81,7 +82,7 @@ final class ChangeAnalysis {
 
     /** Steers a search to differences and changed lines, and lets the reference replay its episodes as they end. */
     void attachTo(RandomSearch search) {
-        search.aimAt(code.names());
+        search.aimAt(Set.copyOf(code.functions()));
         minEpisodes = Math.max(MIN_EPISODES, search.openingLength() + MIN_AFTER_OPENING);
         pool.measure(code);
         search.guideBy(differences);

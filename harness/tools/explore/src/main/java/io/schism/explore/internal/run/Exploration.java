@@ -20,6 +20,7 @@ import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.explore.internal.search.TourGuide;
+import io.schism.explore.internal.search.TourIndex;
 import io.schism.results.Failure;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
@@ -167,7 +168,7 @@ public final class Exploration {
             RandomSearch search = new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual()));
             search.focusOn(options.focus());
             if (options.extraSteps().isEmpty() && options.focus().equals(SearchFocus.NONE)) {
-                search.guideBy(new TourGuide(pool, options.voters()));
+                search.guideBy(new TourGuide(pool, options.voters(), TourIndex.of(target.system())));
             }
             if (compared.isEmpty()) {
                 failures.searchAlone(search, variants);

@@ -4,6 +4,7 @@ import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.SettingSpace;
 import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.explore.internal.change.SourceFunction;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.SetupOptions;
 import io.schism.explore.internal.engine.Stepper;
@@ -151,8 +152,8 @@ public final class RandomSearch {
     }
 
     /** See {@link SearchGuide#aimAt}. */
-    public void aimAt(Set<String> changedNames) {
-        guides.forEach(guide -> guide.aimAt(changedNames));
+    public void aimAt(Set<SourceFunction> changed) {
+        guides.forEach(guide -> guide.aimAt(changed));
     }
 
     /** Returns how many directed episodes precede the first random one. */

@@ -10,9 +10,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Ranks tests by the words that they share with the names in a change, weighted by TF-IDF (Saha et al., "An Information
- * Retrieval Approach for Regression Test Prioritization Based on Program Changes", ICSE 2015). Unlike coverage, this is
- * known before any test has run. Immutable.
+ * Ranks settings by the words that they share with the names in a change, weighted by TF-IDF (Saha et al., "An
+ * Information Retrieval Approach for Regression Test Prioritization Based on Program Changes", ICSE 2015). Immutable.
  */
 final class Relevance {
     private static final Pattern WORD_BOUNDARY =

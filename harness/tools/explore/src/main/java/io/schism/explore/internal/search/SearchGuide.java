@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.explore.internal.change.SourceFunction;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -33,8 +34,8 @@ public interface SearchGuide {
         return 0;
     }
 
-    /** Receives the names of the changed functions and files, before the first episode of a comparison. */
-    default void aimAt(Set<String> changedNames) {}
+    /** Receives the changed functions, before the first episode of a comparison. */
+    default void aimAt(Set<SourceFunction> changed) {}
 
     /** Receives the next episode of the search, with the proposal of any guide that it came from. */
     void observe(Episode episode, Optional<Proposal> origin);

@@ -17,7 +17,6 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 /**
  * A directed episode, which takes a healthy cluster through a few related operations and settles in between. Random
@@ -29,15 +28,20 @@ public final class Tour {
 
     final Setup setup;
 
-    /** Keywords, separated by spaces, that {@link Relevance} matches against the names of changed code. */
-    final String topics;
+    /** Its name in a {@link TourIndex}. The tour of a runbook has that runbook's name. */
+    final String id;
 
     private final Script script;
 
-    /** The cluster that a tour needs. Its settings override the drawn ones. */
-    record Setup(int voters, boolean disks, boolean store, Map<String, String> settings) {
+    /**
+     * The cluster that a tour needs.
+     *
+     * @param keepsDefaults whether it does without the {@link LockStep.Servers#tourSettings}
+     * @param settings override the drawn ones
+     */
+    record Setup(int voters, boolean disks, boolean store, boolean keepsDefaults, Map<String, String> settings) {
         Setup(int voters, boolean disks, boolean store) {
-            this(voters, disks, store, Map.of());
+            this(voters, disks, store, false, Map.of());
         }
     }
 
@@ -51,8 +55,8 @@ public final class Tour {
 
     /** Creates the tours of one policy on one kind of cluster. */
     private record Family<P extends TourPolicy>(Setup setup, BiFunction<Stepper, RandomGenerator, P> policies) {
-        Tour tour(Route<P> route, String topics) {
-            return new Tour(setup, topics, (cluster, random, detours) -> {
+        Tour tour(Route<P> route, String id) {
+            return new Tour(setup, id, (cluster, random, detours) -> {
                 P policy = policies.apply(cluster, random);
                 if (detours) {
                     policy.allowDetours();
@@ -63,9 +67,9 @@ public final class Tour {
         }
     }
 
-    private Tour(Setup setup, String topics, Script script) {
+    private Tour(Setup setup, String id, Script script) {
         this.setup = setup;
-        this.topics = topics;
+        this.id = id;
         this.script = script;
     }
 
@@ -82,19 +86,16 @@ public final class Tour {
         Setup plain = new Setup(voters, false, false);
         var replication = new Family<>(plain, ReplicationTours::new);
         var recovery = new Family<>(new Setup(voters, true, false), RecoveryTours::new);
-        tours.add(replication.tour(
-                ReplicationTours::replicate,
-                "append pipeline stream transport rafthttp grpc peer retry snapshot stop"));
-        tours.add(replication.tour(ReplicationTours::replaceDivergedLog, "snapshot install truncate"));
-        tours.add(recovery.tour(RecoveryTours::losePower, "wal log segment storage snapshot truncate bootstrap"));
-        tours.add(replication.tour(
-                ReplicationTours::changeLeaders, "leader election vote reject transfer priority read"));
+        tours.add(replication.tour(ReplicationTours::replicate, "replicate"));
+        tours.add(replication.tour(ReplicationTours::replaceDivergedLog, "diverge"));
+        tours.add(recovery.tour(RecoveryTours::losePower, "lose-power"));
+        tours.add(replication.tour(ReplicationTours::changeLeaders, "change-leaders"));
         if (servers.guarantees().contains(LockStep.Guarantee.COMPLETES_ADMINISTRATION)) {
             tours.addAll(ofMembership(new Family<>(plain, MembershipTours::new), servers));
         }
         new TreeMap<>(servers.runbooks()).forEach((name, tasks) -> {
             if (Runbook.canRun(tasks, servers, voters)) {
-                tours.add(replication.tour(policy -> policy.complete(name), topicsOf(name, tasks)));
+                tours.add(replication.tour(policy -> policy.complete(name), name));
             }
         });
         if (hasOwnStore(servers)) {
@@ -103,8 +104,8 @@ public final class Tour {
         tours.addAll(ofFileFaults(recovery, servers));
         if (servers.guarantees().contains(LockStep.Guarantee.SURVIVES_READ_ERRORS)) {
             Optional<Map<String, String>> repair = servers.logRepairSettings();
-            tours.add(new Family<>(new Setup(voters, true, false, repair.orElse(Map.of())), RecoveryTours::new)
-                    .tour(policy -> policy.failReads(repair.isPresent()), "wal reader decode repair load"));
+            tours.add(new Family<>(new Setup(voters, true, false, false, repair.orElse(Map.of())), RecoveryTours::new)
+                    .tour(policy -> policy.failReads(repair.isPresent()), "fail-reads"));
         }
         tours.removeIf(tour -> tour.setup.disks() && !hasDisks);
         return tours;
@@ -120,15 +121,13 @@ public final class Tour {
         Setup smallest = new Setup(fewestVoters, false, true);
         List<Tour> tours = new ArrayList<>();
         if (fewestVoters == 1) {
-            tours.add(new Family<>(smallest, StoreTours::new)
-                    .tour(StoreTours::alone, "mvcc kvstore txn range delete revision watch compact backend"));
+            tours.add(new Family<>(smallest, StoreTours::new).tour(StoreTours::alone, "store-alone"));
         }
         tours.add(new Family<>(replicated, StoreRecoveryTours::new)
-                .tour(StoreRecoveryTours::installSnapshots, "snapshot restore apply watch lease"));
-        tours.add(new Family<>(replicated, StoreTours::new)
-                .tour(StoreTours::replicated, "mvcc lease watch restore apply linearizable"));
+                .tour(StoreRecoveryTours::installSnapshots, "store-snapshots"));
+        tours.add(new Family<>(replicated, StoreTours::new).tour(StoreTours::replicated, "store-replicated"));
         tours.add(new Family<>(smallest, StoreRecoveryTours::new)
-                .tour(StoreRecoveryTours::restartAfterEachRequest, "apply entry consistent index restore compact"));
+                .tour(StoreRecoveryTours::restartAfterEachRequest, "store-restarts"));
         return tours;
     }
 
@@ -136,55 +135,45 @@ public final class Tour {
         var replicated = new Family<>(new Setup(voters, true, true), StoreRecoveryTours::new);
         var smallest = new Family<>(new Setup(fewestVoters, true, true), StoreRecoveryTours::new);
         return List.of(
-                replicated.tour(StoreRecoveryTours::applyLate, "applied index wait linearizable lease renew"),
-                replicated.tour(StoreRecoveryTours::holdLeases, "lease lessor renew expire leader"),
-                smallest.tour(
-                        policy -> policy.interruptMaintenance(StepKind.CRASH_AT), "defragment backend batch commit"));
-    }
-
-    private static String topicsOf(String runbook, List<LockStep.Task> tasks) {
-        return tasks.stream()
-                .map(task -> task.request() instanceof Request.Maintain maintain ? maintain.operation() : "")
-                .collect(Collectors.joining(" ", runbook + " ", ""));
+                replicated.tour(StoreRecoveryTours::applyLate, "apply-late"),
+                replicated.tour(StoreRecoveryTours::holdLeases, "hold-leases"),
+                smallest.tour(policy -> policy.interruptMaintenance(StepKind.CRASH_AT), "crash-maintenance"));
     }
 
     private static List<Tour> ofMembership(Family<MembershipTours> family, LockStep.Servers servers) {
         List<Tour> tours = new ArrayList<>(List.of(
-                family.tour(
-                        MembershipTours::addLearners, "member configuration cluster learner listener promote staging"),
-                family.tour(MembershipTours::promoteLearner, "member cluster learner listener promote"),
-                family.tour(MembershipTours::replaceLeader, "member configuration cluster join bootstrap remove"),
-                family.tour(MembershipTours::shrinkAndGrow, "member configuration cluster single quorum remove"),
-                family.tour(
-                        MembershipTours::followUnknownLeader, "member configuration peer remote transport pipeline"),
-                family.tour(MembershipTours::missChanges, "member configuration snapshot install recover"),
-                family.tour(MembershipTours::loseChange, "member configuration truncate pending")));
+                family.tour(MembershipTours::addLearners, "add-learners"),
+                family.tour(MembershipTours::promoteLearner, "promote"),
+                family.tour(MembershipTours::replaceLeader, "replace-leader"),
+                family.tour(MembershipTours::shrinkAndGrow, "shrink"),
+                family.tour(MembershipTours::followUnknownLeader, "unknown-leader"),
+                family.tour(MembershipTours::missChanges, "miss-changes"),
+                family.tour(MembershipTours::loseChange, "lose-change")));
         if (servers instanceof EmbeddedServers library
                 && library.supports(new Request.Replace(ClusterShape.node(1), ClusterShape.node(2)))) {
-            tours.add(family.tour(MembershipTours::interruptJointConsensus, "configuration joint majority commit"));
+            tours.add(family.tour(MembershipTours::interruptJointConsensus, "joint-consensus"));
         }
         return tours;
     }
 
     private static List<Tour> ofFileFaults(Family<RecoveryTours> family, LockStep.Servers servers) {
         List<Tour> tours = new ArrayList<>(List.of(
-                family.tour(policy -> policy.tearWrites(PowerCut.Kind.ZEROS), "wal log torn repair decode padding"),
-                family.tour(policy -> policy.tearWrites(PowerCut.Kind.TEAR), "wal log torn repair decode checksum"),
-                family.tour(RecoveryTours::holdSyncs, "sync flush queue append commit heartbeat"),
-                family.tour(policy -> policy.interruptAppending(StepKind.CRASH_AT), "wal segment cut roll purge load"),
-                family.tour(policy -> policy.interruptAppending(StepKind.FAIL_AT), "wal log save encode sync fail"),
-                family.tour(policy -> policy.interruptInstalling(StepKind.CRASH_AT), "snapshot install recover"),
-                family.tour(policy -> policy.interruptInstalling(StepKind.FAIL_AT), "snapshot install save fail"),
-                family.tour(policy -> policy.interruptTruncating(StepKind.CRASH_AT), "truncate recover metadata open"),
-                family.tour(policy -> policy.interruptTruncating(StepKind.FAIL_AT), "truncate recover open fail")));
+                family.tour(policy -> policy.tearWrites(PowerCut.Kind.ZEROS), "zero-writes"),
+                family.tour(policy -> policy.tearWrites(PowerCut.Kind.TEAR), "tear-writes"),
+                family.tour(RecoveryTours::holdSyncs, "hold-syncs"),
+                family.tour(policy -> policy.interruptAppending(StepKind.CRASH_AT), "crash-append"),
+                family.tour(policy -> policy.interruptAppending(StepKind.FAIL_AT), "fail-append"),
+                family.tour(policy -> policy.interruptInstalling(StepKind.CRASH_AT), "crash-install"),
+                family.tour(policy -> policy.interruptInstalling(StepKind.FAIL_AT), "fail-install"),
+                family.tour(policy -> policy.interruptTruncating(StepKind.CRASH_AT), "crash-truncate"),
+                family.tour(policy -> policy.interruptTruncating(StepKind.FAIL_AT), "fail-truncate")));
         if (servers instanceof EmbeddedServers library && library.supports(new Request.Compact())) {
-            tours.add(family.tour(RecoveryTours::interruptPurging, "purge delete segment"));
+            tours.add(family.tour(RecoveryTours::interruptPurging, "crash-purge"));
         }
         if (!servers.maintenance().isEmpty()) {
-            String topics = String.join(" ", servers.maintenance());
-            tours.add(family.tour(policy -> policy.interruptMaintenance(StepKind.FAIL_AT), topics));
+            tours.add(family.tour(policy -> policy.interruptMaintenance(StepKind.FAIL_AT), "fail-maintenance"));
             if (!hasOwnStore(servers)) {
-                tours.add(family.tour(policy -> policy.interruptMaintenance(StepKind.CRASH_AT), topics));
+                tours.add(family.tour(policy -> policy.interruptMaintenance(StepKind.CRASH_AT), "crash-maintenance"));
             }
         }
         return tours;

@@ -2,6 +2,7 @@ package io.schism.explore.internal.search;
 
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
+import io.schism.explore.internal.change.SourceFunction;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -24,8 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * Opens a search with {@linkplain Tour tours}, and adds more at intervals. Only a repeat has drawn settings and
- * detours. It prefers the tours and the settings that are {@linkplain Relevance named like} the change, or that run its
- * lines. Not thread-safe.
+ * detours. It prefers the tours that run the change, first by a {@link TourIndex} and then by observation, and the
+ * settings that are {@linkplain Relevance named like} it. Not thread-safe.
  */
 public final class TourGuide implements SearchGuide {
     /** How many tours at most precede the first random episode. */
@@ -40,8 +41,11 @@ public final class TourGuide implements SearchGuide {
     /** From then on, one in this many episodes is a tour. */
     private static final int INTERVAL = 5;
 
-    /** How many tours and values of settings are preferred for their names. Weaker matches are mostly accidental. */
+    /** How many of the best tours and values of settings get special treatment. */
     private static final int RELEVANT = 6;
+
+    /** How often the few tours that run a change are repeated before any other is played. */
+    private static final int EARLY_REPEATS = 2;
 
     /** The weight of a tour that has run a changed line, and of a value that is named like the change. */
     private static final int PREFERENCE = 4;
@@ -55,6 +59,7 @@ public final class TourGuide implements SearchGuide {
     private static final int CANDIDATES = 16;
 
     private final EpisodePool pool;
+    private final TourIndex index;
     private final int earlyRounds;
     private final List<Progress> tours;
     private final Set<Integer> reachedLines = new HashSet<>();
@@ -68,6 +73,10 @@ public final class TourGuide implements SearchGuide {
         final Set<Map.Entry<String, String>> triedValues = new HashSet<>();
         Optional<Map<String, String>> nextSettings = Optional.empty();
         boolean reachesChange;
+
+        /** Whether it runs no changed function in the release. */
+        boolean deferred;
+
         int plays;
 
         Progress(Tour tour, boolean keepsDefaults) {
@@ -76,7 +85,10 @@ public final class TourGuide implements SearchGuide {
         }
 
         int weightedPlays() {
-            return reachesChange ? plays : PREFERENCE * plays;
+            if (reachesChange) {
+                return plays;
+            }
+            return PREFERENCE * plays + (deferred ? EARLY_REPEATS : 0);
         }
     }
 
@@ -85,32 +97,42 @@ public final class TourGuide implements SearchGuide {
      *
      * @param chosenVoters the number of voters that the user has chosen, if any
      */
-    public TourGuide(EpisodePool pool, OptionalInt chosenVoters) {
+    public TourGuide(EpisodePool pool, OptionalInt chosenVoters, TourIndex index) {
         this.pool = pool;
+        this.index = index;
         LockStep.Servers servers = pool.servers(forTour(pool.settingSpace().usual()));
         earlyRounds = servers instanceof EmbeddedServers ? EARLY_ROUNDS : 1;
         tours = Tour.allOf(servers, chosenVoters, pool.disksUnsupportedReason().isEmpty()).stream()
-                .map(tour -> new Progress(tour, false))
+                .map(tour -> new Progress(tour, tour.setup.keepsDefaults()))
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
     @Override
-    public void aimAt(Set<String> changedNames) {
-        relevance = new Relevance(changedNames);
-        List<Progress> first = relevance.rank(tours, progress -> progress.tour.topics).stream()
-                .limit(RELEVANT)
+    public void aimAt(Set<SourceFunction> changed) {
+        relevance = new Relevance(changed.stream()
+                .flatMap(function -> Stream.of(function.file(), function.name()))
+                .toList());
+        List<Progress> ranked = index.rank(changed).stream()
+                .flatMap(id -> tours.stream().filter(progress -> progress.tour.id.equals(id)))
                 .toList();
-        tours.removeAll(first);
+        tours.removeAll(ranked);
+        tours.addAll(0, ranked);
         // Frequent snapshots, for one, keep a restart from replaying the log.
         if (!pool.servers(pool.settingSpace().usual()).tourSettings().isEmpty()) {
             tours.addAll(
-                    0,
-                    first.stream()
+                    Math.min(ranked.size(), RELEVANT),
+                    ranked.stream()
+                            .filter(progress -> !progress.keepsDefaults)
                             .limit(ALSO_WITH_DEFAULTS)
                             .map(progress -> new Progress(progress.tour, true))
                             .toList());
         }
-        tours.addAll(0, first);
+        index.allReaching(changed).ifPresent(reaching -> {
+            for (Progress progress : tours) {
+                progress.reachesChange = reaching.contains(progress.tour.id);
+                progress.deferred = !progress.reachesChange;
+            }
+        });
     }
 
     @Override
@@ -166,7 +188,7 @@ public final class TourGuide implements SearchGuide {
             return true;
         }
         episodes++;
-        if (played < earlyRounds * tours.size()) {
+        if (played < earlyRounds * tours.size() || tours.stream().anyMatch(progress -> progress.plays == 0)) {
             return episodes % EARLY_INTERVAL != 0;
         }
         return episodes % INTERVAL == 0;

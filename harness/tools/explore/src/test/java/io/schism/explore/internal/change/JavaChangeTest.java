@@ -67,7 +67,8 @@ class JavaChangeTest {
 
     @Test
     void namesOnlyTheChangedMethodsAndTheirFiles() throws IOException {
-        assertThat(compare("+use(term);", "-g", "-g").names()).containsExactlyInAnyOrder("lib/Server", "run");
+        assertThat(compare("+use(term);", "-g", "-g").functions())
+                .containsOnly(new SourceFunction("lib/Server", "run"));
     }
 
     @Test

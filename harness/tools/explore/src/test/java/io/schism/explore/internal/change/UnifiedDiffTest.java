@@ -42,6 +42,22 @@ class UnifiedDiffTest {
     }
 
     @Test
+    void namesTheFunctionsAroundItsEdits() throws IOException {
+        UnifiedDiff diff = read("""
+                +++ b/server/storage/wal/wal.go
+                @@ -7,4 +7,4 @@ func (w *WAL) cut() error {
+                -  old()
+                 }
+                 func untouched() {}
+                 func sync[T any]() {
+                +  added()
+                """);
+
+        assertThat(diff.functions())
+                .containsExactly(new SourceFunction("wal/wal", "cut"), new SourceFunction("wal/wal", "sync"));
+    }
+
+    @Test
     void rejectsAnotherFormat() {
         assertThatThrownBy(() -> read("log.go | 2 +-\n"))
                 .isInstanceOf(UsageException.class)

@@ -3,6 +3,7 @@ package io.schism.explore.internal.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.explore.ToyStore;
+import io.schism.explore.internal.change.SourceFunction;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.search.SearchGuide.Proposal;
 import java.io.IOException;
@@ -20,6 +21,12 @@ import org.junit.jupiter.api.Test;
 class TourGuideTest {
     private static final ClusterShape DRAWN = new ClusterShape(5, 1, false, Map.of());
 
+    private static final TourIndex INDEX = TourIndex.parse("""
+            store/Cleaner
+              clean vacuum diverge
+              pause hold-syncs ...
+            """);
+
     private static final class OperatedStore extends ToyStore {
         @Override
         public Map<String, List<Task>> runbooks() {
@@ -35,22 +42,44 @@ class TourGuideTest {
     }
 
     @Test
-    void opensWithTheTourThatIsNamedLikeTheChange() throws IOException {
+    void opensWithTheToursThatRunTheChangeAndItsFile() throws IOException {
         try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
-            guide.aimAt(Set.of("startVacuuming"));
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
+            guide.aimAt(Set.of(new SourceFunction("store/Cleaner", "pause")));
             List<Proposal> opening = take(guide, guide.openingLength());
 
-            assertThat(opening.get(0).tour().orElseThrow().topics).startsWith("vacuum");
-            assertThat(opening).extracting(Proposal::tour).doesNotHaveDuplicates();
+            assertThat(idsOf(opening))
+                    .startsWith("hold-syncs", "vacuum", "diverge")
+                    .doesNotHaveDuplicates();
         }
+    }
+
+    @Test
+    void repeatsTheOnlyToursThatRunAChangeEarlyAndStillPlaysAllOthers() throws IOException {
+        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
+            guide.aimAt(Set.of(new SourceFunction("store/Cleaner", "clean")));
+            List<String> all = Tour.allOf(pool.servers(Map.of()), OptionalInt.empty(), true).stream()
+                    .map(tour -> tour.id)
+                    .toList();
+
+            assertThat(idsOf(take(guide, all.size() + 4)))
+                    .startsWith("vacuum", "diverge", "vacuum", "diverge", "vacuum", "diverge", "hold-syncs")
+                    .containsAll(all);
+        }
+    }
+
+    private static List<String> idsOf(List<Proposal> proposals) {
+        return proposals.stream()
+                .map(proposal -> proposal.tour().orElseThrow().id)
+                .toList();
     }
 
     @Test
     void repeatsATourWithTheSettingThatIsNamedLikeTheChange() throws IOException {
         try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
-            guide.aimAt(Set.of("isVerbose"));
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
+            guide.aimAt(Set.of(new SourceFunction("log/Output", "isVerbose")));
             take(guide, guide.openingLength());
             Iterator<ClusterShape> draws = Stream.iterate(0, i -> i + 1)
                     .map(i -> DRAWN.withSettings(Map.of("flaw", i == 5 ? "verbose" : "hesitant")))
@@ -74,7 +103,7 @@ class TourGuideTest {
                                 new ClusterShape(1, 0, true, Map.of()),
                                 cluster -> tour.play(cluster, new SplittableRandom(1), true),
                                 () -> true))
-                        .as(tour.topics)
+                        .as(tour.id)
                         .hasValueSatisfying(
                                 episode -> assertThat(episode.stuck()).isEmpty());
             }
@@ -84,7 +113,7 @@ class TourGuideTest {
     @Test
     void repeatsFirstTheTourThatRanAChangedLine() throws IOException {
         try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
             List<Proposal> opening = take(guide, guide.openingLength());
             guide.add(Map.of(), Set.of(7), opening.get(3).tour());
 
@@ -99,7 +128,7 @@ class TourGuideTest {
     @Test
     void adoptsTheSettingsThatRanALineWhichTheOpeningMissed() throws IOException {
         try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
             take(guide, guide.openingLength()).forEach(tour -> guide.add(Map.of(), Set.of(1), tour.tour()));
 
             guide.add(Map.of("flaw", "verbose"), Set.of(1), Optional.empty());
@@ -119,7 +148,7 @@ class TourGuideTest {
     @Test
     void onlyARepeatHasDetours() throws IOException {
         try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
 
             assertThat(take(guide, guide.openingLength())).noneMatch(Proposal::detours);
             assertThat(take(guide, guide.openingLength())).allMatch(Proposal::detours);
@@ -134,7 +163,7 @@ class TourGuideTest {
 
     private static List<Integer> toursOf(ToyStore system, OptionalInt voters) throws IOException {
         try (EpisodePool pool = new EpisodePool(system, Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, voters);
+            TourGuide guide = new TourGuide(pool, voters, INDEX);
             List<Integer> indexes = new ArrayList<>();
             for (int index = 0; index < 40; index++) {
                 if (guide.propose(DRAWN, () -> DRAWN, new SplittableRandom(1)).isPresent()) {

@@ -1,0 +1,44 @@
+package io.schism.explore.internal.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.LockStep;
+import io.schism.etcd.internal.EtcdProvider;
+import io.schism.etcd.internal.NeedsEtcd;
+import io.schism.explore.internal.change.SourceFunction;
+import io.schism.ratis.internal.RatisProvider;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Checks that the indexes have the current tours. If they do not, run {@code scripts/index-tours}. */
+@Tag("smoke")
+class TourIndexIT {
+    @Test
+    void ratisHasEveryTourInItsIndex() throws IOException {
+        assertIndexed(new RatisProvider(), Optional.empty(), "impl/", "segmented/", "server/", "storage/");
+    }
+
+    @Test
+    void etcdHasEveryTourInItsIndex() throws IOException {
+        NeedsEtcd.version("3.7");
+        assertIndexed(new EtcdProvider(), Optional.of("3.7"), "etcdserver/", "mvcc/", "wal/", "rafthttp/", "backend/");
+    }
+
+    private static <S extends DatabaseProvider & LockStep> void assertIndexed(
+            S system, Optional<String> program, String... directories) throws IOException {
+        List<SourceFunction> everywhere = List.of(directories).stream()
+                .map(directory -> new SourceFunction(directory, ""))
+                .toList();
+        try (EpisodePool pool = new EpisodePool(system, program, 1)) {
+            List<String> tours = TourIndexer.firstPlays(pool).stream()
+                    .map(proposal -> proposal.tour().orElseThrow().id)
+                    .toList();
+
+            assertThat(TourIndex.of(system).rank(everywhere)).containsExactlyInAnyOrderElementsOf(tours);
+        }
+    }
+}

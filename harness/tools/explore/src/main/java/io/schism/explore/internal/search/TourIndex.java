@@ -1,0 +1,116 @@
+package io.schism.explore.internal.search;
+
+import io.schism.api.system.DatabaseProvider;
+import io.schism.explore.internal.change.SourceFunction;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The tours that run each function of a release. They are listed by additional line coverage (Rothermel et al.,
+ * "Prioritizing Test Cases for Regression Testing", IEEE TSE 2001). The index only orders tours, so an outdated one costs
+ * time but hides no failure. Immutable.
+ *
+ * <p>{@code scripts/index-tours} writes the resource {@code META-INF/schism/tours/SYSTEM.txt}. A line with a file is
+ * followed by an indented line for each function, with its tours. A final {@value #MORE} stands for further ones.
+ */
+public final class TourIndex {
+    /** The index of a system that has none. */
+    public static final TourIndex EMPTY = new TourIndex(Map.of());
+
+    static final String MORE = "...";
+
+    /** Even the last tour of a changed function precedes one that only covers its neighbors. */
+    private static final double SAME_FUNCTION = 1e6;
+
+    private static final double SAME_FILE = 1e2;
+    private static final double SAME_DIRECTORY = 1;
+
+    private final Map<SourceFunction, Entry> entries;
+
+    /** The tours of one function, and whether no other tour runs it. */
+    private record Entry(List<String> tours, boolean complete) {}
+
+    private TourIndex(Map<SourceFunction, Entry> entries) {
+        this.entries = entries;
+    }
+
+    /** Returns the index that a system provides, or an empty one. */
+    public static TourIndex of(DatabaseProvider system) throws IOException {
+        try (InputStream in =
+                system.getClass().getResourceAsStream("/META-INF/schism/tours/" + system.name() + ".txt")) {
+            return in == null ? EMPTY : parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
+
+    /** Parses the text of an index. Blank lines and those that start with {@code #} are ignored. */
+    public static TourIndex parse(String text) {
+        Map<SourceFunction, Entry> entries = new LinkedHashMap<>();
+        String file = "";
+        for (String line : text.lines().toList()) {
+            if (line.isBlank() || line.startsWith("#")) {
+                continue;
+            } else if (!line.startsWith(" ")) {
+                file = line;
+                continue;
+            }
+            List<String> words = new ArrayList<>(List.of(line.strip().split(" ")));
+            SourceFunction function = new SourceFunction(file, words.remove(0));
+            boolean complete = !words.remove(MORE);
+            entries.put(function, new Entry(List.copyOf(words), complete));
+        }
+        return new TourIndex(entries);
+    }
+
+    /**
+     * Returns the tours of the changed functions, best first. Those of the same files and directories follow, which is
+     * all that is known about a new function or one that every tour covers.
+     */
+    List<String> rank(Collection<SourceFunction> changed) {
+        Map<String, Double> scores = new HashMap<>();
+        entries.forEach((function, entry) -> {
+            double weight = changed.stream()
+                    .mapToDouble(each -> closeness(each, function))
+                    .max()
+                    .orElse(0);
+            for (int i = 0; i < entry.tours().size() && weight > 0; i++) {
+                scores.merge(entry.tours().get(i), weight / (i + 1), Double::sum);
+            }
+        });
+        return scores.keySet().stream()
+                .sorted(Comparator.<String, Double>comparing(scores::get)
+                        .reversed()
+                        .thenComparing(Comparator.naturalOrder()))
+                .toList();
+    }
+
+    private static double closeness(SourceFunction one, SourceFunction other) {
+        if (one.file().equals(other.file())) {
+            return one.equals(other) ? SAME_FUNCTION : SAME_FILE;
+        }
+        return one.directory().equals(other.directory()) ? SAME_DIRECTORY : 0;
+    }
+
+    /** Returns all tours that run a changed function, or empty if there may be others. */
+    Optional<Set<String>> allReaching(Collection<SourceFunction> changed) {
+        Set<String> tours = new HashSet<>();
+        for (SourceFunction function : changed) {
+            Entry entry = entries.get(function);
+            if (entry == null || !entry.complete()) {
+                return Optional.empty();
+            }
+            tours.addAll(entry.tours());
+        }
+        return tours.isEmpty() ? Optional.empty() : Optional.of(tours);
+    }
+}
