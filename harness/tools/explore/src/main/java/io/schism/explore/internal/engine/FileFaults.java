@@ -47,7 +47,7 @@ final class FileFaults {
     void beginStep() throws IOException {
         Function<FileSite, Optional<StepKind>> current = chooser;
         for (SteppedNode node : cluster.nodes()) {
-            if (supported && current != null && node.restartable()) {
+            if (supported && current != null && node.admitsFileFaults()) {
                 workspace.disks().watch(node);
                 node.trigger.beginStep(operations ->
                         current.apply(FileSite.of(node.stage(), operations)).filter(this::isAllowed));

@@ -18,6 +18,7 @@ public record FileSite(Stage stage, String file, List<String> calls) {
 
     /** What the node is doing, as far as its messages show that. */
     public enum Stage {
+        /** It starts, whether or not for the first time. */
         RECOVERY,
         /** It truncates its log or installs a snapshot. */
         REWRITE,
@@ -33,6 +34,11 @@ public record FileSite(Stage stage, String file, List<String> calls) {
                 .map(FileSite::call)
                 .toList();
         return new FileSite(stage, file, calls);
+    }
+
+    /** Returns this site without the operations that preceded it. */
+    public FileSite withoutContext() {
+        return new FileSite(stage, file, List.of(calls.get(calls.size() - 1)));
     }
 
     /** Returns whether the operation is of this kind. A write that spans sectors is of none. */

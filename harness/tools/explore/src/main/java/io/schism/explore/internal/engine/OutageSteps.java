@@ -45,7 +45,7 @@ final class OutageSteps {
             case POWER -> restartable && onDisks && restart(node, step);
             case STOP -> restartable && node.running() && stop(node);
             case START -> node.stopped && start(node);
-            case CRASH_AT, FAIL_AT -> restartable && cluster.fileFaults.arm(node, step);
+            case CRASH_AT, FAIL_AT -> node.admitsFileFaults() && cluster.fileFaults.arm(node, step);
             default -> throw new IllegalArgumentException(step + " is no outage");
         };
     }

@@ -163,6 +163,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         settle(node);
         NodeExits.recordFatalError(this, node);
         node.restarting = false;
+        node.initialized = true;
         fileFaults.endStart(node);
         if (node.running()) {
             node.gate.enable();

@@ -49,6 +49,9 @@ public final class SteppedNode {
 
     boolean started;
 
+    /** Whether its first start has ended, however that was. */
+    volatile boolean initialized;
+
     /** Whether it is starting, and has run before. */
     volatile boolean restarting;
 
@@ -112,6 +115,11 @@ public final class SteppedNode {
         return !removalRequested && (running() || stopped);
     }
 
+    /** Returns whether a file operation may fail or kill it, which includes those of a start that is yet to come. */
+    boolean admitsFileFaults() {
+        return restartable() || (!removalRequested && !started);
+    }
+
     /** Returns whether it has had an I/O error since its latest start. */
     public boolean impaired() {
         return impaired;
@@ -124,7 +132,7 @@ public final class SteppedNode {
 
     /** Thread-safe, because the disk of a native process calls it. */
     FileSite.Stage stage() {
-        if (restarting) {
+        if (restarting || !initialized) {
             return FileSite.Stage.RECOVERY;
         } else if (rewriting) {
             return FileSite.Stage.REWRITE;

@@ -3,6 +3,7 @@ package io.schism.explore.internal.search;
 import io.schism.explore.internal.engine.FileSite;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.linux.spi.disk.PowerCut;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,9 +30,34 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
     private static final int MAX_IDLE_ROUNDS = 8;
     private static final int QUEUED_WRITES = 4;
     private static final int MAX_PASSES = 3;
+    private static final int MAX_STARTS = 80;
 
     /** No restart gets this far, so it only reveals the reads. */
     private static final String UNREACHED_READ = "read skip=9999";
+
+    /** Injects a crash or an I/O error at the first file operation of each kind, so that the next attempt gets further. */
+    private final class FaultPoints {
+        private final StepKind fault;
+        private final Predicate<FileSite> eligible;
+        private final UnaryOperator<FileSite> kindOf;
+        private final Set<FileSite> visited = ConcurrentHashMap.newKeySet();
+
+        FaultPoints(StepKind fault, Predicate<FileSite> eligible, UnaryOperator<FileSite> kindOf) {
+            this.fault = fault;
+            this.eligible = eligible;
+            this.kindOf = kindOf;
+        }
+
+        /** Runs some steps, and returns whether they have met a fault. */
+        boolean meet(Stage steps) throws IOException {
+            int known = visited.size();
+            cluster.failWhere(site ->
+                    eligible.test(site) && visited.add(kindOf.apply(site)) ? Optional.of(fault) : Optional.empty());
+            steps.run();
+            cluster.failWhere(site -> Optional.empty());
+            return visited.size() > known;
+        }
+    }
 
     RecoveryTours(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
@@ -175,6 +202,23 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
         injectAtEachSite(fault, during(FileSite.Stage.REWRITE).or(during(FileSite.Stage.RECOVERY)), () -> {});
     }
 
+    /** Interrupts the first start of a learner, whose next start finds whatever that has left. */
+    void interruptJoining(StepKind fault) throws IOException {
+        Node learner = ClusterShape.node(cluster.nodeCount() + 1);
+        ageConnections();
+        apply(StepKind.ADD_LEARNER, leader(), learner);
+        flow();
+        // A start has dozens of sites, so those that differ only in the preceding operations count as one.
+        FaultPoints points =
+                new FaultPoints(fault, site -> site.stage() == FileSite.Stage.RECOVERY, FileSite::withoutContext);
+        boolean interrupted = points.meet(() -> apply(StepKind.JOIN, learner));
+        for (int i = 0; i < MAX_STARTS && interrupted && isHealthy(); i++) {
+            interrupted = points.meet(this::restartFailedNodes);
+        }
+        step(StepKind.SETTLE, "");
+        inOrder(() -> apply(StepKind.POWER, learner));
+    }
+
     /** Interrupts the removal of several log files, of which any prefix may be gone. */
     void interruptPurging() throws IOException {
         Node follower = follower();
@@ -190,17 +234,14 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
      */
     void interruptMaintenance(StepKind fault) throws IOException {
         Node node = follower();
-        Set<FileSite> visited = ConcurrentHashMap.newKeySet();
+        FaultPoints points = new FaultPoints(fault, site -> true, site -> site);
         for (String operation : cluster.maintenance()) {
             boolean interrupted = true;
             for (int i = 0; i < MAX_ROUNDS && interrupted && isHealthy(); i++) {
                 beforeStage();
                 write();
-                int known = visited.size();
-                cluster.failWhere(site -> visited.add(site) ? Optional.of(fault) : Optional.empty());
-                cluster.apply(ScheduleStep.of(StepKind.MAINTAIN, node).with(operation));
-                cluster.failWhere(site -> Optional.empty());
-                interrupted = visited.size() > known;
+                interrupted = points.meet(() ->
+                        cluster.apply(ScheduleStep.of(StepKind.MAINTAIN, node).with(operation)));
                 if (interrupted) {
                     restartFailedNodes();
                     step(StepKind.SETTLE, "");
@@ -214,23 +255,22 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
         return site -> site.stage() == stage;
     }
 
-    /**
-     * Injects a crash or an I/O error at the first file operation of each kind, so that the next attempt gets
-     * further. It ends early once several rounds have met no new kind.
-     */
+    /** Repeats a load under {@link FaultPoints}, until several rounds have met no new one. */
     private void injectAtEachSite(StepKind fault, Predicate<FileSite> eligible, Stage load) throws IOException {
-        Set<FileSite> visited = ConcurrentHashMap.newKeySet();
-        cluster.failWhere(site -> eligible.test(site) && visited.add(site) ? Optional.of(fault) : Optional.empty());
+        FaultPoints points = new FaultPoints(fault, eligible, site -> site);
         int idleRounds = 0;
         for (int i = 0; i < MAX_ROUNDS && idleRounds < MAX_IDLE_ROUNDS && isHealthy(); i++) {
-            int known = visited.size();
-            load.run();
-            apply(StepKind.TICK, leader());
-            flow();
-            restartFailedNodes();
-            idleRounds = visited.size() > known ? 0 : idleRounds + 1;
+            boolean interrupted = points.meet(() -> {
+                load.run();
+                apply(StepKind.TICK, leader());
+                flow();
+                restartFailedNodes();
+            });
+            idleRounds = interrupted ? 0 : idleRounds + 1;
+            if (!hasLeader()) {
+                step(StepKind.SETTLE, "");
+            }
         }
-        cluster.failWhere(site -> Optional.empty());
         step(StepKind.SETTLE, "");
         inOrder(() -> restartAll(StepKind.POWER));
     }

@@ -170,6 +170,10 @@ public final class Tour {
         if (servers instanceof EmbeddedServers library && library.supports(new Request.Compact())) {
             tours.add(family.tour(RecoveryTours::interruptPurging, "crash-purge"));
         }
+        if (!(servers instanceof EmbeddedServers)) {
+            tours.add(family.tour(policy -> policy.interruptJoining(StepKind.CRASH_AT), "crash-join"));
+            tours.add(family.tour(policy -> policy.interruptJoining(StepKind.FAIL_AT), "fail-join"));
+        }
         if (!servers.maintenance().isEmpty()) {
             tours.add(family.tour(policy -> policy.interruptMaintenance(StepKind.FAIL_AT), "fail-maintenance"));
             if (!hasOwnStore(servers)) {
