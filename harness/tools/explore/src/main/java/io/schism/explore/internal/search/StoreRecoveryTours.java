@@ -83,10 +83,8 @@ final class StoreRecoveryTours extends RecoveryTours {
     }
 
     private void applyLate(Node slow, Node endpoint) throws IOException {
-        write();
-        cluster.apply(ScheduleStep.of(StepKind.HOLD_SYNC, slow).with("state"));
-        // Its next periodic sync blocks, and so does the next entry. The later ones are not even begun.
-        apply(StepKind.TICK, slow);
+        blockStateMachine(slow);
+        // This entry waits for the commit, and the later ones wait for this entry.
         write();
         clients.rotateLeases(endpoint);
         clients.renew();
@@ -99,6 +97,24 @@ final class StoreRecoveryTours extends RecoveryTours {
         clients.renew();
     }
 
+    /**
+     * Lets requests queue up behind a commit of the state machine, and kills the node as soon as they have run. The
+     * goroutines of a native server cannot be parked, but they mostly take a lock in the order in which they have asked
+     * for it. Each maintenance request thus gets between the start of a write and its effect.
+     */
+    void queueBehindCommits() throws IOException {
+        for (String operation : cluster.maintenance()) {
+            inOrder(() -> {
+                Node slow = leader();
+                blockStateMachine(slow);
+                cluster.apply(ScheduleStep.of(StepKind.MAINTAIN, slow).with(operation));
+                write();
+                apply(StepKind.SYNC, slow);
+                apply(chance(0.5) ? StepKind.CRASH : StepKind.POWER, slow);
+            });
+        }
+    }
+
     void holdLeases() throws IOException {
         for (LeaseHolder.Fault fault : LeaseHolder.Fault.values()) {
             if (isHealthy()) {
@@ -106,6 +122,13 @@ final class StoreRecoveryTours extends RecoveryTours {
                 step(StepKind.SETTLE, "");
             }
         }
+    }
+
+    /** Holds a periodic commit of a node's state machine, which a write has made necessary. */
+    private void blockStateMachine(Node node) throws IOException {
+        write();
+        cluster.apply(ScheduleStep.of(StepKind.HOLD_SYNC, node).with("state"));
+        apply(StepKind.TICK, node);
     }
 
     private void awaitBackgroundWork() throws IOException {

@@ -134,9 +134,12 @@ public final class Tour {
     private static List<Tour> ofStoreOnDisks(int voters, int fewestVoters) {
         var replicated = new Family<>(new Setup(voters, true, true), StoreRecoveryTours::new);
         var smallest = new Family<>(new Setup(fewestVoters, true, true), StoreRecoveryTours::new);
+        // Assertions and frequent snapshots take the same locks as the requests whose order matters there.
+        var undisturbed = new Family<>(new Setup(fewestVoters, true, true, true, Map.of()), StoreRecoveryTours::new);
         return List.of(
                 replicated.tour(StoreRecoveryTours::applyLate, "apply-late"),
                 replicated.tour(StoreRecoveryTours::holdLeases, "hold-leases"),
+                undisturbed.tour(StoreRecoveryTours::queueBehindCommits, "queue-behind-commits"),
                 smallest.tour(policy -> policy.interruptMaintenance(StepKind.CRASH_AT), "crash-maintenance"));
     }
 
