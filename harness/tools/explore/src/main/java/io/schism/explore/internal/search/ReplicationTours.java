@@ -14,8 +14,7 @@ import java.util.random.RandomGenerator;
 
 /** The tours of replication and leadership, and those of the runbooks. Single-use. */
 final class ReplicationTours extends TourPolicy {
-    /** As many writes as a node may have open. */
-    private static final int LONG_TAIL = 8;
+    private static final int LONG_LOG = 240;
 
     ReplicationTours(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
@@ -45,8 +44,27 @@ final class ReplicationTours extends TourPolicy {
 
     /** A snapshot replaces a diverged log that ends before it, and one that extends beyond it. */
     void replaceDivergedLog() throws IOException {
-        inAnyOrder(() -> rejoinBySnapshot(1, this::burst), () -> rejoinBySnapshot(LONG_TAIL, this::write));
+        inAnyOrder(
+                () -> rejoinBySnapshot(1, this::burst), () -> rejoinBySnapshot(Stepper.MAX_OPEN_REQUESTS, this::write));
         inOrder(() -> restartAll(StepKind.CRASH));
+    }
+
+    /**
+     * Builds a log of hundreds of entries while a follower is down. Its indexes then exceed whatever else a node counts,
+     * and without frequent snapshots, catching up and replaying take several batches.
+     */
+    void growLog() throws IOException {
+        Node lagging = follower();
+        inOrder(() -> {
+            apply(StepKind.STOP, lagging);
+            for (int i = 1; i <= LONG_LOG && isHealthy(); i++) {
+                apply(StepKind.WRITE, leader());
+                if (i % BURST_OF_WRITES == 0) {
+                    flow();
+                }
+            }
+        });
+        inAnyOrder(() -> transferTo(lagging), () -> restartAll(StepKind.CRASH));
     }
 
     private void rejoinBySnapshot(int uncommitted, Stage missed) throws IOException {
