@@ -24,15 +24,23 @@ class StoreToursIT {
 
     @ParameterizedTest
     @CsvSource({
-        "applySnapshotRestore, deliver snapshot",
-        "consistentEntry, maintain n1 list-alarms",
-        "waitApplied, hold-sync n1 state",
-        "lessor, stop n",
-        "commitBatch, crash-at n1 rename .*db",
-        "loadDecoder, power .*fails to read"
+        "store-snapshots, deliver snapshot",
+        "store-restarts, maintain n1 list-alarms",
+        "apply-late, hold-sync n1 state",
+        "hold-leases, stop n",
+        "crash-maintenance, crash-at n1 rename .*db",
+        "fail-reads, power .*fails to read",
+        "queue-behind-commits, sync n1 +-> the request hash succeeds; write",
+        "crash-join, crash-at n4 rename .*wal",
+        "fail-join, fail-at n4 rename .*wal",
+        "promote, .*the promotion of n4 succeeds",
+        "replace-leader, .*the removal of n. succeeds",
+        "unknown-leader, transfer n1 n4 +-> timeout-now",
+        "miss-changes, .*the removal of n. succeeds",
+        "lose-change, remove .* -> append"
     })
-    void theReleasePassesATourThatReachesItsFault(String changed, String line) throws IOException {
-        Episode episode = play(changed, Map.of());
+    void theReleasePassesATourThatReachesItsFault(String tour, String line) throws IOException {
+        Episode episode = play(tour, Map.of());
 
         assertThat(episode.failures()).isEmpty();
         assertThat(episode.counts().unsettled()).isZero();
@@ -40,14 +48,14 @@ class StoreToursIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"waitApplied, read, serializable", "commitBatch, unsafe-no-fsync, on"})
-    void aTourDetectsAnUnsafeSetting(String changed, String setting, String value) throws IOException {
-        assertThat(play(changed, Map.of(setting, value)).failures()).isNotEmpty();
+    @CsvSource({"apply-late, read, serializable", "crash-maintenance, unsafe-no-fsync, on"})
+    void aTourDetectsAnUnsafeSetting(String tour, String setting, String value) throws IOException {
+        assertThat(play(tour, Map.of(setting, value)).failures()).isNotEmpty();
     }
 
-    private static Episode play(String changed, Map<String, String> settings) throws IOException {
+    private static Episode play(String tour, Map<String, String> settings) throws IOException {
         try (EpisodePool pool = new EpisodePool(new EtcdProvider(), Optional.of("3.7"), settings, 1)) {
-            return OpeningTour.play(pool, changed);
+            return OpeningTour.play(pool, tour);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.schism.explore.internal.search;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
+import io.schism.explore.internal.change.SourceFunction;
 import io.schism.explore.internal.engine.Runbook;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
@@ -111,6 +113,14 @@ public final class Tour {
         }
         tours.removeIf(tour -> tour.setup.disks() && !hasDisks);
         return tours;
+    }
+
+    /** Returns the tour of races in a change to a Java server. */
+    static Tour ofRaces(OptionalInt chosenVoters, Set<SourceFunction> changed) {
+        ChangedSites sites = new ChangedSites(changed);
+        Setup setup = new Setup(chosenVoters.orElse(MIN_VOTERS), false, false);
+        return new Family<>(setup, (cluster, random) -> new RaceTours(cluster, random, sites))
+                .tour(RaceTours::race, "races");
     }
 
     /** The store of an embedded library is Schism's. */

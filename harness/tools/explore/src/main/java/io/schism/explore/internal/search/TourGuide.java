@@ -56,10 +56,15 @@ public final class TourGuide implements SearchGuide {
     /** How many of the most relevant tours are also played that way in the opening. */
     private static final int ALSO_WITH_DEFAULTS = 2;
 
+    /** One in this many tours looks for races in a change, because each time it tries only a few. */
+    private static final int RACE_INTERVAL = 8;
+
     private static final int CANDIDATES = 16;
 
     private final EpisodePool pool;
     private final TourIndex index;
+    private final OptionalInt chosenVoters;
+    private final boolean parksThreads;
     private final int earlyRounds;
     private final List<Progress> tours;
     private final Set<Integer> reachedLines = new HashSet<>();
@@ -100,7 +105,10 @@ public final class TourGuide implements SearchGuide {
     public TourGuide(EpisodePool pool, OptionalInt chosenVoters, TourIndex index) {
         this.pool = pool;
         this.index = index;
+        this.chosenVoters = chosenVoters;
         LockStep.Servers servers = pool.servers(forTour(pool.settingSpace().usual()));
+        parksThreads = servers instanceof EmbeddedServers library
+                && !library.preemptedClasses().isEmpty();
         earlyRounds = servers instanceof EmbeddedServers ? EARLY_ROUNDS : 1;
         tours = Tour.allOf(servers, chosenVoters, pool.disksUnsupportedReason().isEmpty()).stream()
                 .map(tour -> new Progress(tour, tour.setup.keepsDefaults()))
@@ -133,6 +141,12 @@ public final class TourGuide implements SearchGuide {
                 progress.deferred = !progress.reachesChange;
             }
         });
+        if (parksThreads && !changed.isEmpty()) {
+            Tour races = Tour.ofRaces(chosenVoters, changed);
+            for (int position = RELEVANT; position < tours.size(); position += RACE_INTERVAL) {
+                tours.add(position, new Progress(races, false));
+            }
+        }
     }
 
     @Override

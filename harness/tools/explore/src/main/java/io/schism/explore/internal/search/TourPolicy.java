@@ -14,7 +14,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** The steps that all {@linkplain Tour tours} share. A subclass has one method for each of its tours. Single-use. */
-abstract sealed class TourPolicy extends Policy permits MembershipTours, RecoveryTours, ReplicationTours, StoreTours {
+abstract sealed class TourPolicy extends Policy
+        permits MembershipTours, RaceTours, RecoveryTours, ReplicationTours, StoreTours {
     static final int BURST_OF_WRITES = 6;
 
     private static final int MAX_CAMPAIGNS = 4;

@@ -1,0 +1,69 @@
+package io.schism.explore.internal.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.explore.RacyStore;
+import io.schism.explore.internal.change.SourceFunction;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.StepKind;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class RaceToursTest {
+    private static final int SEEDS = 6;
+
+    private final EpisodePool pool = new EpisodePool(new RacyStore(), Optional.empty(), 1);
+
+    @BeforeEach
+    void open() throws IOException {
+        pool.open(Optional.empty());
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        pool.close();
+    }
+
+    @Test
+    void findsARaceInAChangedMethodThatTheControlLacks() throws IOException {
+        Episode found = play("race", "write").stream()
+                .filter(episode -> !episode.failures().isEmpty())
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(pool.runFresh(found.shape(), Stepper.Script.of(found.steps()))
+                        .lines())
+                .isEqualTo(found.lines());
+        assertThat(play("none", "write")).allMatch(episode -> episode.failures().isEmpty());
+    }
+
+    @Test
+    void parksNoThreadOutsideTheChange() throws IOException {
+        assertThat(play("race", "absent")).flatMap(Episode::steps).noneMatch(step -> step.kind() == StepKind.PARK);
+    }
+
+    private List<Episode> play(String flaw, String method) throws IOException {
+        Tour tour = Tour.ofRaces(OptionalInt.of(1), Set.of(new SourceFunction("explore/RacyStore", method)));
+        List<Episode> episodes = new ArrayList<>();
+        for (int seed = 0; seed < SEEDS; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            episodes.add(pool.run(
+                            new ClusterShape(1, 0, false, Map.of("flaw", flaw)),
+                            cluster -> tour.play(cluster, random, false),
+                            () -> true)
+                    .orElseThrow());
+        }
+        return episodes;
+    }
+}
