@@ -13,6 +13,11 @@ import java.util.OptionalInt;
  * The clocks of a process, which stand still until they are set. It is the {@link Stub} of clock faults with a drift of
  * -1. Not thread-safe.
  *
+ * <p>The monotonic clock also gains a nanosecond with each reading, because programs rely on a measured duration being
+ * positive. It never loses that gain, so a timer expires as soon as the clocks have been advanced by its duration. The
+ * number of readings differs between runs, but it takes a million to gain a millisecond. The wall clock gains nothing,
+ * because servers derive IDs from it.
+ *
  * <p>Randomized timeouts would still differ between runs. Where the vDSO has {@code getrandom} (Linux 6.11, x86-64),
  * draws of a single byte therefore return a constant. Longer draws, as for keys and IDs, stay random.
  */
@@ -27,6 +32,7 @@ public final class FrozenClock implements AutoCloseable {
 
     private final RandomAccessFile memory;
     private final long parameters;
+    private final long counter;
 
     /**
      * Patches the vDSO of a process that is stopped at its {@code exec}, before its first instruction.
@@ -37,6 +43,8 @@ public final class FrozenClock implements AutoCloseable {
      */
     public FrozenClock(long pid, long nanos, boolean pinDraws) throws IOException {
         AddressRange range = LocalProcess.vdsoOf(pid);
+        // The process cannot write to its vDSO. The kernel ends the stack with a null word, to which nothing points.
+        counter = LocalProcess.stackOf(pid).end() - Long.BYTES;
         memory = new RandomAccessFile("/proc/" + pid + "/mem", "rw");
         try {
             byte[] mapped = new byte[Math.toIntExact(range.end() - range.start())];
@@ -75,8 +83,9 @@ public final class FrozenClock implements AutoCloseable {
 
     /** Sets both clocks, unless the process has exited. Timers that the kernel has armed are not affected. */
     public void set(long nanos) throws IOException {
-        LinearSkew constant = new LinearSkew(nanos, 0, STANDSTILL);
-        var unused = LocalProcess.write(memory, parameters, new ClockParameters(constant, constant).encode());
+        LinearSkew wall = new LinearSkew(nanos, 0, STANDSTILL, LinearSkew.NO_COUNTER);
+        LinearSkew monotonic = new LinearSkew(nanos, 0, STANDSTILL, counter);
+        var unused = LocalProcess.write(memory, parameters, new ClockParameters(wall, monotonic).encode());
     }
 
     @Override

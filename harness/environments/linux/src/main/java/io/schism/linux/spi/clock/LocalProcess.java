@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A local process, accessed through {@code /proc}. Needs no privileges for child processes. */
 final class LocalProcess implements TargetProcess {
@@ -42,13 +43,25 @@ final class LocalProcess implements TargetProcess {
 
     /** Returns the address range of the vDSO in any local process. */
     static AddressRange vdsoOf(long pid) throws IOException {
+        return mapping(pid, "[vdso]")
+                .orElseThrow(
+                        () -> new IOException("process " + pid + " has no vDSO; the kernel was booted with vdso=0"));
+    }
+
+    /** Returns the address range of the main thread's stack in any local process. */
+    static AddressRange stackOf(long pid) throws IOException {
+        return mapping(pid, "[stack]").orElseThrow(() -> new IOException("process " + pid + " has no stack"));
+    }
+
+    private static Optional<AddressRange> mapping(long pid, String name) throws IOException {
         for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/maps"))) {
-            if (line.endsWith("[vdso]")) {
+            if (line.endsWith(name)) {
                 String[] ends = line.substring(0, line.indexOf(' ')).split("-", 2);
-                return new AddressRange(Long.parseUnsignedLong(ends[0], 16), Long.parseUnsignedLong(ends[1], 16));
+                return Optional.of(
+                        new AddressRange(Long.parseUnsignedLong(ends[0], 16), Long.parseUnsignedLong(ends[1], 16)));
             }
         }
-        throw new IOException("process " + pid + " has no vDSO; the kernel was booted with vdso=0");
+        return Optional.empty();
     }
 
     @Override

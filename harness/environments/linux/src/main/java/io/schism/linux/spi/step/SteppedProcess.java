@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An unmodified program whose clocks stand still from its first instruction on, so that it acts only on input or when
  * its clocks are advanced. It must read the time through the vDSO, and wait for its timers in {@code epoll}, as Go does.
+ * Its monotonic clock still {@linkplain FrozenClock gains a nanosecond with each reading}. A timer of a few nanoseconds
+ * can therefore expire while the clocks are not advanced, but {@link #awaitIdle} does not wait for that.
  *
  * <p>All calls must come from the thread that started the process. The kernel kills the process when that thread ends,
  * also after a {@code kill -9} of the harness. The thread can no longer start set-user-ID programs afterwards.

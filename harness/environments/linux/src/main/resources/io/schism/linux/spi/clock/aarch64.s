@@ -64,6 +64,15 @@ skew:                                   // x1 timespec, x11 parameters -> x13 s,
         mul     x9, x14, x10
         smulh   x14, x14, x10
         extr    x9, x14, x9, #32        // the middle 64 bits of the product
+        ldr     x10, [x11, #24]         // address of the counter
+        cbz     x10, 2f
+1:      ldxr    x14, [x10]
+        add     x14, x14, #1
+        stxr    w12, x14, [x10]
+        cbnz    w12, 1b
+        sub     x14, x14, #1
+        add     x13, x13, x14
+2:      ldr     w12, billion
         adds    x13, x13, x9
         csel    x13, x13, xzr, pl
         udiv    x9, x13, x12
@@ -76,7 +85,7 @@ billion:
 
         .balign 8
 parameters:
-wall:                                   // offset, anchor, drift
-        .quad   0, 0, 0
+wall:                                   // offset, anchor, drift, address of the counter
+        .quad   0, 0, 0, 0
 monotonic:
-        .quad   0, 0, 0
+        .quad   0, 0, 0, 0

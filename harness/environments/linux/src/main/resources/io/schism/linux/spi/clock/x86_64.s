@@ -3,6 +3,8 @@
 #
 #   t' = t + offset + ((t - anchor) * drift >> 32)      nanoseconds; drift is a signed 32.32 fixed-point number
 #
+# If a clock has a counter, each reading also adds the counter's value to t', and increments it atomically.
+#
 # The header lists the 32-bit offsets of the functions and parameters, so Java need not know the layout of the code.
         .intel_syntax noprefix
         .text
@@ -79,7 +81,12 @@ skew:                                   # rax ns, r8 parameters -> rax s, rdx ns
         imul    qword ptr [r8 + 16]
         shrd    rax, rdx, 32
         add     rax, r11
-        add     rax, [r8]
+        mov     rcx, [r8 + 24]
+        jrcxz   2f
+        mov     edx, 1
+        lock xadd [rcx], rdx
+        add     rax, rdx
+2:      add     rax, [r8]
         jns     1f
         xor     eax, eax
 1:      xor     edx, edx
@@ -89,7 +96,7 @@ skew:                                   # rax ns, r8 parameters -> rax s, rdx ns
 
         .balign 8
 parameters:
-wall:                                   # offset, anchor, drift
-        .quad   0, 0, 0
+wall:                                   # offset, anchor, drift, address of the counter
+        .quad   0, 0, 0, 0
 monotonic:
-        .quad   0, 0, 0
+        .quad   0, 0, 0, 0

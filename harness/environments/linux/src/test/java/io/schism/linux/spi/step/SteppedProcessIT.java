@@ -15,6 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
@@ -106,6 +109,39 @@ class SteppedProcessIT {
             process.awaitIdle(() -> 0);
 
             assertThat(done).exists();
+        }
+    }
+
+    @Test
+    void onlyItsMonotonicClockGainsWithEachReading(@TempDir Path directory) throws IOException {
+        SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
+        Path report = directory.resolve("report");
+        // The gain carries over into the next second.
+        long start = CLOCK_NANOS - ClockReader.READINGS / 2;
+        try (SteppedProcess process =
+                SteppedProcess.start(java(ClockReader.class, report), directory, directory.resolve("log"), start)) {
+            process.awaitIdle(() -> 0);
+
+            List<Long> readings =
+                    Files.readAllLines(report).stream().map(Long::valueOf).toList();
+            assertThat(readings.get(0)).as("the wall clock").isEqualTo(start);
+            assertThat(readings.subList(1, readings.size())).isSorted().doesNotHaveDuplicates();
+            assertThat(readings.get(ClockReader.READINGS))
+                    .isBetween(CLOCK_NANOS, start + Duration.ofMillis(1).toNanos());
+        }
+    }
+
+    /** Reads its monotonic clock many times, and then writes its wall clock and those readings to a file. */
+    static final class ClockReader {
+        static final int READINGS = 5_000;
+
+        public static void main(String[] arguments) throws IOException {
+            List<String> lines = new ArrayList<>();
+            for (int i = 0; i < READINGS; i++) {
+                lines.add(Long.toString(System.nanoTime()));
+            }
+            lines.add(0, Long.toString(ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now())));
+            Files.write(Path.of(arguments[0]), lines);
         }
     }
 
