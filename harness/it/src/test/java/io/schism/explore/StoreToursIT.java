@@ -24,6 +24,7 @@ class StoreToursIT {
 
     @ParameterizedTest
     @CsvSource({
+        "watch-backlog, timeout n1 .*watch is compacted",
         "store-snapshots, deliver snapshot",
         "store-restarts, maintain n1 list-alarms",
         "apply-late, hold-sync n1 state",

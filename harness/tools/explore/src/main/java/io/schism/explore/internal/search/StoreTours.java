@@ -1,7 +1,10 @@
 package io.schism.explore.internal.search;
 
 import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreRequest.Compact;
+import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.WatchOptions;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
@@ -21,8 +24,23 @@ final class StoreTours extends TourPolicy {
 
     private static final int BURST_REPLICATED = 12;
 
+    /** More revisions than the 1,000 that etcd sends to a watch in one response. */
+    private static final int BACKLOG = 1_020;
+
     /** Over twice the 128 responses that etcd buffers for a stream, so that even a retry leaves some watches behind. */
-    private static final int CROWD = 270;
+    private static final int CROWD = 300;
+
+    /** More than the 512 watches that etcd serves in one pass. */
+    private static final int MIXED_CROWD = 520;
+
+    /** One in this many of those is behind by the whole backlog. */
+    private static final int FAR_BEHIND = 100;
+
+    private static final KeyRange ALL = KeyRange.prefix("k");
+
+    /** Single keys and ranges, which overlap. */
+    private static final List<KeyRange> WATCHED =
+            List.of(ALL, KeyRange.one("k00"), KeyRange.one("k01"), KeyRange.prefix("k0"), KeyRange.one("k99"));
 
     private final StoreTraffic traffic;
 
@@ -40,8 +58,20 @@ final class StoreTours extends TourPolicy {
                 () -> maintainAll(leader()),
                 () -> step(StepKind.HEAL, ""),
                 this::burst);
-        // Last, because many watches slow down every write.
-        crowdWatchStream();
+    }
+
+    /** Opens watches that are too far behind, or too many, to catch up in one pass. */
+    void catchUpWatches() throws IOException {
+        long first = delivered() + 1;
+        for (int i = 0; i < BACKLOG && isHealthy(); i++) {
+            request(new Put("k0" + i % 3, "backlog" + i));
+        }
+        if (isHealthy() && delivered() >= BACKLOG) {
+            crowdWatchStream();
+            watch(ALL, first);
+            drainWatchStream();
+            overtakeWatches(first + BURST_OF_WRITES);
+        }
     }
 
     void replicated() throws IOException {
@@ -76,21 +106,53 @@ final class StoreTours extends TourPolicy {
         }
     }
 
+    /** Sends requests while the stream is full. The watches are alike, because etcd serves them in a random order. */
     private void crowdWatchStream() throws IOException {
-        // The watches begin in the past, so they overflow the stream while they catch up too.
-        long from = cluster.store().orElseThrow().delivered() + 1;
-        for (int i = 0; i < BURST_OF_WRITES; i++) {
-            traffic.write(leader());
-        }
-        String watch = RequestText.format(new Changes(from, new WatchOptions(KeyRange.prefix("k"), false, 0)));
         for (int i = 0; i < CROWD; i++) {
-            cluster.apply(ScheduleStep.of(StepKind.REQUEST, leader()).with(watch));
+            watch(ALL, delivered() - BURST_OF_WRITES);
         }
-        step(StepKind.SETTLE, "");
+        apply(StepKind.TICK, leader());
+        apply(StepKind.PROGRESS, leader());
+        for (int i = 0; i < BURST_OF_WRITES; i++) {
+            apply(StepKind.CANCEL, leader());
+        }
+        drainWatchStream();
         for (int i = 0; i < BURST_OF_WRITES; i++) {
             traffic.write(leader());
-            apply(anyOf(List.of(StepKind.CANCEL, StepKind.PROGRESS, StepKind.TICK)), leader());
+            apply(anyOf(List.of(StepKind.PROGRESS, StepKind.TICK)), leader());
         }
+        drainWatchStream();
+    }
+
+    /** Opens watches of all kinds, and compacts the start of a third of them before any time passes. */
+    private void overtakeWatches(long compacted) throws IOException {
+        for (int i = 1; i <= MIXED_CROWD; i++) {
+            if (i % FAR_BEHIND == 0) {
+                watch(ALL, compacted + 1);
+            } else {
+                watch(anyOf(WATCHED), i % 3 == 0 ? compacted - 1 : delivered() - random.nextInt(2 * BURST_OF_WRITES));
+            }
+        }
+        request(new Compact(compacted));
+        drainWatchStream();
+    }
+
+    /** Lets all watches catch up in a single long step, so that their order does not show in a comparison of builds. */
+    private void drainWatchStream() throws IOException {
+        apply(StepKind.TIMEOUT, leader());
+        step(StepKind.SETTLE, "");
+    }
+
+    private long delivered() {
+        return cluster.store().orElseThrow().delivered();
+    }
+
+    private void watch(KeyRange keys, long from) throws IOException {
+        request(new Changes(from, new WatchOptions(keys, false, 0)));
+    }
+
+    private void request(StoreRequest request) throws IOException {
+        cluster.apply(ScheduleStep.of(StepKind.REQUEST, leader()).with(RequestText.format(request)));
     }
 
     private void interruptCompaction() throws IOException {

@@ -134,6 +134,7 @@ public final class Tour {
         List<Tour> tours = new ArrayList<>();
         if (fewestVoters == 1) {
             tours.add(new Family<>(smallest, StoreTours::new).tour(StoreTours::alone, "store-alone"));
+            tours.add(new Family<>(smallest, StoreTours::new).tour(StoreTours::catchUpWatches, "watch-backlog"));
         }
         tours.add(new Family<>(replicated, StoreRecoveryTours::new)
                 .tour(StoreRecoveryTours::installSnapshots, "store-snapshots"));
