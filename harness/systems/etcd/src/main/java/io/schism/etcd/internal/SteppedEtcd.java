@@ -90,9 +90,11 @@ final class SteppedEtcd implements LockStep.Servers {
         // Without this setting, only the flags that override it remain.
         Map<String, String> others = new HashMap<>(explicit);
         others.remove(EtcdSettings.CORRUPT_CHECK.name());
+        List<String> flags = new ArrayList<>(EtcdFlags.ofSettings(release.version(), EtcdSettings.of(others)));
+        flags.add(EtcdSettings.WAL_SEGMENT_BYTES.name() + "=" + settings.get(EtcdSettings.WAL_SEGMENT_BYTES));
         runbooks = new EtcdRunbooks(
                 release.version(),
-                EtcdFlags.ofSettings(release.version(), EtcdSettings.of(others)),
+                flags,
                 !hashInterval.isZero()
                         && hashInterval.compareTo(system.electionTimeout().multipliedBy(TIMEOUTS_PER_HASH_CHECK)) <= 0);
     }

@@ -3,6 +3,7 @@ package io.schism.etcd.internal.raft;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,11 +14,21 @@ import java.util.List;
  *
  * @param flags further command-line flags, which override the usual ones
  * @param corrupted a text in the WAL of the scratch directory, in which one bit is flipped; empty for none
- * @param missing the paths to remove from the scratch directory
+ * @param missing the paths to remove from the scratch directory; the last name of each is a glob
+ * @param strays the files to add to it, whose contents are garbage
+ * @param storageVersion the minor version to write into its database, such as {@code 3.9}; empty for none
  */
-record AlteredStart(Data data, List<String> flags, String corrupted, WalTail tail, List<String> missing, Peers peers) {
+record AlteredStart(
+        Data data,
+        List<String> flags,
+        String corrupted,
+        WalTail tail,
+        List<String> missing,
+        List<String> strays,
+        String storageVersion,
+        Peers peers) {
     static final AlteredStart NONE =
-            new AlteredStart(Data.OWN, List.of(), "", WalTail.INTACT, List.of(), Peers.HEALTHY);
+            new AlteredStart(Data.OWN, List.of(), "", WalTail.INTACT, List.of(), List.of(), "", Peers.HEALTHY);
 
     private static final List<String> OF_NEW_CLUSTER = List.of(
             "--name=alone",
@@ -47,6 +58,12 @@ record AlteredStart(Data data, List<String> flags, String corrupted, WalTail tai
         DOWNGRADING,
         /** They report other hashes than its own. */
         DIVERGED,
+        /** They have not compacted yet, which explains their other hashes. */
+        UNCOMPACTED,
+        /** They list the members as not yet started, even during a partition. */
+        UNSTARTED,
+        /** They list no members. */
+        MEMBERLESS,
         /** They say that it has been removed from the cluster. */
         REJECTING,
         /** They run a much later version. */
@@ -65,7 +82,14 @@ record AlteredStart(Data data, List<String> flags, String corrupted, WalTail tai
             DirectoryTree.copy(own, scratch);
         }
         for (String path : missing) {
-            DirectoryTree.remove(scratch.resolve(path));
+            removeMatches(scratch.resolve(path));
+        }
+        for (String path : strays) {
+            Files.createDirectories(scratch.resolve(path).getParent());
+            Files.writeString(scratch.resolve(path), "garbage");
+        }
+        if (!storageVersion.isEmpty()) {
+            setStorageVersion(scratch.resolve("member/snap/db"));
         }
         tail.appendTo(scratch.resolve("member/wal"));
         if (!corrupted.isEmpty()) {
@@ -77,6 +101,24 @@ record AlteredStart(Data data, List<String> flags, String corrupted, WalTail tai
         }
         all.add("--data-dir=" + scratch);
         return all;
+    }
+
+    private static void removeMatches(Path glob) throws IOException {
+        try (DirectoryStream<Path> matches =
+                Files.newDirectoryStream(glob.getParent(), glob.getFileName().toString())) {
+            for (Path match : matches) {
+                DirectoryTree.remove(match);
+            }
+        }
+    }
+
+    /** In a page of bbolt, a value follows its key, and no checksum covers them. */
+    private void setStorageVersion(Path database) throws IOException {
+        String pages = Files.readString(database, StandardCharsets.ISO_8859_1);
+        Files.writeString(
+                database,
+                pages.replaceAll("(?<=storageVersion)\\d\\.\\d", storageVersion),
+                StandardCharsets.ISO_8859_1);
     }
 
     private void flipBit(Path wal) throws IOException {

@@ -101,7 +101,7 @@ public final class EtcdDriver implements LockStep.Driver {
         faults = new PeerFaults(version, runbooks::peersOf);
         relay = new PeerRelay(host, sockets, runbooks);
         store = new SteppedEtcdStore(
-                (node, method, receiver) -> client(node).call(method, receiver), serializable, checkedIssues);
+                (node, method, receiver) -> client(node).call(method, Map.of(), receiver), serializable, checkedIssues);
         for (Node voter : voters) {
             advertise(voter);
         }
@@ -251,7 +251,7 @@ public final class EtcdDriver implements LockStep.Driver {
         } else if (path.equals("/raft/probing")) {
             body = "{\"OK\":true}";
         } else if (path.equals("/members") && memberList.isPresent()) {
-            body = memberList.get();
+            body = faults.membersSeenBy(host.reacting(), memberList.get());
         } else {
             status = HttpResponseStatus.NOT_FOUND;
         }
@@ -404,13 +404,12 @@ public final class EtcdDriver implements LockStep.Driver {
             response.accept(new Response(Optional.empty(), List.of()));
         } else if (check.isPresent() && check.get().target().isLocal()) {
             response.accept(runbooks.inspect(check.get()));
+        } else if (check.isPresent() && check.get().target() == Target.STREAM) {
+            runbooks.stream(check.get(), client(node), response);
         } else if (check.isPresent()) {
             runbooks.bystander.listenIfNamedIn(check.get(), sockets, host.directory());
-            sockets.connect(
-                    node,
-                    socket(check.get().target() == Target.PEER ? "raft" : "client", node),
-                    runbooks.request(check.get(), node, raft.id(node), clusterId),
-                    runbooks.receiver(check.get(), response));
+            faults.setForwarding(check.get().forwarding());
+            send(node, check.get(), 1, response);
         } else {
             sockets.connect(
                     node,
@@ -418,6 +417,22 @@ public final class EtcdDriver implements LockStep.Driver {
                     GatewayCall.of(request, serializable, raft::id).encode(Map.of()),
                     HttpCodecs.responseReceiver((ok, body) -> response.accept(GatewayCall.response(ok, body))));
         }
+    }
+
+    /** Sends the requests of a task from the given one on, each after the previous one has succeeded. */
+    private void send(Node node, EtcdRunbooks.Check check, int number, Consumer<Response> result) throws IOException {
+        runbooks.number(number);
+        sockets.connect(
+                node,
+                socket(check.target() == Target.PEER ? "raft" : "client", node),
+                runbooks.request(check, node, raft.id(node), clusterId),
+                runbooks.receiver(check, response -> {
+                    if (response.error().isEmpty() && number < check.times()) {
+                        send(node, check, number + 1, result);
+                    } else {
+                        result.accept(response);
+                    }
+                }));
     }
 
     @Override

@@ -42,6 +42,8 @@ public final class EtcdRunbooks {
             Map<String, String> headers,
             String expected,
             String save,
+            int times,
+            PeerFaults.Forwarding forwarding,
             WrongHash wrongHash) {}
 
     /** What a check queries. In lowercase, these are its keys in the YAML file. */
@@ -50,6 +52,7 @@ public final class EtcdRunbooks {
         GET,
         PEER,
         WATCH,
+        STREAM,
         HEARD,
         LIST;
 
@@ -66,7 +69,8 @@ public final class EtcdRunbooks {
     /**
      * Selects the runbooks of a version.
      *
-     * @param flags the command-line flags of the members, apart from those that {@code corrupt-check} adds
+     * @param flags the command-line flags of the members, apart from those that {@code corrupt-check} adds, and the
+     *     setting {@code wal-segment-bytes}, which has no flag
      * @param comparesHashes whether a leader checks the hashes of its peers within the time for a task
      */
     public EtcdRunbooks(EtcdVersion version, List<String> flags, boolean comparesHashes) {
@@ -127,7 +131,7 @@ public final class EtcdRunbooks {
         if (checks.containsKey(request) || starts.containsKey(request)) {
             throw new IllegalStateException("two tasks are named " + task.path("name"));
         } else if (task.has("start")) {
-            starts.put(request, parseStart(task));
+            starts.put(request, parseStart(task, version));
             return List.of(
                     new Task(request, false),
                     task.path("refused").asBoolean() ? RESTART.with(Option.REFUSES_TO_START) : RESTART);
@@ -148,13 +152,15 @@ public final class EtcdRunbooks {
         return copy.put("name", request + "-" + task.path("name").asText());
     }
 
-    private static AlteredStart parseStart(JsonNode task) {
+    private static AlteredStart parseStart(JsonNode task, EtcdVersion version) {
         return new AlteredStart(
                 AlteredStart.Data.valueOf(task.path("start").asText().toUpperCase(Locale.ROOT)),
                 textsOf(task.path("flags")),
                 task.path("corrupt").asText(),
                 WalTail.valueOf(task.path("tail").asText("intact").toUpperCase(Locale.ROOT)),
                 textsOf(task.path("without")),
+                textsOf(task.path("with")),
+                expand(task.path("storage-version").asText(), version),
                 AlteredStart.Peers.valueOf(task.path("peers").asText("healthy").toUpperCase(Locale.ROOT)));
     }
 
@@ -175,11 +181,14 @@ public final class EtcdRunbooks {
                 .orElseThrow();
         return new Check(
                 target,
-                target == Target.WATCH ? target.key() : task.path(target.key()).asText(),
+                task.path(target.key()).isTextual() ? task.path(target.key()).asText() : target.key(),
                 expand(body, version),
                 Map.copyOf(headers),
                 expand(task.path("expect").asText("\"header\""), version),
                 task.path("save").asText(),
+                task.path("times").asInt(1),
+                PeerFaults.Forwarding.valueOf(
+                        task.path("forwarding").asText("relayed").toUpperCase(Locale.ROOT)),
                 WrongHash.valueOf(task.path("wrong-hash").asText("none").toUpperCase(Locale.ROOT)));
     }
 
@@ -189,6 +198,9 @@ public final class EtcdRunbooks {
             StringBuilder requests = new StringBuilder();
             task.path("watch").forEach(requests::append);
             return requests.toString();
+        }
+        if (task.has("stream")) {
+            return task.path("stream").toString();
         }
         return task.has("body") ? task.path("body").toString() : "{}";
     }

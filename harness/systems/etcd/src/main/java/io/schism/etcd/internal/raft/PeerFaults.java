@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Fails the requests between members that a runbook has separated. Not thread-safe. */
+/** Fails or alters the requests between members, as a runbook requires. Not thread-safe. */
 final class PeerFaults {
     /** What a proxy or another cluster at a peer's address would return. A member must outlast each of them. */
     private static final List<Rejection> OF_PARTITION = List.of(
@@ -20,6 +20,11 @@ final class PeerFaults {
             new Rejection(HttpResponseStatus.PRECONDITION_FAILED, "to field mismatch"),
             new Rejection(HttpResponseStatus.PRECONDITION_FAILED, "cluster ID mismatch"),
             new Rejection(HttpResponseStatus.PRECONDITION_FAILED, "incompatible version"));
+
+    private static final List<Rejection> OF_FORWARDING = List.of(
+            new Rejection(HttpResponseStatus.BAD_GATEWAY, "bad gateway"),
+            new Rejection(HttpResponseStatus.REQUEST_TIMEOUT, "timed out"),
+            new Rejection(HttpResponseStatus.PRECONDITION_FAILED, "cluster ID mismatch"));
 
     private static final Rejection OF_REMOVAL = new Rejection(HttpResponseStatus.GONE, "removed member");
     private static final String FUTURE_VERSION = "9.0.0";
@@ -33,6 +38,17 @@ final class PeerFaults {
     private final Set<Node> losingSnapshot = new HashSet<>();
 
     private int failures;
+    private Forwarding forwarding = Forwarding.RELAYED;
+    private int rejectedForwards;
+
+    /** What happens to the requests that a follower forwards to its leader over HTTP. */
+    enum Forwarding {
+        RELAYED,
+        /** The first ones get each kind of error. A follower retries without a delay, so the errors must end. */
+        REJECTED,
+        /** They get no response. */
+        IGNORED
+    }
 
     private record Rejection(HttpResponseStatus status, String body) {}
 
@@ -49,6 +65,20 @@ final class PeerFaults {
         }
     }
 
+    void setForwarding(Forwarding next) {
+        forwarding = next;
+        rejectedForwards = 0;
+    }
+
+    /** Returns the body with which a member's peers respond to {@code /members}, given the true one. */
+    String membersSeenBy(Node member, String list) {
+        return switch (peersOf.apply(member)) {
+            case UNSTARTED -> list.replaceAll(",\"clientURLs\":\\[[^]]*]", "");
+            case MEMBERLESS -> "[]";
+            default -> list;
+        };
+    }
+
     /** Returns the body with which a member's peers respond to {@code /version}. */
     String versionsSeenBy(Node member) {
         String release =
@@ -61,9 +91,17 @@ final class PeerFaults {
                 .formatted(release, release.replaceFirst("^(\\d+\\.\\d+).*", "$1.0"));
     }
 
-    /** Rejects a request or closes its connection if a fault affects it, and returns whether one did. */
+    /** Rejects, ignores or aborts a request if a fault affects it, and returns whether one did. */
     boolean fail(Node sender, Node receiver, String path, Connection connection) throws IOException {
-        if (peersOf.apply(sender) == Peers.REJECTING && path.startsWith("/raft/stream/")) {
+        boolean forwarded = path.startsWith("/leases") || path.startsWith("/members/promote/");
+        if (forwarded && forwarding == Forwarding.IGNORED) {
+            connection.openedBy(sender);
+            return true;
+        } else if (forwarded && forwarding == Forwarding.REJECTED && rejectedForwards < OF_FORWARDING.size()) {
+            reject(connection, OF_FORWARDING.get(rejectedForwards++));
+        } else if (peersOf.apply(sender) == Peers.UNSTARTED && path.equals("/members")) {
+            return false;
+        } else if (peersOf.apply(sender) == Peers.REJECTING && path.startsWith("/raft/stream/")) {
             reject(connection, OF_REMOVAL);
         } else if (partitioned.contains(sender) != partitioned.contains(receiver)) {
             int turn = failures++ % (OF_PARTITION.size() + 1);

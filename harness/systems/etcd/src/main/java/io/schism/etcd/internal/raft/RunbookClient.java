@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -45,6 +46,11 @@ final class RunbookClient {
 
     private final Map<Node, AlteredStart> latestStarts = new HashMap<>();
     private AlteredStart nextStart = AlteredStart.NONE;
+
+    /** Takes the result of a request, and may send another. */
+    interface Continuation {
+        void accept(Response response) throws IOException;
+    }
 
     /** Creates a client whose {@linkplain AlteredStart altered starts} use a directory that does not exist yet. */
     RunbookClient(Path scratch) {
@@ -94,8 +100,7 @@ final class RunbookClient {
         altered = check.wrongHash();
         seemsCorrupt = altered == WrongHash.NONE ? Optional.empty() : seemsCorrupt.or(() -> Optional.of(receiver));
         seemsCorrupt.filter(receiver::equals).ifPresent(same -> variables.put("CORRUPT", Long.toUnsignedString(id)));
-        Map<String, String> headers = new HashMap<>();
-        check.headers().forEach((name, value) -> headers.put(name, expand(value)));
+        Map<String, String> headers = headersOf(check);
         String body = check.body().equals("\"bulk\"") ? bulkTransaction() : expand(check.body());
         if (check.target() == Target.GET) {
             return HttpCodecs.request(HttpMethod.GET, check.path(), headers, new byte[0]);
@@ -111,8 +116,26 @@ final class RunbookClient {
                 HttpMethod.valueOf(methodAndPath[0]), methodAndPath[1], headers, body.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Sets the variables that tell the requests of a task with {@code times} apart. */
+    void number(int request) {
+        variables.put("N", Integer.toString(request));
+        variables.put("KEY", GatewayCall.base64(String.format(Locale.ROOT, "key%04d", request)));
+    }
+
+    /** Sends a streamed range, and verifies its result. */
+    void stream(Check check, UnixGrpcClient client, Consumer<Response> result) throws IOException {
+        new StreamedRange(whole -> result.accept(verify(check, whole)))
+                .send(client, headersOf(check), expand(check.body()));
+    }
+
+    private Map<String, String> headersOf(Check check) {
+        Map<String, String> headers = new HashMap<>();
+        check.headers().forEach((name, value) -> headers.put(name, expand(value)));
+        return headers;
+    }
+
     /** Returns the receiver that {@linkplain #verify verifies} the response, with its HTTP head on the peer port. */
-    UnixSockets.Receiver receiver(Check check, Consumer<Response> result) {
+    UnixSockets.Receiver receiver(Check check, Continuation result) {
         if (check.target() == Target.WATCH) {
             return watchReceiver(check, result);
         }
@@ -123,7 +146,7 @@ final class RunbookClient {
     }
 
     /** A watch never ends, so one that lacks the expected responses gets no result. */
-    private UnixSockets.Receiver watchReceiver(Check check, Consumer<Response> result) {
+    private UnixSockets.Receiver watchReceiver(Check check, Continuation result) {
         StringBuilder responses = new StringBuilder();
         UnixSockets.Receiver decoder =
                 HttpCodecs.streamReceiver(piece -> responses.append(StandardCharsets.UTF_8.decode(piece)));
@@ -138,13 +161,13 @@ final class RunbookClient {
             }
 
             @Override
-            public void ended() {
+            public void ended() throws IOException {
                 result.accept(verify(check, responses.toString()));
             }
         };
     }
 
-    private static String bulkTransaction() {
+    private String bulkTransaction() {
         return transaction(outer -> "{\"request_txn\":" + transaction(inner -> put(outer * WIDTH + inner)) + "}");
     }
 
@@ -152,8 +175,8 @@ final class RunbookClient {
         return IntStream.range(0, WIDTH).mapToObj(operations).collect(Collectors.joining(",", "{\"success\":[", "]}"));
     }
 
-    private static String put(int number) {
-        return "{\"request_put\":{\"key\":\"" + GatewayCall.base64("bulk" + number) + "\"}}";
+    private String put(int number) {
+        return "{\"request_put\":{\"key\":\"" + GatewayCall.base64(expand("bulk$N-") + number) + "\"}}";
     }
 
     /** Returns success if a response or an error is as expected. */
@@ -186,6 +209,8 @@ final class RunbookClient {
         String text = StandardCharsets.ISO_8859_1.decode(response).toString();
         if (peersOf(receiver) == AlteredStart.Peers.DIVERGED) {
             text = WrongHash.LATEST.alter(sender, WrongHash.COMPACTED.alter(sender, text));
+        } else if (peersOf(receiver) == AlteredStart.Peers.UNCOMPACTED) {
+            text = WrongHash.UNCOMPACTED.alter(sender, WrongHash.LATEST.alter(sender, text));
         } else if (altered == WrongHash.SCATTERED || seemsCorrupt.equals(Optional.of(sender))) {
             text = altered.alter(sender, text);
         }

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -60,7 +61,7 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
     }
 
     /** Starts a call, which is sent with its first message. */
-    Sender call(String method, Receiver receiver) {
+    Sender call(String method, Map<String, String> metadata, Receiver receiver) {
         int stream = http.connection().local().incrementAndGetNextStreamId();
         calls.put(stream, new Call(receiver, HttpCodecs.HEAP.heapBuffer()));
         Http2Headers headers = new DefaultHttp2Headers()
@@ -70,6 +71,7 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
                 .path("/" + method)
                 .add("content-type", "application/grpc")
                 .add("te", "trailers");
+        metadata.forEach((name, value) -> headers.add(name.toLowerCase(Locale.ROOT), value));
         var unusedHeaders = http.encoder().writeHeaders(context, stream, headers, 0, false, context.newPromise());
         return (message, last) -> {
             ByteBuf framed = Unpooled.wrappedBuffer(

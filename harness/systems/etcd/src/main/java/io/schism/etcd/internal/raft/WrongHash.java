@@ -16,7 +16,9 @@ enum WrongHash {
     /** Its latest revision is in the future. */
     AHEAD,
     /** Its compacted revision is in the future. */
-    OVERCOMPACTED;
+    OVERCOMPACTED,
+    /** It has no compacted revision. */
+    UNCOMPACTED;
 
     private static final Pattern HASH = Pattern.compile("\"hash\":(\\d+)");
     private static final Pattern OF_LATEST = Pattern.compile("\"revision\":(\\d+)\\b.*\"hash_revision\":\\1\\b");
@@ -43,6 +45,7 @@ enum WrongHash {
                                 Integer.toUnsignedLong(sender.name().hashCode()));
             case AHEAD -> with(response, "revision", FUTURE_REVISION);
             case OVERCOMPACTED -> with(response, "compact_revision", FUTURE_REVISION);
+            case UNCOMPACTED -> with(response, "compact_revision", -1);
         };
     }
 

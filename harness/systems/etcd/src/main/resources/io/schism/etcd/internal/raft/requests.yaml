@@ -41,3 +41,10 @@ delete-role: {post: auth/role/delete, body: {role: other}}
 grant-permission: {post: auth/role/grant, body: {name: other, perm: {key: <private>}}}
 revoke-permission: {post: auth/role/revoke, body: {role: other, key: <private>}}
 disable-auth: {post: auth/disable}
+
+# The peer port allows none of these methods.
+get-message: {peer: GET /raft}
+get-snapshot: {peer: GET /raft/snapshot}
+post-stream: {peer: POST /raft/stream/message/1}
+post-hash: {peer: POST /members/hashkv}
+post-downgrade: {peer: POST /downgrade/enabled}

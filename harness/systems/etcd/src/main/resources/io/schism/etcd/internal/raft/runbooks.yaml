@@ -1,6 +1,6 @@
 # The procedures of the step `runbook`. `since-minor` leaves one out on older versions, and `not-with` if the members
-# have a flag that could change its responses. `only-with` lists the flags that it needs, and `needs-hash-checks` asks
-# for a short `corrupt-check`.
+# have a flag that could change its responses. `only-with` lists the flags or the `wal-segment-bytes` that it needs, and
+# `needs-hash-checks` asks for a short `corrupt-check`.
 #
 # A task is `restart`, which restarts a follower gracefully, `restart-leader`, or a request:
 #
@@ -11,16 +11,20 @@
 #   get     instead, a path on the client port
 #   peer    instead, the method and the path of a request to the peer port; `expect` then sees the HTTP head too
 #   watch   instead, the requests of a watch stream, which is closed once its responses contain `expect`
+#   stream  instead, a streamed range; the response is its keys in plain text, and then `more`, `count` and `revision`
 #   list    instead, a part of the scratch directory, whose file names are the response
 #   heard   instead, `bystander`; the response is the member IDs for which unix://bystander:1 has received messages
 #   once    the first response must be the expected one
+#   times   how often an HTTP request is sent in a row; $N counts from 1, and $KEY is <key0001>, <key0002> and so on
+#   forwarding
+#           the requests that a follower forwards over HTTP are `rejected` at first, or `ignored`
 #   since-minor
 #           leaves the task out on older versions
 #   after-seconds
 #           how far the clock of the receiver jumps first
 #   headers further HTTP headers
 #   body    $ID and $URL are the member ID and the peer URL of the receiver
-#           `bulk` is a transaction that puts 3,600 keys, and $LARGE a value of 1.2 MB
+#           `bulk` is a transaction that puts 3,600 keys, which depend on $N, and $LARGE a value of 1.2 MB
 #           `heartbeat` is a stale heartbeat from X-Server-From to X-Raft-To
 #   token   the authentication token
 #   expect  a regular expression that the response or the error must contain; by default, a response header
@@ -34,9 +38,14 @@
 #   flags   further command-line flags
 #   corrupt a text in the WAL of the scratch directory, in which one bit is flipped
 #   tail    a `holed`, `blank`, `truncated` or `garbled` record to append to the WAL of the scratch directory
-#   without paths to remove from the scratch directory
+#   without paths to remove from the scratch directory, which may end in a glob
+#   with    files of garbage to add to it
+#   storage-version
+#           the version to write into its database
 #   peers   `diverged` peers report other hashes, `incompatible` ones a later version, `outdated` ones an earlier one,
 #           `downgrading` ones a downgrade, and `rejecting` ones that it has been removed
+#           `uncompacted` ones report other hashes and no compaction, and `memberless` ones no members
+#           `unstarted` ones list the members as not started, even during a partition
 #   refused it must exit, and then starts as usual
 #
 # During the tasks below `partitioned`, one follower is cut off from its peers, and gets the requests for a follower.
@@ -163,6 +172,16 @@
       peer: GET /raft/stream/message/$HEXLEARNER
       headers: {X-Server-Version: $CURRENT.0}
       expect: '^HTTP/1.. 410'
+    - name: decode-snapshot-beyond-size-limit
+      since-minor: 7
+      peer: POST /raft/snapshot
+      headers: {X-Server-Version: $CURRENT.0}
+      body: not a length
+      expect: '^HTTP/1.. 4\d\d'
+    - name: to-peer-handler
+      since-minor: 7
+      each: [get-message, get-snapshot, post-stream, post-hash, post-downgrade]
+      expect: '^HTTP/1.. 405'
     - name: stream-as-stranger
       peer: GET /raft/stream/message/1
       headers: {X-Server-Version: $CURRENT.0}
@@ -439,6 +458,11 @@
       post: maintenance/hashkv
       body: {revision: 1000000}
       expect: 'future revision'
+    - name: serve-hash-to-peer-without-cluster-id
+      since-minor: 7
+      peer: GET /members/hashkv
+      headers: {X-Etcd-Cluster-ID: ""}
+      expect: '(?s)^HTTP/1.. 200.*"hash"'
     - name: serve-hash-to-other-cluster
       peer: GET /members/hashkv
       headers: {X-Etcd-Cluster-ID: 1}
@@ -797,6 +821,11 @@
       post: maintenance/alarm
       body: {action: DEACTIVATE, memberID: 1, alarm: CORRUPT}
       expect: '^\{(}|"header"|"alarms")'
+    - name: raise-alarm-of-no-type
+      since-minor: 7
+      post: maintenance/alarm
+      body: {action: ACTIVATE, memberID: 1}
+      expect: '^\{(}|"header"|"code":3\b)'
     - restart
     - name: list-no-alarms
       post: maintenance/alarm
@@ -823,6 +852,11 @@
       post: maintenance/downgrade
       body: {action: VALIDATE, version: malformed}
       expect: 'wrong downgrade target version format'
+    - name: enable-downgrade-to-malformed-version
+      since-minor: 7
+      post: maintenance/downgrade
+      body: {action: ENABLE, version: malformed}
+      expect: 'wrong downgrade target version format'
     - name: validate-downgrade
       post: maintenance/downgrade
       body: {action: VALIDATE, version: $PREVIOUS}
@@ -831,6 +865,18 @@
       post: maintenance/downgrade
       body: {action: ENABLE, version: $PREVIOUS}
       expect: '"header"|in progress|invalid downgrade target'
+    # The jump makes the leader propose the previous version, so its WAL has this entry when it migrates its storage.
+    - name: visit-wal-entry-for-minimal-etcd-version
+      since-minor: 7
+      at: leader
+      after-seconds: 5
+      post: kv/put
+      body: {key: <key>, prev_kv: true}
+    - name: await-previous-storage-of-leader
+      since-minor: 7
+      at: leader
+      post: maintenance/status
+      expect: '"storageVersion":"$PREVIOUS'
     - name: await-previous-storage
       post: maintenance/status
       expect: '"storageVersion":"$PREVIOUS'
@@ -854,6 +900,31 @@
       peer: GET /downgrade/enabled
       expect: '\bfalse$'
     - name: await-current-storage
+      post: maintenance/status
+      expect: '"storageVersion":"$CURRENT'
+    - restart
+    - name: enable-downgrade-again
+      since-minor: 7
+      post: maintenance/downgrade
+      body: {action: ENABLE, version: $PREVIOUS}
+      expect: '"header"|in progress|invalid downgrade target'
+    - name: visit-conf-change-for-minimal-etcd-version
+      since-minor: 7
+      at: leader
+      after-seconds: 5
+      post: cluster/member/update
+      body: {ID: $ID, peerURLs: [$URL]}
+    - name: await-previous-storage-again
+      since-minor: 7
+      at: leader
+      post: maintenance/status
+      expect: '"storageVersion":"$PREVIOUS'
+    - name: cancel-downgrade-again
+      since-minor: 7
+      post: maintenance/downgrade
+      body: {action: CANCEL}
+    - name: await-current-storage-again
+      since-minor: 7
       post: maintenance/status
       expect: '"storageVersion":"$CURRENT'
 
@@ -984,6 +1055,16 @@
           each: [range-txn, list-members]
           expect: 'timed out|no leader|deadline exceeded'
           once: true
+        - name: stream-range-without-quorum
+          since-minor: 7
+          stream: {key: <a>, range_end: <z>}
+          expect: 'timed out|no leader|deadline exceeded'
+          once: true
+        - name: stream-range-from-local-state
+          since-minor: 7
+          stream: {key: <a>, range_end: <z>, serializable: true}
+          expect: 'revision=[1-9]'
+          once: true
         - name: with-short-deadline
           each: [put-txn, delete, compaction, grant, revoke, renew, time-to-live, update-member, promote-member, list-alarms]
           headers: {Grpc-Timeout: 100m}
@@ -1044,6 +1125,12 @@
           at: leader
           post: kv/put
           body: {key: <missed>, value: <last>}
+        - name: raise-alarm-that-follower-misses
+          since-minor: 7
+          at: leader
+          post: maintenance/alarm
+          body: {action: ACTIVATE, memberID: 1, alarm: NOSPACE}
+          expect: '"alarm":"NOSPACE"'
     - name: read-after-outage
       post: kv/range
       body: {key: <missed>}
@@ -1051,6 +1138,15 @@
     - name: apply-snapshot-to-auth-store
       post: auth/role/get
       body: {role: missed}
+    - name: with-alarm-restored-from-snapshot
+      since-minor: 7
+      each: [put]
+      expect: 'space exceeded'
+    - name: disarm-restored-alarm
+      since-minor: 7
+      post: maintenance/alarm
+      body: {action: DEACTIVATE, memberID: 1, alarm: NOSPACE}
+      expect: '^\{(}|"header"|"alarms")'
     # Three started voters are a quorum of four or five, but not of six. Two are no quorum of four.
     - name: add-fourth-voting-member
       at: leader
@@ -1163,6 +1259,18 @@
       flags: [--feature-gates=InitialCorruptCheck=true]
       peers: diverged
       refused: true
+    - name: before-initial-check
+      since-minor: 7
+      each: [compaction]
+      expect: '"header"|has been compacted'
+    - name: pass-initial-check-of-other-compact-revision
+      since-minor: 7
+      start: own
+      flags: [--feature-gates=InitialCorruptCheck=true]
+      peers: uncompacted
+    - name: after-incomparable-hashes
+      since-minor: 7
+      each: [put]
     - name: pass-initial-corruption-check
       start: own
       flags: [--feature-gates=InitialCorruptCheck=true, --initial-election-tick-advance=true]
@@ -1200,9 +1308,13 @@
         - name: await-scheduled-checkpoint
           post: lease/leases
           after-seconds: 310
+        - name: grant-whose-checkpoint-is-not-due
+          post: lease/grant
+          body: {TTL: 1000}
+          after-seconds: 110
         - name: await-next-checkpoint
           post: lease/leases
-          after-seconds: 310
+          after-seconds: 200
         - name: renew-checkpointed-lease
           post: lease/keepalive
           body: {ID: 16}
@@ -1308,7 +1420,7 @@
     - partitioned:
         - name: start-without-purging-files
           start: alone
-          flags: [--snapshot-count=1, --max-wals=0]
+          flags: [--snapshot-count=1, --max-wals=0, --max-snapshots=0]
         - name: fill-first-wal-segment
           post: kv/put
           body: {key: <large>, value: $LARGE}
@@ -1432,29 +1544,27 @@
 - name: bulk
   not-with: [max-txn-ops, max-request-bytes, quota-backend-bytes, auto-compaction-retention]
   tasks:
-    - name: put-first-bulk
+    - name: put-bulk
       post: kv/txn
       body: bulk
-    - name: put-second-bulk
-      post: kv/txn
-      body: bulk
-    - name: put-third-bulk
-      post: kv/txn
-      body: bulk
+      times: 3
       expect: '"revision":"(\d+)"'
       save: REVISION
+    - name: overwrite-keys-that-restore-evicts
+      post: kv/txn
+      body: bulk
     - name: defragment-bulk
       post: maintenance/defragment
       expect: '^\{(}|"header")'
     - restart
     - name: compare-bulk
       post: kv/txn
-      body: {compare: [{key: <bulk>, range_end: <bull>, target: VERSION, result: GREATER, version: 2}]}
+      body: {compare: [{key: <bulk1>, range_end: <bulk2>, target: VERSION, result: GREATER, version: 1}]}
       expect: '"succeeded":true'
     - name: count-bulk
       post: kv/range
       body: {key: <bulk>, range_end: <bull>, revision: $REVISION, count_only: true}
-      expect: '"count":"3600"'
+      expect: '"count":"10800"'
 
 - name: auth
   not-with: [auth-token]
@@ -1520,6 +1630,10 @@
       post: kv/range
       body: {key: <public>}
       token: $READER
+    - name: stream-range-without-permission
+      stream: {key: <a>, range_end: <z>}
+      token: $READER
+      expect: 'permission denied'
     - name: time-to-live-as-reader
       post: lease/timetolive
       body: {ID: 11}
@@ -1578,6 +1692,10 @@
       body: {ID: 11}
       token: $READER
       expect: '"TTL":"9999"'
+    - name: with-permitted-keys
+      each: [list-leases]
+      token: $READER
+      expect: '"ID":"11"'
     - name: list-leases-as-root
       post: lease/leases
       token: $ROOT
@@ -1713,6 +1831,24 @@
         - name: send-to-remote
           heard: bystander
           expect: '\b1\b'
+        - name: add-remote-from-stream
+          since-minor: 7
+          peer: GET /raft/stream/message/2
+          headers:
+            X-Server-Version: $CURRENT.0
+            X-Etcd-Cluster-ID: $HEXCLUSTER
+            X-PeerURLs: "unix://bystander:1"
+          expect: '^HTTP/1.. 404'
+        - name: send-without-peer-urls
+          since-minor: 7
+          peer: POST /raft
+          headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Server-From: 2, X-Raft-To: $HEXLONE}
+          body: heartbeat
+          expect: '^HTTP/1.. 204'
+        - name: send-to-remote-of-stream
+          since-minor: 7
+          heard: bystander
+          expect: '\b2\b'
         - name: grant-before-quorum-is-lost
           post: lease/grant
           body: {ID: 31, TTL: 100}
@@ -1746,3 +1882,184 @@
     - name: put-after-peers
       post: kv/put
       body: {key: <key>}
+
+- name: forwarding
+  since-minor: 7
+  tasks:
+    - name: grant-before-forwarding-fails
+      post: lease/grant
+      body: {ID: 11, TTL: 9999}
+      expect: '"header"|already exists'
+    - name: after-http-errors
+      each: [renew, time-to-live]
+      forwarding: rejected
+      expect: '"TTL":"\d{4,}"'
+    - name: after-http-errors
+      each: [promote-member]
+      forwarding: rejected
+      expect: 'member not found'
+    - name: cancelled-while-forwarded
+      each: [renew, time-to-live, promote-member]
+      forwarding: ignored
+      headers: {Grpc-Timeout: 100m}
+      expect: 'timed out|(?i:deadline ?exceeded)|cancel'
+    - name: without-response-of-leader
+      each: [time-to-live]
+      forwarding: ignored
+      expect: 'timed out|deadline exceeded'
+    - name: after-failed-forwarding
+      each: [revoke]
+      expect: '"header"|lease not found'
+
+# A streamed range starts with a chunk of 10 keys. A member keeps the hashes of 10 compactions, and takes a snapshot in
+# memory after every 100 entries. For the snapshot flags, 0 selects the default.
+- name: ranges
+  not-with: [wal-dir, auto-compaction-retention, compaction-sleep-interval]
+  since-minor: 7
+  tasks:
+    - partitioned:
+        - name: start-with-snapshots-in-memory
+          start: alone
+          flags: [--snapshot-count=0, --snapshot-catchup-entries=0]
+        - name: of-new-member
+          each: [range]
+        - name: put-keys-of-several-chunks
+          post: kv/put
+          body: {key: $KEY}
+          times: 200
+        - name: range-stream-of-all-chunks
+          stream: {key: <key>, range_end: <kez>}
+          expect: '^key0001 (key\d+ ){198}key0200 more=false count=200 revision=201$'
+        - name: range-stream-up-to-limit
+          stream: {key: <key>, range_end: <kez>, limit: 25}
+          expect: '^key0001 (key\d+ ){23}key0025 more=true count=200 '
+        - name: range-stream-of-past-revision
+          stream: {key: <key>, range_end: <kez>, limit: 10, revision: 21}
+          expect: '^key0001 (key\d+ ){8}key0010 more=true count=20 revision=201$'
+        - name: range-stream-of-count
+          stream: {key: <key>, range_end: <kez>, count_only: true}
+          expect: '^more=false count=200 revision=201$'
+        - name: sort-many-range-results
+          post: kv/range
+          body: {key: <key>, range_end: <kez>, sort_order: DESCEND, limit: 3}
+          expect: '<key0200>.*<key0199>.*<key0198>'
+        - name: store-hashes-of-many-compactions
+          post: kv/compaction
+          body: {revision: $N, physical: true}
+          times: 12
+          expect: '"header"|has been compacted'
+        - restart
+    - name: after-ranges
+      each: [put]
+
+- name: bootstrap
+  not-with: [wal-dir]
+  since-minor: 7
+  tasks:
+    - name: join-cluster-without-members
+      start: empty
+      flags: [--initial-cluster-state=existing]
+      peers: memberless
+      refused: true
+    - partitioned:
+        - name: join-without-versions-of-peers
+          start: empty
+          flags: [--initial-cluster-state=existing]
+          peers: unstarted
+          refused: true
+        - name: bootstrap-member-that-peers-await
+          start: empty
+          peers: unstarted
+        - name: report-id-of-initial-cluster
+          peer: GET /members
+          expect: '(?i)X-Etcd-Cluster-ID: (\w+)'
+          save: INITIAL
+        - name: bootstrap-member-that-peers-lack
+          start: empty
+          flags: [--initial-cluster-token=other]
+          peers: unstarted
+        - name: generate-cluster-id-from-token
+          peer: GET /members
+          expect: '(?i)X-Etcd-Cluster-ID: (?!$INITIAL\b)\w+'
+        - name: create-wal-beside-temporary-files
+          start: alone
+          with:
+            - member/wal.tmp/0000000000000000-0000000000000000.wal
+            - member/wal/0.tmp
+            - member/snap/tmp1
+            - member/snap/0000000000000001.snap.db
+          flags: [--snapshot-count=1]
+        - name: beside-temporary-files
+          each: [put]
+        - name: release-orphaned-snap-dbs
+          list: member/snap
+          expect: '^(?!.*(tmp1|\.snap\.db)).*\bdb\b'
+        - name: ignore-stray-wal-names
+          start: scratch
+          with: [member/wal/stray.wal, member/wal/stray, member/snap/stray.snap.db]
+          flags: [--snapshot-count=1, --force-new-cluster]
+        # One of these starts finds no entry after the latest snapshot.
+        - name: after-forced-start
+          each: [put]
+        - name: force-new-cluster-at-snapshot
+          start: scratch
+          flags: [--snapshot-count=1, --force-new-cluster]
+        - name: after-second-forced-start
+          each: [put, put-txn]
+        - name: force-new-cluster-at-next-snapshot
+          start: scratch
+          flags: [--force-new-cluster]
+        - name: read-after-forced-starts
+          post: kv/range
+          body: {key: <private>}
+          expect: '"version":"([4-9]|\d\d)"'
+        - restart
+    - name: after-bootstrap
+      each: [put]
+
+# Each start finds more damage than the one before.
+- name: damage
+  only-with: [wal-segment-bytes=2048]
+  not-with: [wal-dir]
+  since-minor: 7
+  tasks:
+    - partitioned:
+        - name: bootstrap-before-damage
+          start: alone
+          flags: [--snapshot-count=1000, --max-wals=0]
+        - name: await-storage-version
+          post: maintenance/status
+          expect: '"storageVersion":"$CURRENT'
+        - name: fill-wal-segments
+          post: kv/put
+          body: {key: $KEY}
+          times: 80
+        - name: list-wal-segments
+          list: member/wal
+          expect: '3-\w+\.wal'
+        - name: stop-before-damage
+          start: own
+        - name: validate-schema-of-later-minor-version
+          start: scratch
+          storage-version: "3.9"
+          refused: true
+        - name: plan-migration-from-later-major-version
+          start: scratch
+          storage-version: "4.7"
+          refused: true
+        - name: open-wal-with-gap-in-sequence
+          start: scratch
+          storage-version: $CURRENT
+          without: ["member/wal/*2-*"]
+          refused: true
+        - name: force-new-cluster-with-wal-behind-backend
+          start: scratch
+          flags: [--force-new-cluster]
+          without: ["member/wal/*[!01]-*"]
+          refused: true
+        - name: search-index-without-first-wal-segment
+          start: scratch
+          without: ["member/wal/*0-*"]
+          refused: true
+    - name: after-damage
+      each: [put]

@@ -28,7 +28,11 @@ class EtcdRunbooksTest {
                         "add-member-without-strict-reconfig-check",
                         "remove-member-without-strict-reconfig-check",
                         "renew-expired-lease-until-demoted",
-                        "propose-to-remove-unstarted-voting-member")
+                        "propose-to-remove-unstarted-voting-member",
+                        "renew-cancelled-while-forwarded",
+                        "time-to-live-cancelled-while-forwarded",
+                        "promote-member-cancelled-while-forwarded",
+                        "time-to-live-without-response-of-leader")
                 .<Request>map(Request.Maintain::new)
                 .toList();
 
@@ -113,11 +117,34 @@ class EtcdRunbooksTest {
         Path segment = Files.writeString(
                 Files.createDirectories(own.resolve("member/wal")).resolve("0.wal"), "a marker");
         AlteredStart start = new AlteredStart(
-                AlteredStart.Data.COPY, List.of(), "marker", WalTail.INTACT, List.of(), AlteredStart.Peers.HEALTHY);
+                AlteredStart.Data.COPY,
+                List.of(),
+                "marker",
+                WalTail.INTACT,
+                List.of(),
+                List.of(),
+                "",
+                AlteredStart.Peers.HEALTHY);
 
         assertThat(start.prepare(own, scratch)).containsExactly("--data-dir=" + scratch);
         assertThat(scratch.resolve("member/wal/0.wal")).hasContent("a larker");
         assertThat(segment).hasContent("a marker");
+    }
+
+    @Test
+    void removesOnlyTheWalSegmentsThatAGlobMatches(@TempDir Path scratch) throws IOException {
+        Path wal = Files.createDirectories(scratch.resolve("member/wal"));
+        Path first = Files.createFile(wal.resolve("00-00.wal"));
+        Path second = Files.createFile(wal.resolve("01-10.wal"));
+        assertThat(runbooks.tasks()).doesNotContainKey("damage");
+
+        new EtcdRunbooks(LATEST, List.of("wal-segment-bytes=2048"), true)
+                .startAfter(new Request.Maintain("search-index-without-first-wal-segment"))
+                .orElseThrow()
+                .prepare(Path.of("own"), scratch);
+
+        assertThat(first).doesNotExist();
+        assertThat(second).exists();
     }
 
     @Test
