@@ -228,8 +228,23 @@ final class AppenderChecks {
             group.node().set("log.appender.retry.policy", QUICK_RETRIES);
             group.elect();
             group.write(2);
-            group.second().forgetFrom(0);
+            group.second().log.reset(List.of());
             group.requireCatchUp("after it had lost its log");
+        }
+    }
+
+    /** One read of state machine data times out, and another one fails. */
+    static void restartLogAppenderDaemon(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            group.node().set("log.statemachine.data.caching.enabled", true).set("rpc.timeout.min", "400ms");
+            group.elect();
+            group.node().stateMachine().nextReads.add(new CompletableFuture<>());
+            group.requireCatchUp("after a slow read of its data");
+            group.node()
+                    .stateMachine()
+                    .nextReads
+                    .add(CompletableFuture.failedFuture(new IOException("scripted failure")));
+            group.requireCatchUp("after a failed read of its data");
         }
     }
 
@@ -286,6 +301,7 @@ final class AppenderChecks {
             resetNextIndexForInconsistency(testbed);
             installSnapshotAfterRefusal(testbed);
             extendLease(testbed);
+            restartLogAppenderDaemon(testbed);
         } finally {
             testbed.usesBlockingAppender = false;
         }

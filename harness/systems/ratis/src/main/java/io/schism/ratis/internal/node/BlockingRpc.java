@@ -3,6 +3,7 @@ package io.schism.ratis.internal.node;
 import io.schism.api.system.EmbeddedNode;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.ratis.internal.node.ScriptedFollower.Outcome;
 import io.schism.ratis.internal.raft.RatisDecoder;
 import io.schism.ratis.internal.raft.ServerCall;
 import java.io.IOException;
@@ -39,7 +40,7 @@ final class BlockingRpc {
         if (ScriptedPeer.receives(header)) {
             Optional<ScriptedFollower> peer = testbed.receiverOf(header);
             CompletableFuture<Message> response = new CompletableFuture<>();
-            if (peer.isPresent() && peer.get().serve(header, request, response::complete)) {
+            if (peer.isPresent() && peer.get().serve(header, request, response::complete) == Outcome.RESPONSE) {
                 return IOUtils.getFromFuture(response, () -> "the call to a scripted follower");
             }
             Expectations.sleep(timeout);

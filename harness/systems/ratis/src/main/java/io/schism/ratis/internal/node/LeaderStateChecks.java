@@ -68,7 +68,7 @@ final class LeaderStateChecks {
                 long joint = node.division().getRaftLog().getNextIndex();
                 CompletableFuture<RaftClientReply> change = node.client().setMembers(group.voters(), List.of());
                 await(
-                        () -> followers.stream().anyMatch(follower -> follower.nextIndex() > joint),
+                        () -> followers.stream().anyMatch(follower -> follower.log.nextIndex() > joint),
                         "a leader did not replicate a joint configuration");
                 CompletableFuture<RaftClientReply> read = node.client().submit(RaftClientRequest.readRequestType());
                 sleep(BEYOND_LEASE);

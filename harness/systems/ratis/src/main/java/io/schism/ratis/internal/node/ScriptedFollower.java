@@ -1,11 +1,18 @@
 package io.schism.ratis.internal.node;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -21,13 +28,23 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.Message;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
-/** Responds to the requests of a {@link StandaloneServer}, like a follower that stores nothing. Thread-safe. */
+/** Responds to the requests of a {@link StandaloneServer}, like a follower with a {@link ModelLog}. Thread-safe. */
 final class ScriptedFollower {
     /** How much later the term of {@link #inLaterTerm} and {@link Vote#LATER_TERM} is. */
     static final int TERMS_AHEAD = 5;
 
+    /** It ignores further requests until they are taken, because time stands still while a leader sends in a loop. */
+    private static final int MAX_REQUESTS = 500;
+
     final ScriptedPeer caller;
+    final ModelLog log = new ModelLog();
+
+    /** The outcomes of the next appends and snapshot requests. Later ones get a response. */
+    final Queue<Outcome> outcomes = new ConcurrentLinkedQueue<>();
 
     /** The IDs of the calls in which the server may still send requests. */
     final Set<Long> openCalls = ConcurrentHashMap.newKeySet();
@@ -42,10 +59,37 @@ final class ScriptedFollower {
     volatile Vote vote = Vote.GRANT;
     volatile InstallSnapshotResult installation = InstallSnapshotResult.SNAPSHOT_UNAVAILABLE;
 
+    /** The snapshot that it installs after a notification. */
+    volatile TermIndex download = TermIndex.valueOf(1, 0);
+
     private final List<Message> requests = new ArrayList<>();
     private CompletableFuture<Void> released = CompletableFuture.allOf();
     private CompletableFuture<?> lastResponse = released;
-    private long nextIndex;
+    private boolean downloading;
+
+    enum Outcome {
+        RESPONSE,
+        LOST_REQUEST,
+        LOST_RESPONSE,
+
+        /** An error that names the request. */
+        ERROR,
+
+        /** The follower ends the stream without an error or a response. */
+        END_OF_STREAM;
+
+        /** Returns the status and the trailers with which a gRPC call ends, if it does. */
+        Optional<StatusRuntimeException> endOfCall(RaftRpcRequestProto header, Message request) {
+            return switch (this) {
+                case RESPONSE -> Optional.empty();
+                case LOST_REQUEST, LOST_RESPONSE -> Optional.of(Status.UNAVAILABLE.asRuntimeException(new Metadata()));
+                case ERROR ->
+                    Optional.of(GrpcUtil.wrapException(
+                            new IOException("scripted failure"), header.getCallId(), !hasEntries(request)));
+                case END_OF_STREAM -> Optional.of(Status.OK.asRuntimeException(new Metadata()));
+            };
+        }
+    }
 
     enum Vote {
         GRANT,
@@ -81,18 +125,37 @@ final class ScriptedFollower {
         return taken;
     }
 
-    /** Passes on the responses in the order of their requests, and returns false if it is unreachable. */
-    synchronized boolean serve(RaftRpcRequestProto header, Message request, Consumer<Message> client) {
+    /** Passes on the responses in the order of their requests. For any other outcome, the caller must end the call. */
+    synchronized Outcome serve(RaftRpcRequestProto header, Message request, Consumer<Message> client) {
         requests.add(request);
         if (request instanceof AppendEntriesRequestProto batch
                 && batch.getEntriesList().stream().anyMatch(entry -> entry.getIndex() == holdAtIndex)) {
             holdAtIndex = RaftLog.INVALID_LOG_INDEX;
             hold();
         }
-        if (reachable) {
+        Outcome outcome = reachable ? nextOutcome(request) : Outcome.LOST_REQUEST;
+        if (outcome == Outcome.RESPONSE && requests.size() <= MAX_REQUESTS) {
             lastResponse = lastResponse.thenRun(() -> client.accept(responseTo(header, request)));
+        } else if (outcome == Outcome.LOST_RESPONSE) {
+            var unused = responseTo(header, request);
         }
-        return reachable;
+        return outcome;
+    }
+
+    private Outcome nextOutcome(Message request) {
+        // The blocking appender of Ratis 3.3.0 leaves a snapshot open unless it has read the last chunk.
+        if (request instanceof RequestVoteRequestProto
+                || (request instanceof InstallSnapshotRequestProto snapshot
+                        && snapshot.hasSnapshotChunk()
+                        && !snapshot.getSnapshotChunk().getDone())) {
+            return Outcome.RESPONSE;
+        }
+        Outcome outcome = Objects.requireNonNullElse(outcomes.poll(), Outcome.RESPONSE);
+        return outcome == Outcome.END_OF_STREAM && !hasEntries(request) ? Outcome.LOST_REQUEST : outcome;
+    }
+
+    private static boolean hasEntries(Message request) {
+        return request instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0;
     }
 
     private synchronized Message responseTo(RaftRpcRequestProto header, Message request) {
@@ -109,14 +172,7 @@ final class ScriptedFollower {
         } else if (request instanceof InstallSnapshotRequestProto snapshot && snapshot.hasSnapshotChunk()) {
             return installChunk(snapshot, reply);
         } else if (request instanceof InstallSnapshotRequestProto notification) {
-            // An installed snapshot covers only the first entry.
-            nextIndex = installation == InstallSnapshotResult.SNAPSHOT_UNAVAILABLE ? nextIndex : 1;
-            return InstallSnapshotReplyProto.newBuilder()
-                    .setServerReply(reply)
-                    .setTerm(notification.getLeaderTerm())
-                    .setResult(installation)
-                    .setSnapshotIndex(0)
-                    .build();
+            return download(notification, reply);
         }
         return StartLeaderElectionReplyProto.newBuilder().setServerReply(reply).build();
     }
@@ -130,17 +186,18 @@ final class ScriptedFollower {
                     .build();
         }
         int count = request.getEntriesCount();
-        boolean matches = !request.hasPreviousLog() || request.getPreviousLog().getIndex() < nextIndex;
+        OptionalLong rejection = log.append(request);
+        boolean matches = rejection.isEmpty();
         long match = matches && count > 0 ? request.getEntries(count - 1).getIndex() : RaftLog.INVALID_LOG_INDEX;
-        nextIndex = Math.max(nextIndex, match + 1);
+        long next = match == RaftLog.INVALID_LOG_INDEX ? log.nextIndex() : match + 1;
         return AppendEntriesReplyProto.newBuilder()
                 .setServerReply(reply.setSuccess(matches))
                 .setTerm(request.getLeaderTerm())
                 .setResult(matches ? AppendResult.SUCCESS : AppendResult.INCONSISTENCY)
                 .setIsHearbeat(count == 0)
                 .setMatchIndex(match)
-                .setNextIndex(nextIndex)
-                .setFollowerCommit(Math.min(request.getLeaderCommit(), nextIndex - 1))
+                .setNextIndex(rejection.orElse(next))
+                .setFollowerCommit(log.commitIndex())
                 .build();
     }
 
@@ -156,21 +213,30 @@ final class ScriptedFollower {
         return response.build();
     }
 
-    synchronized long nextIndex() {
-        return nextIndex;
+    /** Like Ratis, it reports the result of a download only to a later notification. */
+    private Message download(InstallSnapshotRequestProto request, RaftRpcReplyProto.Builder reply) {
+        long first = request.getNotification().getFirstAvailableTermIndex().getIndex();
+        InstallSnapshotResult result = InstallSnapshotResult.ALREADY_INSTALLED;
+        if (log.snapshotIndex() < Math.max(0, first - 1)) {
+            result = downloading ? installation : InstallSnapshotResult.IN_PROGRESS;
+            if (downloading && installation != InstallSnapshotResult.SNAPSHOT_UNAVAILABLE) {
+                log.install(download);
+            }
+            downloading = !downloading;
+        }
+        return InstallSnapshotReplyProto.newBuilder()
+                .setServerReply(reply)
+                .setTerm(request.getLeaderTerm())
+                .setResult(result)
+                .setSnapshotIndex(log.snapshotIndex())
+                .build();
     }
 
-    /** Loses the entries from an index on, as if its disk had been replaced. */
-    synchronized void forgetFrom(long index) {
-        nextIndex = index;
-    }
-
-    /** Installs a snapshot that has a single chunk. */
     private Message installChunk(InstallSnapshotRequestProto request, RaftRpcReplyProto.Builder reply) {
         boolean installs = !refusesNextChunk;
         refusesNextChunk = false;
-        if (installs) {
-            nextIndex = request.getSnapshotChunk().getTermIndex().getIndex() + 1;
+        if (installs && request.getSnapshotChunk().getDone()) {
+            log.install(TermIndex.valueOf(request.getSnapshotChunk().getTermIndex()));
         }
         return InstallSnapshotReplyProto.newBuilder()
                 .setServerReply(reply.setSuccess(installs))

@@ -85,7 +85,9 @@ record ScriptedGroup(StandaloneServer node, ScriptedFollower first, ScriptedFoll
     void requireCatchUp(String occasion) throws IOException {
         write(1);
         long next = node.division().getRaftLog().getNextIndex();
-        await(() -> first.nextIndex() == next && second.nextIndex() == next, "a follower did not catch up " + occasion);
+        await(
+                () -> first.log.nextIndex() == next && second.log.nextIndex() == next,
+                "a follower did not catch up " + occasion);
     }
 
     @Override

@@ -4,8 +4,11 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -48,6 +51,9 @@ final class ScriptedStateMachine extends BaseStateMachine {
     volatile CompletableFuture<Void> dataFlushed = CompletableFuture.allOf();
     volatile CompletableFuture<Void> dataTruncated = CompletableFuture.allOf();
     volatile CompletableFuture<@Nullable TermIndex> fetched = new CompletableFuture<>();
+
+    /** The results of the next calls of {@link #read}. Later ones succeed. */
+    final Queue<CompletableFuture<ByteString>> nextReads = new ConcurrentLinkedQueue<>();
 
     /** Whether {@link #applyTransaction} and {@link #takeSnapshot} throw. */
     volatile boolean broken;
@@ -150,7 +156,7 @@ final class ScriptedStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<ByteString> read(LogEntryProto entry) {
-        return CompletableFuture.completedFuture(DATA);
+        return Objects.requireNonNullElse(nextReads.poll(), CompletableFuture.completedFuture(DATA));
     }
 
     @Override

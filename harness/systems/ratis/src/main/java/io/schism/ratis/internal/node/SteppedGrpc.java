@@ -66,8 +66,8 @@ final class SteppedGrpc {
 
     /** A request. It is {@code established} if the receiver has responded in this call, and should know it. */
     private record CallRequest(long call, String method, String kind, Message body, boolean established) {
-        /** Returns whether the call ends with this request and its response. */
-        boolean last() {
+        /** Returns whether a call ends with a request and its response. */
+        static boolean isLast(Message body) {
             return body instanceof InstallSnapshotRequestProto snapshot
                     ? snapshot.hasNotification() || snapshot.getSnapshotChunk().getDone()
                     : !(body instanceof AppendEntriesRequestProto);
@@ -246,16 +246,18 @@ final class SteppedGrpc {
 
         /** Such a call is no message of the cluster. */
         private void callScriptedPeer(RaftRpcRequestProto header, Message request) {
-            boolean last = !(request instanceof AppendEntriesRequestProto);
             Optional<ScriptedFollower> peer = testbed.receiverOf(header);
-            peer.ifPresent(follower -> follower.openCalls.add(id));
             if (peer.isEmpty()) {
                 // Some builds retry without a delay, so an immediate error would keep the node busy forever.
                 closeAfter(resetAfter.toNanos(), RESET);
-            } else if (!peer.get()
-                    .serve(header, request, reply -> respond(new CallResponse(id, responses, reply, last)))) {
-                close(RESET, new Metadata());
+                return;
             }
+            peer.get().openCalls.add(id);
+            boolean last = CallRequest.isLast(request);
+            peer.get()
+                    .serve(header, request, reply -> respond(new CallResponse(id, responses, reply, last)))
+                    .endOfCall(header, request)
+                    .ifPresent(end -> close(end.getStatus(), end.getTrailers()));
         }
 
         /** Ratis repeats a request only after an error, because a real stream loses no message without breaking. */
@@ -300,7 +302,7 @@ final class SteppedGrpc {
         public void request(int count) {}
 
         /**
-         * Sends nothing, because the receiver knows the {@linkplain CallRequest#last last request}. A real connection
+         * Sends nothing, because the receiver knows the {@linkplain CallRequest#isLast last request}. A real connection
          * loses a message only by breaking, so the caller must not wait forever.
          */
         @Override
@@ -352,7 +354,7 @@ final class SteppedGrpc {
             }
             var unused = meaning.of(request.body(), true);
             kind = request.kind();
-            last = request.last();
+            last = CallRequest.isLast(request.body());
             listener.onMessage((Q) request.body());
             if (last) {
                 listener.onHalfClose();
