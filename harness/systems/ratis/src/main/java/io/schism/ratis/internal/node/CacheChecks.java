@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.ClientInvocationId;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -65,6 +66,28 @@ final class CacheChecks {
                 cached.add(log.get(index));
             }
             requireEvicted(log, cached.get(WRITES / 2), "at a follower that applies nothing");
+        }
+    }
+
+    /** However full the cache is, it has the only copy of an entry that has not been written yet. */
+    static void keepUnflushedSegments(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            StandaloneServer node = group.node().set(MAX_SEGMENTS, 2);
+            group.elect();
+            RaftLog log = node.division().getRaftLog();
+            node.stateMachine().dataFlushed = new CompletableFuture<>();
+            try {
+                for (int i = 0; i < WRITES; i++) {
+                    var unused = node.write(StandaloneServer.COMMAND);
+                    settle();
+                }
+                for (long index = 0; index < log.getNextIndex(); index++) {
+                    require(log.get(index) != null, "the log lacks an unflushed entry");
+                }
+            } finally {
+                node.stateMachine().dataFlushed.complete(null);
+            }
+            group.requireCatchUp("after a slow flush");
         }
     }
 

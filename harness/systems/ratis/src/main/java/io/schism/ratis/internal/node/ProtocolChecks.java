@@ -62,6 +62,18 @@ final class ProtocolChecks {
         }
     }
 
+    static void appendAfterInstalledChunks(Testbed testbed) throws IOException {
+        try (StandaloneServer node = follower(testbed)) {
+            new FollowerModel(node, LEADER, 2).runWithSnapshots(true);
+        }
+    }
+
+    static void appendAfterNotifiedSnapshots(Testbed testbed) throws IOException {
+        try (StandaloneServer node = follower(testbed)) {
+            new FollowerModel(node, LEADER, 1).runWithSnapshots(false);
+        }
+    }
+
     /** See Figure 2 of the Raft paper. Between equal logs, Ratis also compares priorities. */
     static void decideVotes(Testbed testbed) throws IOException {
         try (StandaloneServer node = follower(testbed)) {
@@ -198,7 +210,7 @@ final class ProtocolChecks {
     }
 
     /** Returns one of the two chunks of a snapshot whose digest is that of {@code ab}. */
-    private static SnapshotChunkProto.Builder chunk(TermIndex snapshot, int index, String data) {
+    static SnapshotChunkProto.Builder chunk(TermIndex snapshot, int index, String data) {
         return SnapshotChunkProto.newBuilder()
                 .setRequestId("scripted")
                 .setRequestIndex(index)

@@ -7,117 +7,170 @@ import java.util.Map;
 
 /** The runbooks whose operations each start a {@link StandaloneServer}. */
 public final class StandaloneChecks {
-    private static final Map<String, List<Operation>> RUNBOOKS = Map.of(
-            "appender",
-            List.of(
-                    new Operation("reject-until-leader-ready", AppenderChecks::rejectUntilLeaderReady),
-                    new Operation("limit-follower-gap", AppenderChecks::limitFollowerGap),
-                    new Operation("change-senders-and-listeners", AppenderChecks::changeSendersAndListeners),
-                    new Operation("handle-notification-replies", AppenderChecks::handleNotificationReplies),
-                    new Operation("yield-to-highest-priority", AppenderChecks::yieldToHighestPriority),
-                    new Operation("extend-lease", AppenderChecks::extendLease),
-                    new Operation("fail-transfer", AppenderChecks::failTransfer),
-                    new Operation("limit-pending-appends-and-retries", AppenderChecks::limitPendingAppendsAndRetries),
-                    new Operation("reset-next-index-for-inconsistency", AppenderChecks::resetNextIndexForInconsistency),
-                    new Operation("sleep-remaining-wait-time", AppenderChecks::sleepRemainingWaitTime),
-                    new Operation("install-snapshot-after-refusal", AppenderChecks::installSnapshotAfterRefusal),
-                    new Operation("run-default-log-appender", AppenderChecks::runDefaultLogAppender)),
-            "cache",
-            List.of(
-                    new Operation("evict-cache", CacheChecks::evictCache),
-                    new Operation("evict-beside-followers", CacheChecks::evictBesideFollowers),
-                    new Operation("evict-unapplied-segments", CacheChecks::evictUnappliedSegments),
-                    new Operation("load-damaged-segment", CacheChecks::loadDamagedSegment),
-                    new Operation("purge-up-to-follower-commit", CacheChecks::purgeUpToFollowerCommit),
-                    new Operation("expire-retry-cache", CacheChecks::expireRetryCache),
-                    new Operation("evict-cache-by-size", CacheChecks::evictCacheBySize)),
-            "division",
-            List.of(
-                    new Operation(
-                            "query-cache-after-truncated-log-entry", DivisionChecks::queryCacheAfterTruncatedLogEntry),
-                    new Operation("report-log-info-and-statistics", DivisionChecks::reportLogInfoAndStatistics),
-                    new Operation("reply-with-read-exception", DivisionChecks::replyWithReadException),
-                    new Operation("take-snapshot-async", DivisionChecks::takeSnapshotAsync),
-                    new Operation("check-inconsistent-append-entries", DivisionChecks::checkInconsistentAppendEntries),
-                    new Operation("recognize-candidate", DivisionChecks::recognizeCandidate),
-                    new Operation(
-                            "wait-after-lost-majority-heartbeats", DivisionChecks::waitAfterLostMajorityHeartbeats),
-                    new Operation("assert-life-cycle-state", DivisionChecks::assertLifeCycleState)),
-            "election",
-            List.of(
-                    new Operation("count-vote-results", CandidateChecks::countVoteResults),
-                    new Operation("await-higher-priority", CandidateChecks::awaitHigherPriority),
-                    new Operation("end-first-election", CandidateChecks::endFirstElection),
-                    new Operation("pause-elections", CandidateChecks::pauseElections),
-                    new Operation("count-joint-votes-and-single-mode", CandidateChecks::countJointVotesAndSingleMode)),
-            "failures",
-            List.of(
-                    new Operation("stop-updater-after-exception", ContainmentChecks::stopUpdaterAfterException),
-                    new Operation("fail-snapshot", ContainmentChecks::failSnapshot),
-                    new Operation("fail-log-worker", ContainmentChecks::failLogWorker),
-                    new Operation("fill-task-queue", ContainmentChecks::fillTaskQueue),
-                    new Operation("step-down-for-later-term", ContainmentChecks::stepDownForLaterTerm),
-                    new Operation("wait-for-failed-reply", ContainmentChecks::waitForFailedReply),
-                    new Operation("shut-down-threads", ContainmentChecks::shutDownThreads)),
-            "leader-state",
-            List.of(
-                    new Operation(
-                            "fail-read-index-listeners-at-step-down",
-                            LeaderStateChecks::failReadIndexListenersAtStepDown),
-                    new Operation(
-                            "acquire-and-release-pending-bytes", LeaderStateChecks::acquireAndReleasePendingBytes),
-                    new Operation("check-peers-for-yielding-leader", LeaderStateChecks::checkPeersForYieldingLeader),
-                    new Operation("require-old-and-new-majority", LeaderStateChecks::requireOldAndNewMajority),
-                    new Operation(
-                            "check-staging-and-change-majority", LeaderStateChecks::checkStagingAndChangeMajority),
-                    new Operation(
-                            "transfer-on-follower-append-entries-reply",
-                            LeaderStateChecks::transferOnFollowerAppendEntriesReply),
-                    new Operation("receive-stale-heartbeat-ack", LeaderStateChecks::receiveStaleHeartbeatAck),
-                    new Operation("wait-until-conf-is-committed", LeaderStateChecks::waitUntilConfIsCommitted)),
-            "protocol",
-            List.of(
-                    new Operation("append-to-segment-cache", ProtocolChecks::appendToSegmentCache),
-                    new Operation("compose-appends", ProtocolChecks::composeAppends),
-                    new Operation("decide-votes", ProtocolChecks::decideVotes),
-                    new Operation("start-as-listener", ProtocolChecks::startAsListener),
-                    new Operation("await-data-truncate", ProtocolChecks::awaitDataTruncate),
-                    new Operation("notify-no-leader", ProtocolChecks::notifyNoLeader),
-                    new Operation("notify-install-snapshot", ProtocolChecks::notifyInstallSnapshot),
-                    new Operation("install-snapshot-chunks", ProtocolChecks::installSnapshotChunks),
-                    new Operation(
-                            "notify-state-machine-of-unknown-leader",
-                            ProtocolChecks::notifyStateMachineOfUnknownLeader)),
-            "segments",
-            List.of(
-                    new Operation("analyze-and-recover-storage", SegmentChecks::analyzeAndRecoverStorage),
-                    new Operation("verify-header-and-terminator", SegmentChecks::verifyHeaderAndTerminator),
-                    new Operation("decode-entries-and-load-segments", SegmentChecks::decodeEntriesAndLoadSegments),
-                    new Operation("append-metadata-and-open", SegmentChecks::appendMetadataAndOpen),
-                    new Operation("purge-segment-files", SegmentChecks::purgeSegmentFiles),
-                    new Operation("read-entry-with-data-and-headers", SegmentChecks::readEntryWithDataAndHeaders),
-                    new Operation("link-stream-in-write-log", SegmentChecks::linkStreamInWriteLog),
-                    new Operation("check-log-state-after-close", SegmentChecks::checkLogStateAfterClose)),
-            "state-machine",
-            List.of(
-                    new Operation("await-data-write-and-flush", StateMachineChecks::awaitDataWriteAndFlush),
-                    new Operation("exceed-data-sync-timeout", StateMachineChecks::exceedDataSyncTimeout),
-                    new Operation("exceed-pending-limits", StateMachineChecks::exceedPendingLimits),
-                    new Operation("exceed-read-timeout", StateMachineChecks::exceedReadTimeout),
-                    new Operation("fail-query-and-apply", StateMachineChecks::failQueryAndApply),
-                    new Operation("snapshot-after-apply", StateMachineChecks::snapshotAfterApply),
-                    new Operation("trigger-and-retain-snapshots", StateMachineChecks::triggerAndRetainSnapshots),
-                    new Operation("stop-and-join-updater", StateMachineChecks::stopAndJoinUpdater)),
-            "storage",
-            List.of(
-                    new Operation("format-and-lock", StorageChecks::formatAndLock),
-                    new Operation("choose-directory", StorageChecks::chooseDirectory),
-                    new Operation("read-corrupt-segment", StorageChecks::readCorruptSegment),
-                    new Operation("reject-worker-settings", StorageChecks::rejectWorkerSettings),
-                    new Operation("apply-corruption-policy", StorageChecks::applyCorruptionPolicy),
-                    new Operation("remove-group", StorageChecks::removeGroup),
-                    new Operation("snapshot-at-stop", StorageChecks::snapshotAtStop),
-                    new Operation("purge-log", StorageChecks::purgeLog)));
+    private static final Map<String, List<Operation>> RUNBOOKS = Map.ofEntries(
+            Map.entry(
+                    "appender",
+                    List.of(
+                            new Operation("reject-until-leader-ready", AppenderChecks::rejectUntilLeaderReady),
+                            new Operation("limit-follower-gap", AppenderChecks::limitFollowerGap),
+                            new Operation("change-senders-and-listeners", AppenderChecks::changeSendersAndListeners),
+                            new Operation("handle-notification-replies", AppenderChecks::handleNotificationReplies),
+                            new Operation("yield-to-highest-priority", AppenderChecks::yieldToHighestPriority),
+                            new Operation("extend-lease", AppenderChecks::extendLease),
+                            new Operation("fail-transfer", AppenderChecks::failTransfer),
+                            new Operation(
+                                    "limit-pending-appends-and-retries", AppenderChecks::limitPendingAppendsAndRetries),
+                            new Operation(
+                                    "reset-next-index-for-inconsistency",
+                                    AppenderChecks::resetNextIndexForInconsistency),
+                            new Operation("sleep-remaining-wait-time", AppenderChecks::sleepRemainingWaitTime),
+                            new Operation(
+                                    "install-snapshot-after-refusal", AppenderChecks::installSnapshotAfterRefusal),
+                            new Operation("restart-log-appender-daemon", AppenderChecks::restartLogAppenderDaemon))),
+            Map.entry(
+                    "blocking",
+                    List.of(
+                            new Operation("catch-up-with-blocking-appender", LeaderModel::catchUpWithBlockingAppender),
+                            new Operation("run-default-log-appender", AppenderChecks::runDefaultLogAppender))),
+            Map.entry(
+                    "cache",
+                    List.of(
+                            new Operation("evict-cache", CacheChecks::evictCache),
+                            new Operation("evict-beside-followers", CacheChecks::evictBesideFollowers),
+                            new Operation("evict-unapplied-segments", CacheChecks::evictUnappliedSegments),
+                            new Operation("keep-unflushed-segments", CacheChecks::keepUnflushedSegments),
+                            new Operation("load-damaged-segment", CacheChecks::loadDamagedSegment),
+                            new Operation("purge-up-to-follower-commit", CacheChecks::purgeUpToFollowerCommit),
+                            new Operation("expire-retry-cache", CacheChecks::expireRetryCache),
+                            new Operation("evict-cache-by-size", CacheChecks::evictCacheBySize))),
+            Map.entry(
+                    "catch-up",
+                    List.of(
+                            new Operation("catch-up-with-chunks", LeaderModel::catchUpWithChunks),
+                            new Operation("catch-up-with-notifications", LeaderModel::catchUpWithNotifications))),
+            Map.entry(
+                    "division",
+                    List.of(
+                            new Operation(
+                                    "query-cache-after-truncated-log-entry",
+                                    DivisionChecks::queryCacheAfterTruncatedLogEntry),
+                            new Operation("report-log-info-and-statistics", DivisionChecks::reportLogInfoAndStatistics),
+                            new Operation("reply-with-read-exception", DivisionChecks::replyWithReadException),
+                            new Operation("take-snapshot-async", DivisionChecks::takeSnapshotAsync),
+                            new Operation(
+                                    "check-inconsistent-append-entries",
+                                    DivisionChecks::checkInconsistentAppendEntries),
+                            new Operation("recognize-candidate", DivisionChecks::recognizeCandidate),
+                            new Operation(
+                                    "wait-after-lost-majority-heartbeats",
+                                    DivisionChecks::waitAfterLostMajorityHeartbeats),
+                            new Operation("assert-life-cycle-state", DivisionChecks::assertLifeCycleState))),
+            Map.entry(
+                    "election",
+                    List.of(
+                            new Operation("count-vote-results", CandidateChecks::countVoteResults),
+                            new Operation("await-higher-priority", CandidateChecks::awaitHigherPriority),
+                            new Operation("end-first-election", CandidateChecks::endFirstElection),
+                            new Operation("pause-elections", CandidateChecks::pauseElections),
+                            new Operation(
+                                    "count-joint-votes-and-single-mode",
+                                    CandidateChecks::countJointVotesAndSingleMode))),
+            Map.entry(
+                    "failures",
+                    List.of(
+                            new Operation("stop-updater-after-exception", ContainmentChecks::stopUpdaterAfterException),
+                            new Operation("fail-snapshot", ContainmentChecks::failSnapshot),
+                            new Operation("fail-log-worker", ContainmentChecks::failLogWorker),
+                            new Operation("fill-task-queue", ContainmentChecks::fillTaskQueue),
+                            new Operation("step-down-for-later-term", ContainmentChecks::stepDownForLaterTerm),
+                            new Operation("wait-for-failed-reply", ContainmentChecks::waitForFailedReply),
+                            new Operation("shut-down-threads", ContainmentChecks::shutDownThreads))),
+            Map.entry(
+                    "leader-state",
+                    List.of(
+                            new Operation(
+                                    "fail-read-index-listeners-at-step-down",
+                                    LeaderStateChecks::failReadIndexListenersAtStepDown),
+                            new Operation(
+                                    "acquire-and-release-pending-bytes",
+                                    LeaderStateChecks::acquireAndReleasePendingBytes),
+                            new Operation(
+                                    "check-peers-for-yielding-leader", LeaderStateChecks::checkPeersForYieldingLeader),
+                            new Operation("require-old-and-new-majority", LeaderStateChecks::requireOldAndNewMajority),
+                            new Operation(
+                                    "check-staging-and-change-majority",
+                                    LeaderStateChecks::checkStagingAndChangeMajority),
+                            new Operation(
+                                    "transfer-on-follower-append-entries-reply",
+                                    LeaderStateChecks::transferOnFollowerAppendEntriesReply),
+                            new Operation("receive-stale-heartbeat-ack", LeaderStateChecks::receiveStaleHeartbeatAck),
+                            new Operation(
+                                    "wait-until-conf-is-committed", LeaderStateChecks::waitUntilConfIsCommitted))),
+            Map.entry(
+                    "protocol",
+                    List.of(
+                            new Operation("append-to-segment-cache", ProtocolChecks::appendToSegmentCache),
+                            new Operation("compose-appends", ProtocolChecks::composeAppends),
+                            new Operation("decide-votes", ProtocolChecks::decideVotes),
+                            new Operation("start-as-listener", ProtocolChecks::startAsListener),
+                            new Operation("await-data-truncate", ProtocolChecks::awaitDataTruncate),
+                            new Operation("notify-no-leader", ProtocolChecks::notifyNoLeader),
+                            new Operation("notify-install-snapshot", ProtocolChecks::notifyInstallSnapshot),
+                            new Operation("install-snapshot-chunks", ProtocolChecks::installSnapshotChunks),
+                            new Operation(
+                                    "notify-state-machine-of-unknown-leader",
+                                    ProtocolChecks::notifyStateMachineOfUnknownLeader))),
+            Map.entry(
+                    "quorum",
+                    List.of(new Operation("count-old-and-new-majority", QuorumModel::countOldAndNewMajority))),
+            Map.entry(
+                    "requests",
+                    List.of(
+                            new Operation("reply-to-each-request-type", RequestChecks::replyToEachRequestType),
+                            new Operation(
+                                    "retry-under-successive-leaders", RequestChecks::retryUnderSuccessiveLeaders))),
+            Map.entry(
+                    "restore",
+                    List.of(
+                            new Operation("append-after-installed-chunks", ProtocolChecks::appendAfterInstalledChunks),
+                            new Operation(
+                                    "append-after-notified-snapshots", ProtocolChecks::appendAfterNotifiedSnapshots))),
+            Map.entry(
+                    "segments",
+                    List.of(
+                            new Operation("analyze-and-recover-storage", SegmentChecks::analyzeAndRecoverStorage),
+                            new Operation("verify-header-and-terminator", SegmentChecks::verifyHeaderAndTerminator),
+                            new Operation(
+                                    "decode-entries-and-load-segments", SegmentChecks::decodeEntriesAndLoadSegments),
+                            new Operation("append-metadata-and-open", SegmentChecks::appendMetadataAndOpen),
+                            new Operation("purge-segment-files", SegmentChecks::purgeSegmentFiles),
+                            new Operation(
+                                    "read-entry-with-data-and-headers", SegmentChecks::readEntryWithDataAndHeaders),
+                            new Operation("link-stream-in-write-log", SegmentChecks::linkStreamInWriteLog),
+                            new Operation("check-log-state-after-close", SegmentChecks::checkLogStateAfterClose))),
+            Map.entry(
+                    "state-machine",
+                    List.of(
+                            new Operation("await-data-write-and-flush", StateMachineChecks::awaitDataWriteAndFlush),
+                            new Operation("exceed-data-sync-timeout", StateMachineChecks::exceedDataSyncTimeout),
+                            new Operation("exceed-pending-limits", StateMachineChecks::exceedPendingLimits),
+                            new Operation("exceed-read-timeout", StateMachineChecks::exceedReadTimeout),
+                            new Operation("fail-query-and-apply", StateMachineChecks::failQueryAndApply),
+                            new Operation("snapshot-after-apply", StateMachineChecks::snapshotAfterApply),
+                            new Operation(
+                                    "trigger-and-retain-snapshots", StateMachineChecks::triggerAndRetainSnapshots),
+                            new Operation("stop-and-join-updater", StateMachineChecks::stopAndJoinUpdater))),
+            Map.entry(
+                    "storage",
+                    List.of(
+                            new Operation("format-and-lock", StorageChecks::formatAndLock),
+                            new Operation("choose-directory", StorageChecks::chooseDirectory),
+                            new Operation("read-corrupt-segment", StorageChecks::readCorruptSegment),
+                            new Operation("reject-worker-settings", StorageChecks::rejectWorkerSettings),
+                            new Operation("apply-corruption-policy", StorageChecks::applyCorruptionPolicy),
+                            new Operation("remove-group", StorageChecks::removeGroup),
+                            new Operation("snapshot-at-stop", StorageChecks::snapshotAtStop),
+                            new Operation("purge-log", StorageChecks::purgeLog))));
 
     private record Operation(String name, Check check) {}
 

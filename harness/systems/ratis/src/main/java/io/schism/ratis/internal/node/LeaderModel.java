@@ -1,0 +1,144 @@
+package io.schism.ratis.internal.node;
+
+import static io.schism.ratis.internal.node.Expectations.await;
+import static io.schism.ratis.internal.node.Expectations.expectSuccess;
+
+import io.schism.ratis.internal.node.ScriptedFollower.Outcome;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/**
+ * Elects a leader whose followers have short, long and diverged logs, and whose first calls fail at random. All
+ * followers must get its log and its commit index. Single-use.
+ */
+final class LeaderModel {
+    /** Each term has a log segment of its own. The terms are even, which leaves the odd ones to diverged logs. */
+    private static final int ENTRIES_PER_TERM = 4;
+
+    private static final List<LogEntryProto> HISTORY = LongStream.range(0, 3 * ENTRIES_PER_TERM)
+            .mapToObj(index -> ScriptedPeer.entry(2 + 2 * (index / ENTRIES_PER_TERM), index, 1))
+            .toList();
+
+    /** How many entries the leader's snapshot covers: none, exactly the purged segment, or more than that. */
+    private static final List<Integer> SNAPSHOT_LENGTHS = List.of(0, ENTRIES_PER_TERM, ENTRIES_PER_TERM + 2);
+
+    /** How many entries a follower shares with the leader. They surround the start of its log and its snapshot. */
+    private static final List<Integer> SHARED_LENGTHS = List.of(0, 3, 4, 5, 6, HISTORY.size());
+
+    private static final int MAX_FAULTY_CALLS = 6;
+
+    private final Testbed testbed;
+    private final boolean sendsChunks;
+    private final SplittableRandom random;
+
+    private LeaderModel(Testbed testbed, boolean sendsChunks, long seed) {
+        this.testbed = testbed;
+        this.sendsChunks = sendsChunks;
+        random = new SplittableRandom(seed);
+    }
+
+    static void catchUpWithChunks(Testbed testbed) throws IOException {
+        new LeaderModel(testbed, true, 1).run();
+    }
+
+    static void catchUpWithNotifications(Testbed testbed) throws IOException {
+        new LeaderModel(testbed, false, 2).run();
+    }
+
+    static void catchUpWithBlockingAppender(Testbed testbed) throws IOException {
+        testbed.usesBlockingAppender = true;
+        try {
+            new LeaderModel(testbed, true, 3).run();
+        } finally {
+            testbed.usesBlockingAppender = false;
+        }
+    }
+
+    private void run() throws IOException {
+        for (int snapshotLength : SNAPSHOT_LENGTHS) {
+            if (snapshotLength == 0 && !sendsChunks) {
+                continue;
+            }
+            List<ScriptedFollower> followers = new ArrayList<>();
+            for (int shared : SHARED_LENGTHS) {
+                followers.add(createFollower(shared, 0, snapshotLength));
+                followers.add(createFollower(shared, random.nextInt(1, HISTORY.size() + 4 - shared), snapshotLength));
+            }
+            List<RaftPeer> voters = new ArrayList<>(List.of(StandaloneServer.SELF));
+            followers.forEach(follower -> voters.add(follower.peer()));
+            try (StandaloneServer node = StandaloneServer.follower(testbed, voters.toArray(RaftPeer[]::new))) {
+                elect(node, followers.get(0).caller, snapshotLength);
+                requireCatchUp(node, followers);
+            }
+        }
+    }
+
+    private ScriptedFollower createFollower(int shared, int diverged, int snapshotLength) {
+        ScriptedFollower follower = testbed.createFollower(shared + "-shared-" + diverged + "-diverged", 1);
+        List<TermIndex> entries = new ArrayList<>(
+                HISTORY.stream().limit(shared).map(TermIndex::valueOf).toList());
+        long lostTerm = shared == 0 ? 1 : entries.get(shared - 1).getTerm() + 1;
+        while (entries.size() < shared + diverged) {
+            entries.add(TermIndex.valueOf(lostTerm, entries.size()));
+        }
+        follower.log.reset(entries);
+        if (shared > snapshotLength && random.nextBoolean()) {
+            follower.log.install(entries.get(shared - 1));
+        }
+        if (snapshotLength > 0) {
+            follower.installation = InstallSnapshotResult.SNAPSHOT_INSTALLED;
+            follower.download = TermIndex.valueOf(HISTORY.get(snapshotLength - 1));
+        }
+        List<Outcome> outcomes = List.of(Outcome.values());
+        for (int calls = random.nextInt(MAX_FAULTY_CALLS + 1); calls > 0; calls--) {
+            follower.outcomes.add(outcomes.get(random.nextInt(outcomes.size())));
+        }
+        return follower;
+    }
+
+    private void elect(StandaloneServer node, ScriptedPeer predecessor, int snapshotLength) throws IOException {
+        node.set("log.appender.install.snapshot.enabled", sendsChunks)
+                .set("log.appender.snapshot.chunk.size.max", "4B")
+                .set("log.appender.buffer.element-limit", ENTRIES_PER_TERM + 1)
+                .set("log.appender.retry.policy", "5ms,1000")
+                .set("log.segment.cache.num.max", 1)
+                .set("log.purge.gap", 1)
+                .set("log.purge.upto.snapshot.index", true)
+                .set("rpc.timeout.min", "400ms")
+                .start();
+        long term = HISTORY.get(HISTORY.size() - 1).getTerm();
+        predecessor
+                .append(node.server(), term, null, HISTORY, snapshotLength - 1L)
+                .join();
+        if (snapshotLength > 0) {
+            await(() -> node.stateMachine().applied.size() == snapshotLength, "a committed entry was not applied");
+            expectSuccess(node.client().snapshot(1));
+            await(() -> node.division().getRaftLog().getStartIndex() > 0, "a snapshot did not purge the log");
+        }
+        predecessor.nominate(node);
+    }
+
+    private static void requireCatchUp(StandaloneServer node, List<ScriptedFollower> followers) throws IOException {
+        await(node.division().getInfo()::isLeaderReady, "a majority of the followers did not catch up");
+        var write = node.write("replicated");
+        await(write::isDone, "a write got no response");
+        long last = expectSuccess(write).getLogIndex();
+        RaftLog log = node.division().getRaftLog();
+        List<TermIndex> expected = LongStream.rangeClosed(0, last)
+                .mapToObj(i -> i < HISTORY.size() ? TermIndex.valueOf(HISTORY.get((int) i)) : log.getTermIndex(i))
+                .toList();
+        for (ScriptedFollower follower : followers) {
+            await(
+                    () -> follower.log.hasCommitted(expected),
+                    follower.peer().getId() + " did not catch up with a log that starts at " + log.getStartIndex());
+        }
+    }
+}
