@@ -220,7 +220,7 @@ public final class EtcdDriver implements LockStep.Driver {
             return;
         } else if (path.startsWith("/raft/stream/")) {
             Node member = identifySender(peer, connection, request.headers());
-            if (hexId(peer).equals(request.headers().get("X-Raft-To"))) {
+            if (!peer.equals(member) && hexId(peer).equals(request.headers().get("X-Raft-To"))) {
                 openStream(new Link(peer, member), connection, path);
             } else {
                 // A member that replays a rejected addition dials that ID at the URL of another member, or at its own.
@@ -234,10 +234,11 @@ public final class EtcdDriver implements LockStep.Driver {
         }
         HttpResponseStatus status = HttpResponseStatus.OK;
         String body = "";
-        if (path.equals("/raft") && peer.equals(host.reacting())) {
+        boolean carriesMessage = path.equals("/raft") || path.equals("/raft/snapshot");
+        if (carriesMessage && peer.equals(host.reacting())) {
             // The message is for a rejected member that has the sender's own URL.
             status = HttpResponseStatus.NO_CONTENT;
-        } else if (path.equals("/raft") || path.equals("/raft/snapshot")) {
+        } else if (carriesMessage) {
             Link link = new Link(identifySender(peer, connection, request.headers()), peer);
             byte[] payload = ByteBufUtil.getBytes(request.content());
             ByteBuffer message = ByteBuffer.wrap(payload);

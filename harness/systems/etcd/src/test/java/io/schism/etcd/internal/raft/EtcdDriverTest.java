@@ -53,6 +53,26 @@ class EtcdDriverTest {
     }
 
     @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void refusesTheStreamOfAMemberToItself(@TempDir Path directory) throws IOException {
+        try (ScriptedMembers cluster = new ScriptedMembers(directory)) {
+            Map<String, String> headers =
+                    Map.of("X-PeerURLs", EtcdDriver.peerUrl(N1), "X-Server-From", "1", "X-Raft-To", "1");
+            StringBuilder response = new StringBuilder();
+            cluster.sockets.connect(
+                    N1,
+                    directory.resolve("peer-n1:1"),
+                    HttpCodecs.request(HttpMethod.GET, "/raft/stream/message/1", headers, new byte[0]),
+                    (connection, bytes) -> response.append(StandardCharsets.US_ASCII.decode(bytes)));
+            while (response.isEmpty()) {
+                cluster.settle(N1);
+            }
+
+            assertThat(response).contains(" 412 ");
+        }
+    }
+
+    @Test
     void opensTheSocketOfTheBystanderOnDemand(@TempDir Path directory) throws IOException {
         try (ScriptedMembers cluster = new ScriptedMembers(directory)) {
             cluster.requestStream();
