@@ -546,6 +546,14 @@
     - name: await-expiry
       post: lease/leases
       expect: '^(?!.*"ID":"9").*"header"'
+    - name: grant-more-than-are-revoked-at-once
+      post: lease/grant
+      body: {ID: "10$N", TTL: 2}
+      times: 20
+      expect: '"header"|already exists'
+    - name: await-expiry-of-all
+      post: lease/leases
+      expect: '^(?!.*"ID":"10\d\d?").*"header"'
 
 # A new cluster has known revisions. Members of different versions compare their hashes, so those are fixed too.
 - name: history
