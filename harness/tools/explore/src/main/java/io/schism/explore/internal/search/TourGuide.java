@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  */
 public final class TourGuide implements SearchGuide {
     /** How many tours at most precede the first random episode. */
-    private static final int MAX_OPENING = 26;
+    private static final int MAX_OPENING = 32;
 
     /** The tours of a library are cheap, and it has many settings, so they dominate for this many rounds instead of one. */
     private static final int EARLY_ROUNDS = 2;
@@ -125,6 +125,11 @@ public final class TourGuide implements SearchGuide {
                 .toList();
         tours.removeAll(ranked);
         tours.addAll(0, ranked);
+        // Coverage does not show which tour would notice a wrong result. Runbooks are the strictest, and are short.
+        Set<String> runbooks =
+                pool.servers(forTour(pool.settingSpace().usual())).runbooks().keySet();
+        tours.subList(Math.min(ranked.size(), RELEVANT), tours.size())
+                .sort(Comparator.comparing(progress -> !runbooks.contains(progress.tour.id)));
         // Frequent snapshots, for one, keep a restart from replaying the log.
         if (!pool.servers(pool.settingSpace().usual()).tourSettings().isEmpty()) {
             tours.addAll(
