@@ -25,6 +25,9 @@ import java.util.stream.Stream;
 
 /** The runbooks in {@code runbooks.yaml} that one version of etcd supports. Immutable. */
 public final class EtcdRunbooks {
+    /** Part of every successful response of the gateway. */
+    static final String SUCCESS = "\"header\"";
+
     private static final JsonNode DEFINITIONS = load("runbooks.yaml");
     private static final JsonNode REQUESTS = load("requests.yaml");
     private static final Task RESTART = new Task(new Request.ShutDown(), false);
@@ -41,6 +44,7 @@ public final class EtcdRunbooks {
             String body,
             Map<String, String> headers,
             String expected,
+            boolean mustFail,
             String save,
             int times,
             PeerFaults.Forwarding forwarding,
@@ -184,7 +188,8 @@ public final class EtcdRunbooks {
                 task.path(target.key()).isTextual() ? task.path(target.key()).asText() : target.key(),
                 expand(body, version),
                 Map.copyOf(headers),
-                expand(task.path("expect").asText("\"header\""), version),
+                expand(task.path(task.has("error") ? "error" : "expect").asText(SUCCESS), version),
+                task.has("error"),
                 task.path("save").asText(),
                 task.path("times").asInt(1),
                 PeerFaults.Forwarding.valueOf(

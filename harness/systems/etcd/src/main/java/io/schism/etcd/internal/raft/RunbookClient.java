@@ -45,6 +45,7 @@ final class RunbookClient {
     private WrongHash altered = WrongHash.NONE;
 
     private final Map<Node, AlteredStart> latestStarts = new HashMap<>();
+    private final Map<Check, String> wronglyAccepted = new HashMap<>();
     private AlteredStart nextStart = AlteredStart.NONE;
 
     /** Takes the result of a request, and may send another. */
@@ -183,9 +184,14 @@ final class RunbookClient {
     Response verify(Check check, String response) {
         // The gateway varies its white space on purpose.
         String compact = response.replaceAll("(?<=,)\\s+|(?<=\":)\\s+", "").strip();
+        if (check.mustFail() && compact.contains(EtcdRunbooks.SUCCESS)) {
+            wronglyAccepted.putIfAbsent(check, compact);
+        }
+        // The effect of an accepted request can be the reason why its repetition is rejected.
+        compact = wronglyAccepted.getOrDefault(check, compact);
         String expected = expand(check.expected());
         Matcher found = Pattern.compile(expected).matcher(compact);
-        if (!found.find()) {
+        if (!found.find() || wronglyAccepted.containsKey(check)) {
             String error =
                     "expected " + expected + ", but " + check.path() + " returned " + CrashReport.printable(compact);
             return new Response(Optional.of(error), List.of());

@@ -28,6 +28,7 @@
 #           `heartbeat` is a stale heartbeat from X-Server-From to X-Raft-To
 #   token   the authentication token
 #   expect  a regular expression that the response or the error must contain; by default, a response header
+#   error   instead, one that its error must contain; no attempt may succeed
 #   save    the name of a variable for later tasks, which gets the first group of that expression
 #           with HEX before its name, a number is hexadecimal
 #
@@ -146,16 +147,16 @@
     - name: promote-absent-learner
       post: cluster/member/promote
       body: {ID: $LEARNER}
-      expect: 'in sync with leader'
+      error: 'in sync with leader'
     - name: transfer-to-learner
       at: leader
       post: maintenance/transfer-leadership
       body: {targetID: $LEARNER}
-      expect: 'bad leader transferee'
+      error: 'bad leader transferee'
     - name: update-to-existing-url
       post: cluster/member/update
       body: {ID: $LEARNER, peerURLs: [$URL]}
-      expect: 'Peer URLs already exists'
+      error: 'Peer URLs already exists'
     - name: update-absent-learner
       post: cluster/member/update
       body: {ID: $LEARNER, peerURLs: ["unix://absent:2"]}
@@ -212,32 +213,32 @@
     - name: add-existing-url
       post: cluster/member/add
       body: {peerURLs: [$URL], isLearner: true}
-      expect: 'Peer URLs already exists'
+      error: 'Peer URLs already exists'
     - name: update-stranger
       post: cluster/member/update
       body: {ID: 1, peerURLs: ["unix://stranger:1"]}
-      expect: 'member not found'
+      error: 'member not found'
     - name: remove-stranger
       post: cluster/member/remove
       body: {ID: 1}
-      expect: 'member not found'
+      error: 'member not found'
     - name: promote-stranger
       post: cluster/member/promote
       body: {ID: 1}
-      expect: 'member not found'
+      error: 'member not found'
     - name: promote-voter
       post: cluster/member/promote
       body: {ID: $ID}
-      expect: 'can only promote a learner'
+      error: 'can only promote a learner'
     - name: transfer-to-stranger
       at: leader
       post: maintenance/transfer-leadership
       body: {targetID: 1}
-      expect: 'bad leader transferee'
+      error: 'bad leader transferee'
     - name: transfer-at-follower
       post: maintenance/transfer-leadership
       body: {targetID: $ID}
-      expect: 'not leader'
+      error: 'not leader'
     - restart
     - name: stream-as-removed-member-after-restart
       peer: GET /raft/stream/message/$HEXLEARNER
@@ -258,7 +259,7 @@
       save: REACHABLE
     - name: over-http-at-second-url
       each: [promote-member]
-      expect: 'member not found'
+      error: 'member not found'
     - name: grant-to-forward
       post: lease/grant
       body: {ID: 11, TTL: 9999}
@@ -317,7 +318,7 @@
         success:
           - request_txn: {success: [request_txn: {}]}
           - request_txn: {compare: [{key: <key>, target: VERSION, version: 0}], failure: [request_put: {key: <key>, lease: 999999}]}
-      expect: 'lease not found'
+      error: 'lease not found'
     - name: read-before-writing
       post: kv/txn
       body: {success: [request_range: {key: <key>}, request_put: {key: <key>, value: <three>}]}
@@ -345,23 +346,23 @@
     - name: keep-missing-value
       post: kv/put
       body: {key: <key>, ignore_value: true}
-      expect: 'key not found'
+      error: 'key not found'
     - name: keep-missing-lease
       post: kv/txn
       body: {success: [request_put: {key: <key>, ignore_lease: true}]}
-      expect: 'key not found'
+      error: 'key not found'
     - name: read-future
       post: kv/range
       body: {key: <key>, revision: 1000000}
-      expect: 'future revision'
+      error: 'future revision'
     - name: read-future-in-transaction
       post: kv/txn
       body: {success: [request_range: {key: <key>, revision: 1000000}]}
-      expect: 'future revision'
+      error: 'future revision'
     - name: compact-future
       post: kv/compaction
       body: {revision: 1000000}
-      expect: 'future revision'
+      error: 'future revision'
     - name: compact
       post: kv/compaction
       body: {revision: 4, physical: true}
@@ -370,19 +371,19 @@
     - name: compact-again
       post: kv/compaction
       body: {revision: 4}
-      expect: 'has been compacted'
+      error: 'has been compacted'
     - name: read-compacted
       post: kv/range
       body: {key: <key>, revision: 3}
-      expect: 'has been compacted'
+      error: 'has been compacted'
     - name: read-compacted-in-transaction
       post: kv/txn
       body: {success: [request_range: {key: <key>, revision: 3}]}
-      expect: 'has been compacted'
+      error: 'has been compacted'
     - name: read-compacted-while-writing
       post: kv/txn
       body: {success: [request_put: {key: <key>}, request_range: {key: <key>, revision: 3}]}
-      expect: 'has been compacted'
+      error: 'has been compacted'
     - name: read-oldest
       post: kv/range
       body: {key: <key>, revision: 4}
@@ -449,7 +450,7 @@
     - name: hash-compacted-revision
       post: maintenance/hashkv
       body: {revision: $FIRST}
-      expect: 'has been compacted'
+      error: 'has been compacted'
     - name: hash-oldest-revision
       post: maintenance/hashkv
       body: {revision: $SECOND}
@@ -457,7 +458,7 @@
     - name: hash-future-revision
       post: maintenance/hashkv
       body: {revision: 1000000}
-      expect: 'future revision'
+      error: 'future revision'
     - name: serve-hash-to-peer-without-cluster-id
       since-minor: 7
       peer: GET /members/hashkv
@@ -477,7 +478,7 @@
     - name: grant-again
       post: lease/grant
       body: {ID: 7, TTL: 9999}
-      expect: 'already exists'
+      error: 'already exists'
     - name: grant-any-id
       post: lease/grant
       body: {TTL: 9999}
@@ -485,7 +486,7 @@
     - name: grant-forever
       post: lease/grant
       body: {ID: 8, TTL: 9000000001}
-      expect: 'too large lease TTL'
+      error: 'too large lease TTL'
     - name: raise-to-min-ttl
       post: lease/grant
       body: {TTL: 0}
@@ -521,7 +522,7 @@
     - name: revoke-again
       post: lease/revoke
       body: {ID: 7}
-      expect: 'lease not found'
+      error: 'lease not found'
     - name: time-to-live-of-revoked
       post: lease/timetolive
       body: {ID: 7}
@@ -538,7 +539,7 @@
     - name: attach-to-revoked
       post: kv/txn
       body: {success: [request_put: {key: <leased>, lease: 7}]}
-      expect: 'lease not found'
+      error: 'lease not found'
     - name: grant-short
       post: lease/grant
       body: {ID: 9, TTL: 2}
@@ -808,7 +809,7 @@
       expect: '"alarm":"NOSPACE"'
     - name: without-space
       each: [put, put-txn, else-txn, grant]
-      expect: 'space exceeded'
+      error: 'space exceeded'
     - name: despite-quota-alarm
       each: [range, range-txn, delete, delete-txn, list-leases]
     - name: report-alarm-as-unhealthy
@@ -824,7 +825,7 @@
       expect: '"alarm":"CORRUPT"'
     - name: while-corrupt
       each: [put, delete, put-txn, compaction, grant, revoke]
-      expect: 'corrupt cluster'
+      error: 'corrupt cluster'
     - name: disarm-corrupt
       post: maintenance/alarm
       body: {action: DEACTIVATE, memberID: 1, alarm: CORRUPT}
@@ -851,20 +852,20 @@
     - name: validate-old-target
       post: maintenance/downgrade
       body: {action: VALIDATE, version: "3.0"}
-      expect: 'invalid downgrade target'
+      error: 'invalid downgrade target'
     - name: refuse-to-enable-distant-downgrade
       post: maintenance/downgrade
       body: {action: ENABLE, version: "3.0"}
-      expect: 'invalid downgrade target'
+      error: 'invalid downgrade target'
     - name: convert-malformed-cluster-version
       post: maintenance/downgrade
       body: {action: VALIDATE, version: malformed}
-      expect: 'wrong downgrade target version format'
+      error: 'wrong downgrade target version format'
     - name: enable-downgrade-to-malformed-version
       since-minor: 7
       post: maintenance/downgrade
       body: {action: ENABLE, version: malformed}
-      expect: 'wrong downgrade target version format'
+      error: 'wrong downgrade target version format'
     - name: validate-downgrade
       post: maintenance/downgrade
       body: {action: VALIDATE, version: $PREVIOUS}
@@ -1025,7 +1026,7 @@
     - name: add-surplus-learner
       post: cluster/member/add
       body: {peerURLs: ["unix://surplus:1"], isLearner: true}
-      expect: 'too many learner'
+      error: 'too many learner'
     - name: join-existing-cluster-beyond-max-learners
       start: empty
       flags:
@@ -1099,7 +1100,7 @@
           at: leader
           post: cluster/member/remove
           body: {ID: 1}
-          expect: 'member not found'
+          error: 'member not found'
         - name: add-role-that-follower-misses
           at: leader
           post: auth/role/add
@@ -1149,7 +1150,7 @@
     - name: with-alarm-restored-from-snapshot
       since-minor: 7
       each: [put]
-      expect: 'space exceeded'
+      error: 'space exceeded'
     - name: disarm-restored-alarm
       since-minor: 7
       post: maintenance/alarm
@@ -1330,7 +1331,7 @@
         - name: propose-invalid-conf-change
           post: cluster/member/add
           body: {peerURLs: [$URL]}
-          expect: 'Peer URLs already exists'
+          error: 'Peer URLs already exists'
         - name: bootstrap-with-backend-quota
           start: scratch
           flags:
@@ -1465,7 +1466,7 @@
         - name: exceed-max-request-bytes
           post: kv/put
           body: {key: <large>, value: $LARGE}
-          expect: 'request is too large'
+          error: 'request is too large'
         - name: await-automatic-compaction
           post: kv/range
           body: {key: <private>, revision: 1}
@@ -1615,15 +1616,15 @@
     - restart
     - name: anonymously
       each: [range, serializable-txn, put, delete, grant, renew, revoke, time-to-live, list-leases, list-members, remove-member]
-      expect: 'user name is empty'
+      error: 'user name is empty'
     - name: with-invalid-token
       each: [range, range-txn, put, grant, renew, revoke, time-to-live, list-leases, list-members, remove-member]
       token: invalid.1
-      expect: 'invalid auth token'
+      error: 'invalid auth token'
     - name: use-old-password
       post: auth/authenticate
       body: {name: reader, password: first}
-      expect: 'authentication failed'
+      error: 'authentication failed'
     - name: authenticate-reader
       post: auth/authenticate
       body: {name: reader, password: second}
@@ -1650,7 +1651,7 @@
     - name: require-auth-info-for-time-to-live
       post: lease/timetolive
       body: {ID: 11}
-      expect: 'user name is empty'
+      error: 'user name is empty'
     - name: checked-as-admin
       each: [time-to-live]
       token: $ROOT
@@ -1658,34 +1659,34 @@
       each: [range, serializable-range, comparison, range-txn, delete-txn, else-txn, nested-txn, renew, revoke,
         time-to-live, list-leases]
       token: $READER
-      expect: 'permission denied'
+      error: 'permission denied'
     - name: without-admin-permission
       each: [add-member, update-member, promote-member, remove-member, list-users, get-user, add-user, delete-user,
         change-password, grant-role, revoke-role, list-roles, get-role, add-role, delete-role, grant-permission,
         revoke-permission, disable-auth]
       token: $READER
-      expect: 'permission denied'
+      error: 'permission denied'
     - name: put-as-reader
       post: kv/put
       body: {key: <public>}
       token: $READER
-      expect: 'permission denied'
+      error: 'permission denied'
     - name: put-in-transaction-as-reader
       post: kv/txn
       body: {success: [request_put: {key: <public>}]}
       token: $READER
-      expect: 'permission denied'
+      error: 'permission denied'
     - name: delete-as-reader
       post: kv/deleterange
       body: {key: <public>}
       token: $READER
-      expect: 'permission denied'
+      error: 'permission denied'
     - name: keep-private-alive-at-leader
       at: leader
       post: lease/keepalive
       body: {ID: 11}
       token: $READER
-      expect: 'permission denied'
+      error: 'permission denied'
     - name: permit-private
       post: auth/role/grant
       body: {name: reading, perm: {permType: READWRITE, key: <private>}}
@@ -1730,11 +1731,11 @@
     - name: over-http-with-token
       each: [promote-member]
       token: $ROOT
-      expect: 'member not found'
+      error: 'member not found'
     - name: with-unknown-name
       each: [delete-user, grant-role, revoke-role, get-role, delete-role, grant-permission, revoke-permission]
       token: $ROOT
-      expect: 'name not found'
+      error: 'name not found'
     - name: get-reader
       post: auth/user/get
       body: {name: reader}
@@ -1754,7 +1755,7 @@
       post: kv/range
       body: {key: <private>}
       token: $READER
-      expect: 'permission denied'
+      error: 'permission denied'
     - name: revoke-reading-role
       post: auth/user/revoke
       body: {name: reader, role: reading}
@@ -1764,7 +1765,7 @@
       post: kv/range
       body: {key: <public>}
       token: $READER
-      expect: 'permission denied'
+      error: 'permission denied'
     - name: delete-reader
       post: auth/user/delete
       body: {name: reader}
@@ -1870,11 +1871,11 @@
         - name: refuse-to-add-voting-member
           post: cluster/member/add
           body: {peerURLs: ["unix://absent:2"]}
-          expect: 'not enough started members'
+          error: 'not enough started members'
         - name: refuse-to-remove-started-voting-member
           post: cluster/member/remove
           body: {ID: $LONE}
-          expect: 'not enough started members'
+          error: 'not enough started members'
         - name: renew-expired-lease-until-demoted
           post: lease/keepalive
           body: {ID: 31}
@@ -1905,7 +1906,7 @@
     - name: after-http-errors
       each: [promote-member]
       forwarding: rejected
-      expect: 'member not found'
+      error: 'member not found'
     - name: cancelled-while-forwarded
       each: [renew, time-to-live, promote-member]
       forwarding: ignored

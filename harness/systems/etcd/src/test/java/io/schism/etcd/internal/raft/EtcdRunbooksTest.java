@@ -68,6 +68,10 @@ class EtcdRunbooksTest {
                 .isEmpty();
         assertThat(client.verify(check, "{\"header\": {}}").error())
                 .contains("expected member not found, but cluster/member/remove returned {\"header\":{}}");
+        assertThat(client.verify(check, "{\"message\":\"etcdserver: member not found\"}")
+                        .error())
+                .as("a rejection after it has been accepted")
+                .isPresent();
     }
 
     @Test
