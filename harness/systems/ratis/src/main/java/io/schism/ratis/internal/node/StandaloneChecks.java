@@ -126,9 +126,10 @@ public final class StandaloneChecks {
             Map.entry(
                     "requests",
                     List.of(
-                            new Operation("reply-to-each-request-type", RequestChecks::replyToEachRequestType),
+                            new Operation("reply-to-each-request-type", ClientRequestChecks::replyToEachRequestType),
                             new Operation(
-                                    "retry-under-successive-leaders", RequestChecks::retryUnderSuccessiveLeaders))),
+                                    "retry-under-successive-leaders",
+                                    ClientRequestChecks::retryUnderSuccessiveLeaders))),
             Map.entry(
                     "restore",
                     List.of(

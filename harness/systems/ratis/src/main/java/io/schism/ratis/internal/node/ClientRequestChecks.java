@@ -22,13 +22,13 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /** The {@linkplain RunbookChecks operations} on how a {@link StandaloneServer} responds to requests and retries. */
-final class RequestChecks {
+final class ClientRequestChecks {
     private static final int TERMS = 7;
     private static final int WRITES_PER_TERM = 3;
 
     private record Attempt(RaftClientRequest.Builder write, CompletableFuture<RaftClientReply> reply) {}
 
-    private RequestChecks() {}
+    private ClientRequestChecks() {}
 
     /** The reads come first, because a client that has not written yet is a case of its own. */
     static void replyToEachRequestType(Testbed testbed) throws IOException {
