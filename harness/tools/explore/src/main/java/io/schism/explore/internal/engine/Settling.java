@@ -91,8 +91,8 @@ final class Settling {
     }
 
     /**
-     * Settles without a linearizable read, and returns the {@linkplain AcknowledgedMembers#healthyVoters healthy voters}. If there are too few for
-     * the caller's check, it returns none and counts that check as waived.
+     * Settles without a linearizable read, and returns the {@linkplain AcknowledgedMembers#healthyVoters healthy voters}.
+     * If there are too few for the caller's check, it returns none and counts that check as waived.
      */
     List<SteppedNode> awaitHealthyVoters(int minimum) throws IOException {
         checksReads = false;

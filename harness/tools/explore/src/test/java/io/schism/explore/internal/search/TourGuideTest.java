@@ -37,8 +37,8 @@ class TourGuideTest {
     @Test
     void opensWithToursAndThenLeavesMostEpisodesRandom() throws IOException {
         assertThat(toursOf(new OperatedStore(), OptionalInt.empty()))
-                .startsWith(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 18, 19, 20, 22)
-                .endsWith(30, 31, 33, 38);
+                .startsWith(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 19, 20, 21, 23)
+                .endsWith(32, 33, 34, 39);
     }
 
     @Test
