@@ -6,7 +6,6 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.internal.NeedsEtcd;
-import io.schism.explore.internal.change.SourceFunction;
 import io.schism.ratis.internal.RatisProvider;
 import java.io.IOException;
 import java.util.List;
@@ -19,26 +18,23 @@ import org.junit.jupiter.api.Test;
 class TourIndexIT {
     @Test
     void ratisHasEveryTourInItsIndex() throws IOException {
-        assertIndexed(new RatisProvider(), Optional.empty(), "impl/", "segmented/", "server/", "storage/");
+        assertIndexed(new RatisProvider(), Optional.empty());
     }
 
     @Test
     void etcdHasEveryTourInItsIndex() throws IOException {
         NeedsEtcd.version("3.7");
-        assertIndexed(new EtcdProvider(), Optional.of("3.7"), "etcdserver/", "mvcc/", "wal/", "rafthttp/", "backend/");
+        assertIndexed(new EtcdProvider(), Optional.of("3.7"));
     }
 
-    private static <S extends DatabaseProvider & LockStep> void assertIndexed(
-            S system, Optional<String> program, String... directories) throws IOException {
-        List<SourceFunction> everywhere = List.of(directories).stream()
-                .map(directory -> new SourceFunction(directory, ""))
-                .toList();
+    private static <S extends DatabaseProvider & LockStep> void assertIndexed(S system, Optional<String> program)
+            throws IOException {
         try (EpisodePool pool = new EpisodePool(system, program, 1)) {
             List<String> tours = TourIndexer.firstPlays(pool).stream()
                     .map(proposal -> proposal.tour().orElseThrow().id)
                     .toList();
 
-            assertThat(TourIndex.of(system).rank(everywhere)).containsExactlyInAnyOrderElementsOf(tours);
+            assertThat(TourIndex.of(system).tours()).containsExactlyInAnyOrderElementsOf(tours);
         }
     }
 }

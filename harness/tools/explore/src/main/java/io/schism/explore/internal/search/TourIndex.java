@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The tours that run each function of a release. They are listed by additional line coverage (Rothermel et al.,
@@ -70,6 +71,13 @@ public final class TourIndex {
             entries.put(function, new Entry(List.copyOf(words), complete));
         }
         return new TourIndex(entries);
+    }
+
+    /** Returns every tour that is listed for some function. */
+    Set<String> tours() {
+        return entries.values().stream()
+                .flatMap(entry -> entry.tours().stream())
+                .collect(Collectors.toSet());
     }
 
     /**
