@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.explore.internal.change.SourceFunction;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch;
+import io.schism.explore.internal.search.SearchGuide.Proposal;
 import io.schism.explore.internal.search.TourGuide;
 import io.schism.explore.internal.search.TourIndex;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Plays a tour as the first episode of a search. */
@@ -28,6 +31,10 @@ final class OpeningTour {
 
     static Episode play(EpisodePool pool, String tour) throws IOException {
         pool.open(Optional.of(pool.servers(pool.settingSpace().usual())));
+        ClusterShape usual = new ClusterShape(3, 0, false, pool.settingSpace().usual());
+        Optional<Proposal> first = guideTo(pool, tour).propose(usual, () -> usual, new SplittableRandom(1));
+        assertThat(first.flatMap(Proposal::tour).map(opening -> opening.id)).contains(tour);
+
         RandomSearch search = new RandomSearch(pool, 1);
         search.guideBy(guideTo(pool, tour));
         List<Episode> played = new CopyOnWriteArrayList<>();

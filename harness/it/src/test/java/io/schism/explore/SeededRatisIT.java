@@ -196,24 +196,28 @@ class SeededRatisIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"isTransitional, false, joint, commit-by-quorum", "isSingleMode, true, vote, elected-by-quorum"})
-    void aTourDetectsAWrongQuorum(String method, boolean result, String topic, String rule) throws IOException {
+    @CsvSource({
+        "isTransitional, false, joint-consensus, commit-by-quorum",
+        "isSingleMode, true, change-leaders, elected-by-quorum"
+    })
+    void aTourDetectsAWrongQuorum(String method, boolean result, String tour, String rule) throws IOException {
         Path build = buildWith(
                 "impl/RaftConfigurationImpl.class",
                 method,
                 result ? Opcodes.ICONST_1 : Opcodes.ICONST_0,
                 Opcodes.IRETURN);
 
-        assertThat(anomaliesOfTour(topic, Optional.of(build.toString()))).contains(rule);
-        assertThat(anomaliesOfTour(topic, Optional.empty())).doesNotContain(rule);
+        assertThat(anomaliesOfTour(tour, Optional.of(build.toString()))).contains(rule);
+        assertThat(anomaliesOfTour(tour, Optional.empty())).doesNotContain(rule);
     }
 
     @Test
     void aTourDetectsASegmentThatIsNeverTruncated() throws IOException {
         Path build = buildWith("raftlog/segmented/SegmentedRaftLogWorker$TruncateLog.class", "execute", Opcodes.RETURN);
 
-        assertThat(anomaliesOfTour("metadata", Optional.of(build.toString()))).isNotEmpty();
-        assertThat(anomaliesOfTour("metadata", Optional.empty())).isEmpty();
+        assertThat(anomaliesOfTour("crash-truncate", Optional.of(build.toString())))
+                .isNotEmpty();
+        assertThat(anomaliesOfTour("crash-truncate", Optional.empty())).isEmpty();
     }
 
     @Test

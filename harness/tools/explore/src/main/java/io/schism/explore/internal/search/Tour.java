@@ -31,7 +31,7 @@ public final class Tour {
     final Setup setup;
 
     /** Its name in a {@link TourIndex}. The tour of a runbook has that runbook's name. */
-    final String id;
+    public final String id;
 
     private final Script script;
 
