@@ -70,7 +70,7 @@ final class PeerFaults {
         rejectedForwards = 0;
     }
 
-    /** Returns the body with which a member's peers respond to {@code /members}, given the true one. */
+    /** Returns the {@code /members} response that a member receives: the real list, altered by its current fault. */
     String membersSeenBy(Node member, String list) {
         return switch (peersOf.apply(member)) {
             case UNSTARTED -> list.replaceAll(",\"clientURLs\":\\[[^]]*]", "");

@@ -117,7 +117,7 @@ final class QuorumModel {
         return follower.peer();
     }
 
-    /** Releases the followers, which have all held their responses since the entry at an index. */
+    /** Lets the followers acknowledge an entry one by one, and checks that it commits exactly at a quorum. */
     private void acknowledge(long index, List<RaftPeer> old) throws IOException {
         var read = node.client().submit(RaftClientRequest.readRequestType());
         var watch = node.client().submit(RaftClientRequest.watchRequestType(index, ReplicationLevel.ALL));

@@ -84,7 +84,7 @@ final class StoreRecoveryTours extends RecoveryTours {
 
     private void applyLate(Node slow, Node endpoint) throws IOException {
         blockStateMachine(slow);
-        // This entry waits for the commit, and the later ones wait for this entry.
+        // Applying this write blocks on the held backend commit, so all later entries queue up behind it.
         write();
         clients.rotateLeases(endpoint);
         clients.renew();

@@ -60,7 +60,7 @@ final class StoreTours extends TourPolicy {
                 this::burst);
     }
 
-    /** Opens watches that are too far behind, or too many, to catch up in one pass. */
+    /** Builds a backlog of revisions and unsynced watches that etcd needs several sync rounds to work off. */
     void catchUpWatches() throws IOException {
         long first = delivered() + 1;
         for (int i = 0; i < BACKLOG && isHealthy(); i++) {

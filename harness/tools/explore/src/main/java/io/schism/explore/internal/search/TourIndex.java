@@ -31,7 +31,7 @@ public final class TourIndex {
 
     static final String MORE = "...";
 
-    /** Even the last tour of a changed function precedes one that only covers its neighbors. */
+    /** Ranking weights. Covering a changed function outweighs covering other code in its file or directory. */
     private static final double SAME_FUNCTION = 1e6;
 
     private static final double SAME_FILE = 1e2;
