@@ -5,12 +5,15 @@ import io.schism.api.system.LockStep;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -24,6 +27,9 @@ import java.util.stream.Stream;
 public final class InternalErrors {
     private static final int MAX_FRAMES = 20;
 
+    /** Dozens of stack traces. */
+    private static final int FLOOD_BYTES = 64 * 1024;
+
     private static final String HARNESS = "io.schism.";
     private static final Pattern EXCEPTION =
             Pattern.compile("\\b(?:[a-z]\\w*+\\.)++([A-Z][\\w$]*+)(?<=Exception|Error)");
@@ -36,6 +42,9 @@ public final class InternalErrors {
 
     /** The first request that failed with each type of programming error. */
     private final Map<String, Invocation> failedRequests = new LinkedHashMap<>();
+
+    /** The size of each node's log at the last call of {@link #floodsLog}. */
+    private final Map<Node, Long> logSizes = new HashMap<>();
 
     InternalErrors(SteppedCluster cluster) {
         this.cluster = cluster;
@@ -69,6 +78,19 @@ public final class InternalErrors {
                 .results()
                 .map(found -> found.group(2))
                 .filter(type -> !type.equals("IllegalStateException"));
+    }
+
+    /** Returns whether {@link #check} would fail, and the log of that node has surged since the last call. */
+    boolean floodsLog() throws IOException {
+        for (SteppedNode node : cluster.nodes()) {
+            long size = cluster.outputSize(node);
+            long growth = size - Objects.requireNonNullElse(logSizes.put(node.name(), size), 0L);
+            if (growth >= FLOOD_BYTES
+                    && !in(cluster.fileFaults.unimpairedOutput(node)).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Adds one failure for each kind of error that the nodes have logged or responded with. */

@@ -40,6 +40,7 @@ public final class Stepper {
     private final Map<StepKind, Long> counts = new EnumMap<>(StepKind.class);
 
     private final List<ScheduleStep> unrolled = new ArrayList<>();
+    private boolean watchesLogs;
 
     /** Chooses the steps of an episode. */
     public interface Script {
@@ -265,7 +266,18 @@ public final class Stepper {
         }
         Optional<Line> line = applied ? Optional.of(cluster.log.endStep(step)) : Optional.empty();
         cluster.transitions.notifyListener();
+        if (watchesLogs && !ended() && cluster.internalErrors.floodsLog()) {
+            apply(ScheduleStep.of(StepKind.CHECK_LOGS));
+        }
         return line;
+    }
+
+    /**
+     * From now on, adds {@code check-logs} after a step in which a node with an internal error has flooded its log,
+     * which ends the episode. A node that retries a failing call makes every further step slow.
+     */
+    public void watchLogs() {
+        watchesLogs = true;
     }
 
     /**

@@ -201,12 +201,12 @@ public final class RandomSearch {
                 List<ScheduleStep> prefix = proposal.get().prefix();
                 Stepper.Script script = cluster -> {
                     Stepper.Script.of(prefix).play(cluster);
-                    if (proposal.get().tour().isPresent()) {
-                        proposal.get()
-                                .tour()
-                                .get()
-                                .play(cluster, random, proposal.get().detours());
-                        checkLogs(cluster);
+                    Optional<Tour> tour = proposal.get().tour();
+                    if (tour.isPresent()) {
+                        playAndCheckLogs(
+                                cluster,
+                                stepper -> tour.get()
+                                        .play(stepper, random, proposal.get().detours()));
                     } else {
                         play(
                                 cluster,
@@ -249,12 +249,16 @@ public final class RandomSearch {
     }
 
     private void play(Stepper cluster, RandomGenerator random, int length) throws IOException {
-        Policy.play(cluster, random, length, extras, focus);
-        checkLogs(cluster);
+        playAndCheckLogs(cluster, stepper -> Policy.play(stepper, random, length, extras, focus));
     }
 
-    private void checkLogs(Stepper cluster) throws IOException {
-        if (strict && pool.servers(cluster.shape().settings()) instanceof EmbeddedServers) {
+    private void playAndCheckLogs(Stepper cluster, Stepper.Script steps) throws IOException {
+        boolean checksLogs = strict && pool.servers(cluster.shape().settings()) instanceof EmbeddedServers;
+        if (checksLogs) {
+            cluster.watchLogs();
+        }
+        steps.play(cluster);
+        if (checksLogs) {
             cluster.apply(ScheduleStep.of(StepKind.CHECK_LOGS));
         }
     }

@@ -2,7 +2,14 @@ package io.schism.explore.internal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.explore.ToyStore;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.search.EpisodePool;
+import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +50,23 @@ class InternalErrorsTest {
     })
     void tellsABugFromARejectedSetting(String line, boolean bug) {
         assertThat(InternalErrors.showsBug(List.of("starting", line))).isEqualTo(bug);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"assert_flood, check-logs, 1", "assert_once, write n1, 0", "flood, write n1, 0"})
+    void aWatchedEpisodeEndsEarlyOnlyAtAnErrorThatFloodsTheLog(String flaw, String secondStep, int failures)
+            throws IOException {
+        try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
+            pool.open(Optional.empty());
+            Episode episode = pool.runFresh(new ClusterShape(1, 0, false, Map.of("flaw", flaw)), cluster -> {
+                cluster.watchLogs();
+                cluster.apply(ScheduleStep.parse("write n1"));
+                cluster.apply(ScheduleStep.parse("write n1"));
+            });
+
+            assertThat(episode.steps()).map(ScheduleStep::toString).containsExactly("write n1", secondStep);
+            assertThat(episode.failures()).hasSize(failures);
+        }
     }
 
     @ParameterizedTest
