@@ -14,7 +14,10 @@ import java.util.Set;
 final class MessageNovelty {
     private final Set<Content> seen = new HashSet<>();
 
-    /** The snapshot chunks on each link since its last entries. Chunks have equal descriptions, so only this tells them apart. */
+    /**
+     * The snapshot chunks on each link since its last entries or its last completed transfer. Chunks have equal
+     * descriptions, so only this tells them apart.
+     */
     private final Map<List<Node>, Integer> chunks = new HashMap<>();
 
     private long count;
@@ -41,6 +44,9 @@ final class MessageNovelty {
         List<Node> link = List.of(message.from(), message.to());
         if (!raft.entries().isEmpty()) {
             chunks.remove(link);
+        }
+        if (raft.type() == MessageType.SNAPSHOT_RESPONSE && !raft.rejected()) {
+            chunks.remove(List.of(message.to(), message.from()));
         }
         int chunk = raft.type() == MessageType.SNAPSHOT ? chunks.merge(link, 1, Integer::sum) : 0;
         return new Content(
