@@ -77,6 +77,7 @@ public final class ScheduleShrinker {
         }
         simplify(this::singleOperations);
         var unusedSuffix = indexOfFailing(suffixes());
+        var unusedMessages = indexOfFailing(withoutMessages());
         var unusedStages = indexOfFailing(sinceSettling());
         for (ShrinkTrial before = null; !current.equals(before) && proceed.getAsBoolean(); ) {
             before = current;
@@ -133,6 +134,25 @@ public final class ScheduleShrinker {
         List<ShrinkTrial> trials = new ArrayList<>();
         for (int kept = 1; 2 * kept <= current.items().size(); kept *= 4) {
             trials.add(startingAfter(current.items().size() - kept));
+        }
+        return trials;
+    }
+
+    /**
+     * A step that settles delivers messages itself, so a crash or a stall in it often needs none of the earlier
+     * deliveries. They are most of a schedule, and are the steps that another build may be unable to follow. Without
+     * them, later requests can hide the failure, so the first trials keep only a few.
+     */
+    private List<ShrinkTrial> withoutMessages() {
+        List<ShrinkTrial> trials = new ArrayList<>();
+        if (best.failure().systemFailure().isPresent()) {
+            ShrinkTrial outline = current.without(item -> item.step().kind().namesMessage());
+            List<Item> items = outline.items();
+            for (int kept = 1; kept < items.size() - 1; kept *= 2) {
+                List<Item> omitted = items.subList(kept, items.size() - 1);
+                trials.add(outline.without(omitted::contains));
+            }
+            trials.add(outline);
         }
         return trials;
     }

@@ -139,6 +139,31 @@ class SettlingTest {
     }
 
     @Test
+    void shrinkingFindsTheCauseOfAStallInItsFirstFailingTrial() throws IOException {
+        Episode whole = run(
+                new PrimaryBackup(),
+                3,
+                "ignoring",
+                "write n1; " + "deliver heartbeat n1>n2; tick n1; ".repeat(20) + "settle");
+        Hit stall = new Hit(whole, whole.failures().get(0));
+        List<Integer> failingLengths = new ArrayList<>();
+        ScheduleShrinker.Goal goal = trial -> {
+            stall.in(trial).ifPresent(same -> failingLengths.add(same.step()));
+            return stall.in(trial);
+        };
+
+        try (EpisodePool pool = new EpisodePool(new PrimaryBackup(), Optional.empty(), 1)) {
+            pool.open(Optional.empty());
+            var unused = ScheduleShrinker.shrink(pool, stall, goal, () -> true);
+        }
+
+        assertThat(whole.steps()).hasSize(42);
+        assertThat(failingLengths)
+                .as("each trial that fails has to wait for the stall")
+                .containsExactly(2);
+    }
+
+    @Test
     void shrinkingSelectsTheIsolatedOperationThatFailed() throws IOException {
         Episode whole = run(new PrimaryBackup(), 3, "failing-admin", "runbook isolated");
         Failure sweep = whole.failures().stream()
