@@ -49,7 +49,10 @@ final class EpisodeCheck {
             parts.add(cluster.clients.replicas());
         }
         parts.add(systemHealth(cluster));
-        log.stuck.ifPresent(stuck -> parts.add(0, CheckResult.unknown("lock-step", stuck.describe())));
+        log.stuck
+                .map(Episode.Stuck::describe)
+                .or(() -> log.undecodable)
+                .ifPresent(reason -> parts.add(0, CheckResult.unknown("lock-step", reason)));
         CheckResult result = CheckResult.compose("explore", parts);
         Map<Node, String> output = new LinkedHashMap<>();
         for (SteppedNode node : cluster.nodes()) {

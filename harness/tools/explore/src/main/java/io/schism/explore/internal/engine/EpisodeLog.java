@@ -48,6 +48,9 @@ final class EpisodeLog {
     /** See {@link Episode#stuck}. */
     Optional<Episode.Stuck> stuck = Optional.empty();
 
+    /** Why the writes of a node could not be decoded. The episode is then unknown, unless it has a violation. */
+    Optional<String> undecodable = Optional.empty();
+
     /** See {@link Episode#unsettled}. */
     int unsettled;
 
@@ -137,6 +140,12 @@ final class EpisodeLog {
     /** Records that the current step cannot be completed. */
     void stuck(String reason, List<String> threads) {
         stuck = Optional.of(new Episode.Stuck(step, reason, threads));
+    }
+
+    /** Ends the check of the rules, which depend on the writes. */
+    void cannotDecode(String reason) {
+        undecodable = Optional.of(reason);
+        trace.add(new RaftEvent.Gap(now(), reason));
     }
 
     /** Records that a thread has stopped at a site. */

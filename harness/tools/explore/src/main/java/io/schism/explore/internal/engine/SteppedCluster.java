@@ -2,6 +2,7 @@ package io.schism.explore.internal.engine;
 
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.application.ApplicationCall;
+import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Message;
@@ -446,10 +447,19 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     private void readJournal() throws IOException {
         if (onDisks) {
-            workspace
-                    .disks()
-                    .readJournal((age, operation) ->
-                            diskEvents.decode(log.now(), decoder, operation).ifPresent(log.trace::add));
+            workspace.disks().readJournal((age, operation) -> decode(operation));
+        }
+    }
+
+    /** The format may have changed on purpose, so the episode continues. A restart shows whether the node reads it. */
+    private void decode(FileOperation operation) {
+        try {
+            if (log.undecodable.isEmpty()) {
+                diskEvents.decode(log.now(), decoder, operation).ifPresent(log.trace::add);
+            }
+        } catch (IOException e) {
+            log.cannotDecode(CrashReport.printable("cannot decode what " + operation.node() + " wrote to "
+                    + operation.path() + ": " + e.getMessage()));
         }
     }
 

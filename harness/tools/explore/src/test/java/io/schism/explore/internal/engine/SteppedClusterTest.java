@@ -6,8 +6,11 @@ import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.RaftProtocol;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.explore.ToyStore;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
@@ -24,6 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SteppedClusterTest {
     private static final Node N1 = ClusterShape.node(1);
@@ -52,11 +57,32 @@ class SteppedClusterTest {
         assertThat(episode.counts().shutdowns()).isOne();
     }
 
+    @ParameterizedTest
+    @CsvSource({"none, UNKNOWN", "amnesia, INVALID"})
+    void anUndecodableLogIsNeverValidAndHidesNoLostWrite(String flaw, Verdict verdict) throws IOException {
+        Episode episode = run(
+                new UndecodableStores(flaw),
+                true,
+                ScheduleStep.of(StepKind.WRITE, N1),
+                ScheduleStep.of(StepKind.CRASH, N1),
+                ScheduleStep.of(StepKind.READ, N1));
+
+        assertThat(episode.steps()).hasSize(3);
+        assertThat(episode.result().verdict()).isEqualTo(verdict);
+        assertThat(episode.result().parts())
+                .extracting(CheckResult::reason)
+                .contains("cannot decode what n1 wrote to log: unknown format");
+    }
+
     private static Episode run(ScheduleStep... steps) throws IOException {
-        try (Workspace workspace = new Workspace(Optional.empty())) {
+        return run(new Quitters(), false, steps);
+    }
+
+    private static Episode run(EmbeddedServers servers, boolean disks, ScheduleStep... steps) throws IOException {
+        try (Workspace workspace = new Workspace(disks ? Optional.of(servers) : Optional.empty())) {
             return Stepper.run(
-                    new Quitters(),
-                    new ClusterShape(1, 0, false, Map.of()),
+                    servers,
+                    new ClusterShape(1, 0, disks, Map.of()),
                     workspace,
                     Stepper.Script.of(List.of(steps)),
                     ClassLoading.WARM,
@@ -100,7 +126,37 @@ class SteppedClusterTest {
         }
     }
 
-    private static final class Quitters implements EmbeddedServers, RaftProtocol.Decoder {
+    private static final class UndecodableStores extends Quitters {
+        private final String flaw;
+
+        UndecodableStores(String flaw) {
+            this.flaw = flaw;
+        }
+
+        @Override
+        public Class<? extends EmbeddedNode> nodeClass() {
+            return ToyStore.Server.class;
+        }
+
+        @Override
+        public Map<String, String> description() {
+            return Map.of("flaw", flaw);
+        }
+
+        @Override
+        public boolean pureJavaStorage() {
+            return true;
+        }
+
+        @Override
+        public FileDecoder file(Node node, String path, FileContent content) {
+            return (offset, bytes) -> {
+                throw new IOException("unknown format");
+            };
+        }
+    }
+
+    private static class Quitters implements EmbeddedServers, RaftProtocol.Decoder {
         @Override
         public Class<? extends EmbeddedNode> nodeClass() {
             return Quitter.class;
