@@ -147,10 +147,11 @@ public final class Runbook {
         String request = (task.request() instanceof Request.Append ? "a write" : SteppedClients.name(task.request()))
                 + (task.atLeader() ? " at the leader" : " at a follower")
                 + OwedRequests.lastError(attempts);
+        Optional<String> operation = isolatedOperation(task);
         if (maxAttempts(task) > 1 || attempts.isEmpty() || isPending(attempts)) {
             rounds.reportStall(StallKind.RUNBOOK, nodes, "the runbook " + name + " did not get past " + request);
-        } else if (isolatedOperation(task).isPresent()) {
-            cluster.nonfatalFailures.add(wrongResponse(isolatedOperation(task).get(), nodes.get(0), request));
+        } else if (operation.isPresent()) {
+            cluster.nonfatalFailures.add(wrongResponse(operation.get(), nodes.get(0), request));
         } else {
             cluster.failures.add(wrongResponse(StallKind.RUNBOOK.signature(), nodes.get(0), request));
         }

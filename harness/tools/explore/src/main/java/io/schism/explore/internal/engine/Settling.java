@@ -52,7 +52,6 @@ final class Settling {
 
     private final List<StoreClients.Attempt> awaitedOfStore;
     private long term = -1;
-    private boolean checksReads = true;
 
     /** The round since which neither the leader nor {@link #awaited} has changed. */
     private int stableSince;
@@ -95,8 +94,7 @@ final class Settling {
      * If there are too few for the caller's check, it returns none and counts that check as waived.
      */
     List<SteppedNode> awaitHealthyVoters(int minimum) throws IOException {
-        checksReads = false;
-        if (!settle()) {
+        if (!settle(/* checksReads= */ false)) {
             return List.of();
         }
         Optional<SteppedNode> leader = leader();
@@ -110,8 +108,12 @@ final class Settling {
 
     /** Like {@link #run}, and returns whether the cluster has settled. */
     boolean settle() throws IOException {
+        return settle(/* checksReads= */ true);
+    }
+
+    private boolean settle(boolean checksReads) throws IOException {
         int unsettled = cluster.log.unsettled;
-        run();
+        run(checksReads);
         return !stepper.ended() && cluster.log.unsettled == unsettled;
     }
 
@@ -125,6 +127,10 @@ final class Settling {
     }
 
     void run() throws IOException {
+        run(/* checksReads= */ true);
+    }
+
+    private void run(boolean checksReads) throws IOException {
         AdminEffects effects = new AdminEffects(cluster);
         FairRounds rounds = new FairRounds(stepper, cluster);
         List<Stall> stalls = List.of();
@@ -162,7 +168,7 @@ final class Settling {
                 }
                 service = Optional.empty();
             }
-            stalls = stallsUnder(leader.get(), rounds);
+            stalls = stallsUnder(leader.get(), rounds, checksReads);
             if (stalls.isEmpty() && demand.isPresent()) {
                 OwedRequests requests = service.isPresent() ? service.get() : requestsOf(demand.get(), leader.get());
                 service = Optional.of(requests);
@@ -213,7 +219,7 @@ final class Settling {
     }
 
     /** Returns what is missing for the first condition that does not hold yet. */
-    private List<Stall> stallsUnder(SteppedNode leader, FairRounds rounds) throws IOException {
+    private List<Stall> stallsUnder(SteppedNode leader, FairRounds rounds, boolean checksReads) throws IOException {
         Set<Node> members = cluster.members(leader);
         List<SteppedNode> replicas = stepper.running().stream()
                 .filter(node -> !node.equals(leader) && members.contains(node.name()))
