@@ -68,6 +68,12 @@ final class Expectations {
         throw new Violation("expected " + type.getSimpleName() + ", but got " + Objects.toString(error, "no error"));
     }
 
+    /** Returns whether an error or one of its causes is a {@code NullPointerException}, which no check provokes. */
+    static boolean involvesNullPointer(Throwable error) {
+        Throwable cause = error.getCause();
+        return error instanceof NullPointerException || (cause != null && involvesNullPointer(cause));
+    }
+
     /** Waits for a condition that the server's own threads must bring about. */
     static void await(Condition condition, String violation) throws IOException {
         long start = System.nanoTime();

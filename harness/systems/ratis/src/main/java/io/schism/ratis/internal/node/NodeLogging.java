@@ -93,7 +93,7 @@ final class NodeLogging {
 
     /**
      * Sets whether the calling thread provokes an error and examines it itself. That thread then logs no stack traces,
-     * which {@code check-logs} would report.
+     * which {@code check-logs} would report, except that of a {@code NullPointerException}.
      */
     static void expectError(boolean expected) {
         EXPECTS_ERROR.set(expected);
@@ -121,7 +121,7 @@ final class NodeLogging {
         PrintWriter out = new PrintWriter(text);
         out.print(lockStep ? "" : TIME.format(LocalDateTime.now(ZoneId.systemDefault())));
         out.println("[" + Thread.currentThread().getName() + "] " + level + " " + logger + " - " + message);
-        if (failure != null && EXPECTS_ERROR.get()) {
+        if (failure != null && EXPECTS_ERROR.get() && !Expectations.involvesNullPointer(failure)) {
             out.println("as expected: " + failure.getMessage());
         } else if (failure != null) {
             failure.printStackTrace(out);

@@ -115,9 +115,9 @@ final class StandaloneServer implements AutoCloseable {
             other.start();
             started = true;
         } catch (IOException | RuntimeException refusal) {
-            for (Throwable cause = refusal; cause != null; cause = cause.getCause()) {
-                require(!(cause instanceof NullPointerException), obstacle + " caused " + cause);
-            }
+            require(
+                    !Expectations.involvesNullPointer(refusal),
+                    obstacle + " caused a NullPointerException: " + refusal);
         } finally {
             NodeLogging.expectError(false);
         }
