@@ -110,6 +110,7 @@ final class RatisSettings {
             LibraryUsage.RECONFIGURE,
             LibraryUsage.REPLICATION,
             LibraryUsage.APPENDER,
+            LibraryUsage.MODEL_SEED,
             NATIVE);
 
     private RatisSettings() {}

@@ -295,15 +295,25 @@ final class AppenderChecks {
         }
     }
 
-    static void runDefaultLogAppender(Testbed testbed) throws IOException {
-        testbed.usesBlockingAppender = true;
-        try {
-            resetNextIndexForInconsistency(testbed);
-            installSnapshotAfterRefusal(testbed);
-            extendLease(testbed);
-            restartLogAppenderDaemon(testbed);
-        } finally {
-            testbed.usesBlockingAppender = false;
+    /** A stream that waits for flow control must delay neither its replacement nor the end of the term. */
+    static void stallUntilStreamIsReady(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            group.node().set("log.appender.retry.policy", QUICK_RETRIES);
+            group.elect();
+            group.second().congested = true;
+            group.write(2);
+            group.second().congested = false;
+            group.requireCatchUp("after its congested stream had broken");
+            group.second().congested = true;
+            group.write(2);
+            expectSuccess(group.node().client().transferTo(null));
         }
+    }
+
+    static void runDefaultLogAppender(Testbed testbed) throws IOException {
+        resetNextIndexForInconsistency(testbed);
+        installSnapshotAfterRefusal(testbed);
+        extendLease(testbed);
+        restartLogAppenderDaemon(testbed);
     }
 }

@@ -71,7 +71,7 @@ final class ClientRequestChecks {
      * may commit them. Their client retries in every role, and each write must end up in the log once.
      */
     static void retryUnderSuccessiveLeaders(Testbed testbed) throws IOException {
-        SplittableRandom random = new SplittableRandom(1);
+        SplittableRandom random = new SplittableRandom(testbed.seed(1));
         List<RaftClientRequest.Builder> writes = new ArrayList<>();
         List<Attempt> attempts = new ArrayList<>();
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {

@@ -105,7 +105,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
             EmbeddedRatis node) {
         boolean blocks = leader.getRaftServer().equals(node.server)
                 ? node.usesBlockingAppender()
-                : node.testbed.usesBlockingAppender;
+                : node.testbed.usesBlockingAppender();
         return blocks
                 ? LogAppender.newLogAppenderDefault(leader, state, follower)
                 : factory.newLogAppender(leader, state, follower);
@@ -156,7 +156,9 @@ public final class EmbeddedRatis implements EmbeddedNode {
         stateMachine = context instanceof ApplicationContext recorded
                 ? StateMachineWrapper.recording(recorded.application(), options, recorded::record)
                 : StateMachineWrapper.ofStore(new VariedStore(options, context), options);
-        testbed = new Testbed(context.data().resolveSibling(context.name() + "-standalone"));
+        testbed = new Testbed(
+                context.data().resolveSibling(context.name() + "-standalone"),
+                LibraryUsage.get(LibraryUsage.MODEL_SEED, context));
         grpc = new SteppedGrpc(
                 testbed,
                 context,

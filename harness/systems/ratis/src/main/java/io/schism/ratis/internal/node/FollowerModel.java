@@ -4,32 +4,55 @@ import static io.schism.ratis.internal.node.Expectations.await;
 import static io.schism.ratis.internal.node.Expectations.expectSuccess;
 import static io.schism.ratis.internal.node.Expectations.require;
 import static io.schism.ratis.internal.node.Expectations.requireEqual;
+import static io.schism.ratis.internal.node.Expectations.requireVote;
 import static io.schism.ratis.internal.node.Expectations.settle;
 
+import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogEntryHeader;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a follower random appends and snapshots, and compares its log with what the rules of the Raft paper (Figures 2
- * and 13) prescribe. Single-use.
+ * Sends a follower random appends and snapshots, restarts it with random settings, and compares its log with what the
+ * rules of the Raft paper (Figures 2 and 13) prescribe. Single-use.
  */
 final class FollowerModel {
-    private static final int RESTARTS = 2;
-    private static final int CALLS_PER_START = 30;
+    /** A stop can take a second, which counts against the deadline of the operation. */
+    private static final int RESTARTS = 4;
+
+    private static final int ACTIONS = 90;
     private static final int MAX_BATCH = 6;
     private static final int MAX_COMMAND_BYTES = 120;
+    private static final String OPEN_SEGMENT = "log_inprogress_";
+
+    /** Each start draws one value of each property. None of them may affect the entries after the snapshot. */
+    private static final Map<String, List<String>> PROPERTIES = new TreeMap<>(Map.of(
+            "log.force.sync.num", List.of("1", "3", "128"),
+            "log.purge.gap", List.of("1", "1", "1", "8"),
+            "log.purge.preservation.log.num", List.of("0", "0", "0", "3"),
+            "log.purge.upto.snapshot.index", List.of("true", "true", "false"),
+            "log.segment.cache.num.max", List.of("1", "2"),
+            "log.segment.size.max", List.of("256B", "256B", "1KB", "8KB"),
+            "log.statemachine.data.caching.enabled", List.of("true", "false"),
+            "log.statemachine.data.sync", List.of("true", "false")));
 
     private final StandaloneServer node;
     private final ScriptedPeer leader;
@@ -47,12 +70,18 @@ final class FollowerModel {
     /** The number of entries that the state machine has loaded from a snapshot. */
     private int restored;
 
-    /** Creates a model that has up to {@code depth} appends under way. The depth also seeds its choices. */
-    FollowerModel(StandaloneServer node, ScriptedPeer leader, int depth) {
+    /** The number of entries that the latest snapshot from a leader covers. */
+    private int installed;
+
+    private boolean sendsChunks;
+    private long lastCallId;
+
+    /** Creates a model that has up to {@code depth} appends under way. */
+    FollowerModel(StandaloneServer node, ScriptedPeer leader, int depth, long seed) {
         this.depth = depth;
         this.node = node;
         this.leader = leader;
-        random = new SplittableRandom(depth);
+        random = new SplittableRandom(seed);
     }
 
     private interface Action {
@@ -60,61 +89,118 @@ final class FollowerModel {
     }
 
     void run() throws IOException {
-        run(CALLS_PER_START, List.of());
+        run(ACTIONS, List.of(), List.of(this::restart));
     }
 
     /** Also has the follower take snapshots, and install them from chunks or after notifications. */
     void runWithSnapshots(boolean inChunks) throws IOException {
-        node.set("log.appender.install.snapshot.enabled", inChunks)
-                .set("log.purge.gap", 1)
-                .set("log.purge.upto.snapshot.index", true)
-                .set("log.segment.cache.num.max", 2);
-        Action install = () -> installSnapshot(inChunks);
-        run(CALLS_PER_START / 2, List.of(install, this::takeSnapshot, install));
+        sendsChunks = inChunks;
+        node.set("log.appender.install.snapshot.enabled", inChunks);
+        run(
+                ACTIONS / 2,
+                List.of(this::installSnapshot, this::takeSnapshot, this::installSnapshot, this::takeSnapshot),
+                List.of(this::restart, this::restartFromDownload));
     }
 
-    /** Mixes other actions with the appends. One of them also precedes each restart. */
-    private void run(int callsPerStart, List<Action> others) throws IOException {
-        for (int start = 0; start <= RESTARTS; start++) {
-            node.start();
-            restored = compacted;
-            compareLog(compacted, log.size());
-            pipeline();
-            for (int i = 0; i < callsPerStart; i++) {
-                int choice = random.nextInt(6 + others.size());
-                switch (choice) {
-                    case 0 -> replaceSuffix();
-                    case 1 -> sendInvalid();
-                    case 2 -> commit();
-                    case 3 -> pipeline();
-                    case 4, 5 -> requireMatch(append(random.nextInt(committed, log.size() + 1)));
-                    default -> others.get(choice - 6).run();
+    /** Mixes further actions with the appends. Restarts follow at random points, and at the end. */
+    private void run(int count, List<Action> further, List<Action> restarts) throws IOException {
+        List<Action> actions = new ArrayList<>(further);
+        actions.addAll(List.of(
+                this::replaceSuffix, this::sendInvalid, this::commit, this::pipeline, this::extend, this::extend));
+        start();
+        compareLog(0, 0);
+        pipeline();
+        int restartsLeft = RESTARTS - 1;
+        for (int left = count; left > 0; left--) {
+            draw(actions).run();
+            int from = Math.max(compacted, random.nextInt(log.size()));
+            compareLog(from, Math.min(log.size(), from + MAX_BATCH));
+            if (random.nextInt(left) < restartsLeft) {
+                restartsLeft--;
+                draw(restarts).run();
+            }
+        }
+        restart();
+    }
+
+    private <T> T draw(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private void start() throws IOException {
+        PROPERTIES.forEach((key, values) -> node.set(key, draw(values)));
+        node.start();
+        restored = compacted;
+    }
+
+    /** Stops the follower, maybe as if it had crashed while rolling its open segment. Returns whether that is open. */
+    private boolean stop() throws IOException {
+        settle();
+        long next = node.division().getRaftLog().getNextIndex();
+        Path directory = node.directory().resolve("current");
+        node.close();
+        for (Path file : DirectoryTree.entries(directory)) {
+            String name = file.getFileName().toString();
+            if (name.startsWith(OPEN_SEGMENT)) {
+                if (random.nextBoolean()) {
+                    return true;
                 }
-                int from = Math.max(compacted, random.nextInt(log.size()));
-                compareLog(from, Math.min(log.size(), from + MAX_BATCH));
+                Files.move(file, directory.resolve("log_" + name.substring(OPEN_SEGMENT.length()) + "-" + (next - 1)));
+                if (random.nextBoolean()) {
+                    Files.createFile(directory.resolve(OPEN_SEGMENT + next));
+                }
             }
-            if (!others.isEmpty()) {
-                others.get(start % others.size()).run();
-            }
-            node.close();
+        }
+        return false;
+    }
+
+    private void restart() throws IOException {
+        stop();
+        start();
+        compareRecovery();
+    }
+
+    private void compareRecovery() throws IOException {
+        requireEqual(node.division().getInfo().getCurrentTerm(), term, "the term after a restart");
+        long first = node.division().getRaftLog().getStartIndex();
+        compareLog(first < 0 ? compacted : (int) Math.min(first, compacted), log.size());
+        TermIndex last = TermIndex.valueOf(log.get(log.size() - 1));
+        requireVote(true, leader.requestPreVote(node.server(), term, last), "an equal log after a restart");
+        if (log.size() > 1) {
+            TermIndex shorter = TermIndex.valueOf(log.get(log.size() - 2));
+            requireVote(false, leader.requestPreVote(node.server(), term, shorter), "a shorter log after a restart");
         }
     }
 
     private void takeSnapshot() throws IOException {
         commit();
-        expectSuccess(node.client().snapshot(1));
-        compacted = committed;
-        settle();
+        // To Ratis, the first entry is no progress.
+        if (committed > 1) {
+            expectSuccess(node.client().snapshot(1));
+            compacted = committed;
+            settle();
+        }
+    }
+
+    /** Adds entries that the follower gets only in a snapshot, and returns the last one. */
+    private TermIndex advanceLeader() {
+        for (int missed = random.nextInt(committed == log.size() ? 1 : 0, 3); missed > 0; missed--) {
+            log.add(nextEntry());
+        }
+        return TermIndex.valueOf(log.get(log.size() - 1));
     }
 
     /** The snapshot covers the whole log, because Ratis 3.3.0 has known bugs with entries that follow it. */
-    private void installSnapshot(boolean inChunks) throws IOException {
+    private void installSnapshot() throws IOException {
         settle();
-        for (int missed = random.nextInt(committed == log.size() ? 1 : 0, 3); missed > 0; missed--) {
-            log.add(ScriptedPeer.entry(term, log.size(), 1));
+        if (random.nextBoolean()) {
+            term++;
+            for (int index = random.nextInt(committed, log.size() + 1); index < log.size(); index++) {
+                log.set(index, ScriptedPeer.entry(term, index, 1));
+            }
         }
-        TermIndex last = TermIndex.valueOf(log.get(log.size() - 1));
-        if (inChunks) {
+        TermIndex last = advanceLeader();
+        if (sendsChunks) {
             sendChunks(last);
         } else {
             notifyOfSnapshot(last);
@@ -123,19 +209,52 @@ final class FollowerModel {
         await(() -> last.equals(machine.getLastAppliedTermIndex()), "an installed snapshot was not loaded");
         settle();
         machine.applied.clear();
+        coverLog();
+    }
+
+    private void coverLog() {
         committed = log.size();
         compacted = committed;
         restored = committed;
+        installed = committed;
     }
 
-    /** May begin with a transfer that is abandoned. */
-    private void sendChunks(TermIndex last) throws IOException {
-        for (int index : random.nextBoolean() ? List.of(0, 1) : List.of(0, 0, 1)) {
-            requireEqual(
-                    leader.sendChunk(node.server(), term, ProtocolChecks.chunk(last, index, index == 0 ? "a" : "b")),
-                    InstallSnapshotResult.SUCCESS,
-                    "the result of a chunk");
+    /** Restarts a follower whose state machine has stored the leader's snapshot. It may then get another one. */
+    private void restartFromDownload() throws IOException {
+        node.stateMachine().writeSnapshot(advanceLeader());
+        boolean open = stop();
+        coverLog();
+        start();
+        if (!open || node.division().getRaftLog().getNextIndex() == log.size()) {
+            compareRecovery();
+        } else {
+            installSnapshot();
         }
+    }
+
+    /** May begin with a transfer that is abandoned, and whose first chunk may arrive again. */
+    private void sendChunks(TermIndex last) throws IOException {
+        long abandoned = ++lastCallId;
+        SnapshotChunkProto.Builder stale = ProtocolChecks.chunk(last, 0, "x");
+        if (random.nextBoolean()) {
+            requireChunk(abandoned, stale);
+        }
+        requireChunk(++lastCallId, ProtocolChecks.chunk(last, 0, "a"));
+        if (random.nextBoolean()) {
+            try {
+                var unused = leader.sendChunk(node.server(), term, abandoned, stale.setRequestId("abandoned"));
+            } catch (IOException rejected) {
+                // Only the current transfer must succeed.
+            }
+        }
+        requireChunk(++lastCallId, ProtocolChecks.chunk(last, 1, "b"));
+    }
+
+    private void requireChunk(long callId, SnapshotChunkProto.Builder chunk) throws IOException {
+        requireEqual(
+                leader.sendChunk(node.server(), term, callId, chunk),
+                InstallSnapshotResult.SUCCESS,
+                "the result of a chunk");
     }
 
     private void notifyOfSnapshot(TermIndex last) throws IOException {
@@ -158,14 +277,32 @@ final class FollowerModel {
     /** An append that is under way, and the index that it must acknowledge. */
     private record Append(CompletableFuture<AppendEntriesReplyProto> reply, long lastIndex) {}
 
+    private LogEntryProto nextEntry() {
+        LogEntryProto entry = ScriptedPeer.entry(term, log.size(), random.nextInt(1, MAX_COMMAND_BYTES));
+        return random.nextInt(3) == 0 ? withData(entry) : entry;
+    }
+
+    private static LogEntryProto withData(LogEntryProto entry) {
+        LogEntryProto.Builder builder = entry.toBuilder();
+        builder.getStateMachineLogEntryBuilder()
+                .getStateMachineEntryBuilder()
+                .setStateMachineData(ScriptedStateMachine.DATA);
+        return builder.build();
+    }
+
+    private void extend() throws IOException {
+        requireMatch(append(random.nextInt(committed, log.size() + 1)));
+    }
+
     /** Sends a batch, which may repeat entries that the follower has, and even end before its log does. */
     private Append append(int from) throws IOException {
         int to = from + random.nextInt(1, MAX_BATCH + 1);
         while (log.size() < to) {
-            log.add(ScriptedPeer.entry(term, log.size(), random.nextInt(1, MAX_COMMAND_BYTES)));
+            log.add(nextEntry());
         }
-        return new Append(
-                leader.append(node.server(), term, before(from), log.subList(from, to), committed - 1L), to - 1L);
+        // A leader whose log starts right after the follower's snapshot may not know the previous entry.
+        TermIndex previous = from == installed && random.nextBoolean() ? null : before(from);
+        return new Append(leader.append(node.server(), term, previous, log.subList(from, to), committed - 1L), to - 1L);
     }
 
     private static void requireMatch(Append append) throws IOException {
@@ -236,7 +373,8 @@ final class FollowerModel {
                 actual.get(log.size()) == null && actual.getTermIndex(log.size()) == null,
                 "the log has an entry after its end");
         for (int index = from; index < to; index++) {
-            require(log.get(index).equals(actual.get(index)), "the log has a wrong entry at index " + index);
+            require(actual.get(index) != null, "the log lacks the entry at index " + index);
+            require(log.get(index).equals(read(actual, index)), "the log has a wrong entry at index " + index);
         }
         if (from < to) {
             requireEqual(
@@ -245,6 +383,14 @@ final class FollowerModel {
                             .toList(),
                     log.subList(from, to).stream().map(TermIndex::valueOf).toList(),
                     "a range of the log");
+        }
+    }
+
+    private static LogEntryProto read(RaftLog actual, int index) throws IOException {
+        try {
+            return actual.getEntryWithData(index).getEntry(TimeDuration.ONE_SECOND);
+        } catch (TimeoutException e) {
+            throw new IOException("reading the entry at index " + index + " timed out", e);
         }
     }
 

@@ -39,10 +39,10 @@ final class LeaderModel {
     private final boolean sendsChunks;
     private final SplittableRandom random;
 
-    private LeaderModel(Testbed testbed, boolean sendsChunks, long seed) {
+    private LeaderModel(Testbed testbed, boolean sendsChunks, int variant) {
         this.testbed = testbed;
         this.sendsChunks = sendsChunks;
-        random = new SplittableRandom(seed);
+        random = new SplittableRandom(testbed.seed(variant));
     }
 
     static void catchUpWithChunks(Testbed testbed) throws IOException {
@@ -54,12 +54,7 @@ final class LeaderModel {
     }
 
     static void catchUpWithBlockingAppender(Testbed testbed) throws IOException {
-        testbed.usesBlockingAppender = true;
-        try {
-            new LeaderModel(testbed, true, 3).run();
-        } finally {
-            testbed.usesBlockingAppender = false;
-        }
+        new LeaderModel(testbed, true, 3).run();
     }
 
     private void run() throws IOException {

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServerConfigKeys;
 
-/** The settings that choose among the legal ways in which an application uses Ratis. They apply only in lock-step. */
+/** The settings that apply only in lock-step. Most choose among the legal ways in which an application uses Ratis. */
 public final class LibraryUsage {
 
     public static final Parameter<Apply> APPLY = Parameter.choice(
@@ -36,6 +36,13 @@ public final class LibraryUsage {
             "appender",
             Appender.GRPC,
             "In lock-step, the log appender: the pipelined one of `grpc`, or the `blocking` one of the Netty transport.");
+
+    public static final Parameter<Long> MODEL_SEED = Parameter.number(
+            "model-seed",
+            0,
+            0,
+            Integer.MAX_VALUE,
+            "In lock-step, the seed for the random choices of standalone runbooks. It does not affect the cluster.");
 
     /** The values of {@link #APPENDER}. */
     public enum Appender {
@@ -82,7 +89,7 @@ public final class LibraryUsage {
     public static void requireUsual(Map<String, String> settings) {
         Map<String, String> usual =
                 new TreeMap<>(Map.of(RaftServerConfigKeys.Log.Appender.INSTALL_SNAPSHOT_ENABLED_KEY, "true"));
-        Stream.of(APPLY, DATA, REJECTIONS, RECONFIGURE, REPLICATION, APPENDER)
+        Stream.of(APPLY, DATA, REJECTIONS, RECONFIGURE, REPLICATION, APPENDER, MODEL_SEED)
                 .forEach(setting -> usual.put(setting.name(), setting.defaultValue()));
         usual.forEach((name, value) -> {
             if (!settings.getOrDefault(name, value).equals(value)) {

@@ -49,28 +49,28 @@ final class ProtocolChecks {
 
     static void appendToSegmentCache(Testbed testbed) throws IOException {
         try (StandaloneServer node = follower(testbed)) {
-            node.set("log.append-entries.compose.enabled", false).set("log.segment.cache.num.max", 2);
-            new FollowerModel(node, LEADER, 1).run();
+            node.set("log.append-entries.compose.enabled", false);
+            new FollowerModel(node, LEADER, 1, testbed.seed(1)).run();
         }
     }
 
     static void composeAppends(Testbed testbed) throws IOException {
         try (StandaloneServer node = follower(testbed)) {
-            node.set("log.append-entries.compose.enabled", true).set("log.segment.size.max", "8KB");
+            node.set("log.append-entries.compose.enabled", true);
             node.set("log.appender.buffer.byte-limit", "256B").set("log.write.buffer.size", "300B");
-            new FollowerModel(node, LEADER, PIPELINE_DEPTH).run();
+            new FollowerModel(node, LEADER, PIPELINE_DEPTH, testbed.seed(2)).run();
         }
     }
 
     static void appendAfterInstalledChunks(Testbed testbed) throws IOException {
         try (StandaloneServer node = follower(testbed)) {
-            new FollowerModel(node, LEADER, 2).runWithSnapshots(true);
+            new FollowerModel(node, LEADER, 2, testbed.seed(3)).runWithSnapshots(true);
         }
     }
 
     static void appendAfterNotifiedSnapshots(Testbed testbed) throws IOException {
         try (StandaloneServer node = follower(testbed)) {
-            new FollowerModel(node, LEADER, 1).runWithSnapshots(false);
+            new FollowerModel(node, LEADER, 1, testbed.seed(4)).runWithSnapshots(false);
         }
     }
 

@@ -54,7 +54,7 @@ final class QuorumModel {
     }
 
     static void countOldAndNewMajority(Testbed testbed) throws IOException {
-        Random random = new Random(1);
+        Random random = new Random(testbed.seed(1));
         for (int leader = 0; leader < SIZES.size(); leader++) {
             try (StandaloneServer node = StandaloneServer.leader(testbed)) {
                 RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(node.properties(), true);

@@ -53,6 +53,9 @@ final class ScriptedFollower {
     volatile boolean inLaterTerm;
     volatile boolean refusesNextChunk;
 
+    /** Whether a gRPC stream stops being ready with its next request, which is lost, and later breaks. */
+    volatile boolean congested;
+
     /** The next request with this entry causes a {@link #hold}. */
     volatile long holdAtIndex = RaftLog.INVALID_LOG_INDEX;
 

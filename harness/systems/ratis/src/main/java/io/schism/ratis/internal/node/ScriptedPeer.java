@@ -114,8 +114,13 @@ final class ScriptedPeer {
     }
 
     InstallSnapshotResult sendChunk(RaftServer server, long term, SnapshotChunkProto.Builder chunk) throws IOException {
+        return sendChunk(server, term, 0, chunk);
+    }
+
+    InstallSnapshotResult sendChunk(RaftServer server, long term, long callId, SnapshotChunkProto.Builder chunk)
+            throws IOException {
         var request = InstallSnapshotRequestProto.newBuilder()
-                .setServerRequest(header(server))
+                .setServerRequest(header(server).toBuilder().setCallId(callId))
                 .setLeaderTerm(term)
                 .setSnapshotChunk(chunk);
         return server.installSnapshot(request.build()).getResult();

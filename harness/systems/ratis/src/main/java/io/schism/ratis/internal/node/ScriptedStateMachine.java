@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * a check has set. Thread-safe.
  */
 final class ScriptedStateMachine extends BaseStateMachine {
-    private static final ByteString DATA = ByteString.copyFromUtf8("data");
+    static final ByteString DATA = ByteString.copyFromUtf8("data");
 
     /** The events that Ratis has announced, and the results of {@code notifySnapshotInstalled}. */
     final List<Enum<?>> events = new CopyOnWriteArrayList<>();

@@ -30,8 +30,12 @@ public final class StandaloneChecks {
             Map.entry(
                     "blocking",
                     List.of(
-                            new Operation("catch-up-with-blocking-appender", LeaderModel::catchUpWithBlockingAppender),
-                            new Operation("run-default-log-appender", AppenderChecks::runDefaultLogAppender))),
+                            new Operation(
+                                    "catch-up-with-blocking-appender",
+                                    Testbed.withBlockingAppender(LeaderModel::catchUpWithBlockingAppender)),
+                            new Operation(
+                                    "run-default-log-appender",
+                                    Testbed.withBlockingAppender(AppenderChecks::runDefaultLogAppender)))),
             Map.entry(
                     "cache",
                     List.of(
@@ -173,11 +177,7 @@ public final class StandaloneChecks {
                             new Operation("snapshot-at-stop", StorageChecks::snapshotAtStop),
                             new Operation("purge-log", StorageChecks::purgeLog))));
 
-    private record Operation(String name, Check check) {}
-
-    private interface Check {
-        void run(Testbed testbed) throws IOException;
-    }
+    private record Operation(String name, Testbed.Check check) {}
 
     private StandaloneChecks() {}
 

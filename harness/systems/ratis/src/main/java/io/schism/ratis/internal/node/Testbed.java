@@ -1,5 +1,6 @@
 package io.schism.ratis.internal.node;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -9,14 +10,40 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /** The scratch directory and the scripted followers of one node's {@link StandaloneServer}. Thread-safe. */
 final class Testbed {
-    /** Whether the server replicates through {@link BlockingRpc}. */
-    volatile boolean usesBlockingAppender;
-
     private final Path directory;
+    private final long modelSeed;
     private final Map<ByteString, ScriptedFollower> byId = new ConcurrentHashMap<>();
+    private volatile boolean usesBlockingAppender;
 
-    Testbed(Path directory) {
+    /** An operation of a standalone runbook. */
+    interface Check {
+        void run(Testbed testbed) throws IOException;
+    }
+
+    Testbed(Path directory, long modelSeed) {
         this.directory = directory;
+        this.modelSeed = modelSeed;
+    }
+
+    /** Returns the same check with servers that replicate through {@link BlockingRpc}. */
+    static Check withBlockingAppender(Check check) {
+        return testbed -> {
+            testbed.usesBlockingAppender = true;
+            try {
+                check.run(testbed);
+            } finally {
+                testbed.usesBlockingAppender = false;
+            }
+        };
+    }
+
+    boolean usesBlockingAppender() {
+        return usesBlockingAppender;
+    }
+
+    /** Derives a seed from {@link LibraryUsage#MODEL_SEED}. Each use of a model has its own {@code variant}. */
+    long seed(int variant) {
+        return (modelSeed << Byte.SIZE) + variant;
     }
 
     Path directory() {

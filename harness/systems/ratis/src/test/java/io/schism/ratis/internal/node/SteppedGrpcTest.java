@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SteppedGrpcTest {
     private final Queue<Object> sent = new ArrayDeque<>();
     private final SteppedGrpc grpc = new SteppedGrpc(
-            new Testbed(Path.of("unused")), loopback(), new RatisDecoder(PeerIds.NAMES), Duration.ofDays(1));
+            new Testbed(Path.of("unused"), 0), loopback(), new RatisDecoder(PeerIds.NAMES), Duration.ofDays(1));
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
