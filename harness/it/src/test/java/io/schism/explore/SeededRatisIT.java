@@ -94,6 +94,10 @@ class SeededRatisIT {
         "impl/RaftConfigurationImpl, containsInOldConf, false, quorum, count-old-and-new-majority",
         "impl/RetryCacheImpl$CacheEntry, isFailed, true, requests, retry-under-successive-leaders",
         "impl/ServerState, reloadStateMachine, , restore, append-after-installed-chunks",
+        "impl/VoteContext, decideVote, true, restore, append-after-notified-snapshots",
+        "impl/RaftConfigurationImpl, containsInOldConf, false, election, start-in-both-confs",
+        "impl/PendingStepDown$PendingRequest, timeout, , administration, time-out-pending-requests",
+        "../grpc/server/GrpcLogAppender$StreamObservers, stop, , appender, stall-until-stream-is-ready",
         "impl/LeaderStateImpl, isRunning, true, failures, shut-down-threads",
         "raftlog/segmented/SegmentedRaftLogInputStream, close, , storage, format-and-lock",
         "raftlog/segmented/SegmentedRaftLogReader, verifyTerminator, , segments, verify-header-and-terminator",
@@ -287,9 +291,13 @@ class SeededRatisIT {
             String name = new File(entry).getName();
             if (name.startsWith("ratis-") && !name.startsWith("ratis-thirdparty")) {
                 Path copy = Files.copy(Path.of(entry), build.resolve(name));
-                if (name.matches("ratis-server-\\d.*")) {
+                if (name.matches("ratis-(server|grpc)-\\d.*")) {
                     try (FileSystem jar = FileSystems.newFileSystem(copy)) {
-                        seed(jar.getPath("org/apache/ratis/server", classFile), methodName, opcodes);
+                        Path file = jar.getPath("org/apache/ratis/server", classFile)
+                                .normalize();
+                        if (Files.exists(file)) {
+                            seed(file, methodName, opcodes);
+                        }
                     }
                 }
             }

@@ -14,12 +14,14 @@ import io.schism.ratis.internal.node.ScriptedFollower.Vote;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /** The {@linkplain RunbookChecks operations} in which a {@link StandaloneServer} campaigns. */
@@ -125,6 +127,50 @@ final class CandidateChecks {
             require(!winsJointly(group, alone, group.voters()), "one of three new voters won without votes");
             require(winsJointly(group, alone, withFirst), "a single voter lost while it was adding a second one");
         }
+    }
+
+    /** After a restart in a joint configuration, a server follows. As a new voter, it can lead and end the change. */
+    static void startInBothConfs(Testbed testbed) throws IOException {
+        restartJointly(testbed, true, true);
+        restartJointly(testbed, true, false);
+        restartJointly(testbed, false, true);
+    }
+
+    private static void restartJointly(Testbed testbed, boolean inOld, boolean inNew) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            StandaloneServer node = group.node();
+            List<RaftPeer> others = List.of(group.first().peer(), group.second().peer());
+            List<RaftPeer> old = inOld ? group.voters() : others;
+            List<RaftPeer> next =
+                    inNew ? List.of(StandaloneServer.SELF, group.first().peer()) : others;
+            node.set("log.appender.retry.policy", "1ms,1000").start();
+            appendJointVoters(group, old, next);
+            node.start();
+            requireVoters(node, old, next);
+            if (inOld && inNew) {
+                node.setFirstElectionTimeout("10ms");
+                node.start();
+            } else {
+                require(group.append(1).join(), "a server in a joint configuration rejected an append");
+                if (!inNew) {
+                    return;
+                }
+                group.first().caller.nominate(node);
+            }
+            await(group.info()::isLeaderReady, "a server did not lead after a restart in a joint configuration");
+            await(
+                    () -> node.division().getRaftConf().getPreviousPeers().isEmpty(),
+                    "a new leader did not leave joint consensus");
+            requireVoters(node, List.of(), next);
+            group.write(1);
+        }
+    }
+
+    private static void requireVoters(StandaloneServer node, List<RaftPeer> old, List<RaftPeer> next)
+            throws IOException {
+        RaftConfiguration actual = node.division().getRaftConf();
+        requireEqual(Set.copyOf(actual.getPreviousPeers()), Set.copyOf(old), "the set of previous voters");
+        requireEqual(Set.copyOf(actual.getCurrentPeers()), Set.copyOf(next), "the set of voters");
     }
 
     private static boolean winsJointly(ScriptedGroup group, List<RaftPeer> old, List<RaftPeer> next)

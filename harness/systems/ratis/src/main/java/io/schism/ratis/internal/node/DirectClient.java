@@ -79,7 +79,7 @@ final class DirectClient {
     }
 
     /** Ratis may reject a request at once or in its future, and a check must accept both. */
-    private static CompletableFuture<RaftClientReply> withoutThrowing(Expectations.Submission request) {
+    static CompletableFuture<RaftClientReply> withoutThrowing(Expectations.Submission request) {
         try {
             return request.submit();
         } catch (IOException e) {

@@ -58,6 +58,9 @@ final class ScriptedStateMachine extends BaseStateMachine {
     /** Whether {@link #applyTransaction} and {@link #takeSnapshot} throw. */
     volatile boolean broken;
 
+    /** What {@link #preAppendTransaction} waits for, while Ratis holds the lock of the server. */
+    volatile CompletableFuture<Void> preAppended = CompletableFuture.allOf();
+
     /** What {@link #preAppendTransaction} throws. */
     volatile @Nullable StateMachineException veto;
 
@@ -208,6 +211,7 @@ final class ScriptedStateMachine extends BaseStateMachine {
 
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
+        preAppended.join();
         StateMachineException error = veto;
         if (error != null) {
             throw error;

@@ -9,6 +9,11 @@ import java.util.Map;
 public final class StandaloneChecks {
     private static final Map<String, List<Operation>> RUNBOOKS = Map.ofEntries(
             Map.entry(
+                    "administration",
+                    List.of(
+                            new Operation("overlap-pending-requests", AdministrationChecks::overlapPendingRequests),
+                            new Operation("time-out-pending-requests", AdministrationChecks::timeOutPendingRequests))),
+            Map.entry(
                     "appender",
                     List.of(
                             new Operation("reject-until-leader-ready", AppenderChecks::rejectUntilLeaderReady),
@@ -23,6 +28,7 @@ public final class StandaloneChecks {
                             new Operation(
                                     "reset-next-index-for-inconsistency",
                                     AppenderChecks::resetNextIndexForInconsistency),
+                            new Operation("stall-until-stream-is-ready", AppenderChecks::stallUntilStreamIsReady),
                             new Operation("sleep-remaining-wait-time", AppenderChecks::sleepRemainingWaitTime),
                             new Operation(
                                     "install-snapshot-after-refusal", AppenderChecks::installSnapshotAfterRefusal),
@@ -76,6 +82,7 @@ public final class StandaloneChecks {
                             new Operation("await-higher-priority", CandidateChecks::awaitHigherPriority),
                             new Operation("end-first-election", CandidateChecks::endFirstElection),
                             new Operation("pause-elections", CandidateChecks::pauseElections),
+                            new Operation("start-in-both-confs", CandidateChecks::startInBothConfs),
                             new Operation(
                                     "count-joint-votes-and-single-mode",
                                     CandidateChecks::countJointVotesAndSingleMode))),

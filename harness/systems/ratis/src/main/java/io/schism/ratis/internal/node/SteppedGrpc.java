@@ -5,16 +5,13 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.ratis.internal.raft.RatisDecoder;
 import java.io.IOException;
 import java.io.Serializable;
-import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -166,29 +163,6 @@ final class SteppedGrpc {
         return raft.map(message -> message.type().id()).orElse("timeout-now");
     }
 
-    /** Decodes the messages of a call, if the rules of Raft concern them. */
-    private final class Meaning {
-        private final Queue<RaftMessage> decoded = new ArrayDeque<>();
-        private final Optional<io.schism.ratis.internal.raft.ServerCall> call;
-
-        Meaning(MethodDescriptor<?, ?> method, String client, String server, long id) {
-            call = decoder.call("/" + method.getFullMethodName(), client, server, () -> id, decoded::add);
-        }
-
-        Optional<RaftMessage> of(Message body, boolean request) {
-            try {
-                if (call.isPresent() && request) {
-                    call.get().request(body.toByteString().asReadOnlyByteBuffer());
-                } else if (call.isPresent()) {
-                    call.get().response(body.toByteString().asReadOnlyByteBuffer());
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            return Optional.ofNullable(decoded.poll());
-        }
-    }
-
     private final class Outgoing<Q, R> extends ClientCall<Q, R> {
         private final long id = ++lastCall;
         private final MethodDescriptor<Q, R> method;
@@ -197,6 +171,7 @@ final class SteppedGrpc {
         private ClientCall.Listener<R> listener = new ClientCall.Listener<>() {};
         private String to = "";
         private boolean established;
+        private boolean congested;
         private boolean halfClosed;
         private boolean responded;
         private long requests;
@@ -236,7 +211,7 @@ final class SteppedGrpc {
                 return;
             }
             to = decoder.receiver(header);
-            Optional<RaftMessage> raft = new Meaning(method, context.name(), to, id).of(body, true);
+            Optional<RaftMessage> raft = new CallDecoder(decoder, method, context.name(), to, id).decode(body, true);
             String kind = kindOf(body, raft);
             context.send(to, kind, new CallRequest(id, method.getFullMethodName(), kind, body, established), raft);
             if (options.getDeadline() == null) {
@@ -247,7 +222,8 @@ final class SteppedGrpc {
         /** Such a call is no message of the cluster. */
         private void callScriptedPeer(RaftRpcRequestProto header, Message request) {
             Optional<ScriptedFollower> peer = testbed.receiverOf(header);
-            if (peer.isEmpty()) {
+            congested |= peer.isPresent() && peer.get().congested;
+            if (peer.isEmpty() || congested) {
                 // Some builds retry without a delay, so an immediate error would keep the node busy forever.
                 closeAfter(resetAfter.toNanos(), RESET);
                 return;
@@ -258,6 +234,11 @@ final class SteppedGrpc {
                     .serve(header, request, reply -> respond(new CallResponse(id, responses, reply, last)))
                     .endOfCall(header, request)
                     .ifPresent(end -> close(end.getStatus(), end.getTrailers()));
+        }
+
+        @Override
+        public boolean isReady() {
+            return !congested;
         }
 
         /** Ratis repeats a request only after an error, because a real stream loses no message without breaking. */
@@ -321,7 +302,7 @@ final class SteppedGrpc {
     private final class Incoming<Q, R> extends ServerCall<Q, R> {
         private final CallKey key;
         private final MethodDescriptor<Q, R> method;
-        private final Meaning meaning;
+        private final CallDecoder messages;
         private final ServerCall.Listener<Q> listener;
 
         /** The last response. It waits until the server closes the call, which it ends unless an error follows. */
@@ -337,7 +318,7 @@ final class SteppedGrpc {
         Incoming(CallKey key, ServerMethodDefinition<Q, R> definition) {
             this.key = key;
             method = definition.getMethodDescriptor();
-            meaning = new Meaning(method, key.client(), context.name(), key.call());
+            messages = new CallDecoder(decoder, method, key.client(), context.name(), key.call());
             listener = definition.getServerCallHandler().startCall(this, new Metadata());
         }
 
@@ -352,7 +333,7 @@ final class SteppedGrpc {
                 fail(key, RESET, new Metadata());
                 return;
             }
-            var unused = meaning.of(request.body(), true);
+            var unused = messages.decode(request.body(), true);
             kind = request.kind();
             last = CallRequest.isLast(request.body());
             listener.onMessage((Q) request.body());
@@ -385,7 +366,7 @@ final class SteppedGrpc {
                     key.client(),
                     kind + "-response",
                     new CallResponse(key.call(), responses++, body, endsCall),
-                    meaning.of(body, false));
+                    messages.decode(body, false));
         }
 
         @Override
