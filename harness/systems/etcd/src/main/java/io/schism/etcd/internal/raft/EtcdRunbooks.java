@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The runbooks in {@code runbooks.yaml} that one version of etcd supports. Immutable. */
@@ -130,6 +131,11 @@ public final class EtcdRunbooks {
             return textsOf(task.path("each")).stream()
                     .flatMap(name -> tasksOf(withRequest(task, name), version).stream())
                     .toList();
+        } else if (task.has("bodies")) {
+            return IntStream.range(0, task.path("bodies").size())
+                    .boxed()
+                    .flatMap(index -> tasksOf(withBody(task, index), version).stream())
+                    .toList();
         }
         Request request = new Request.Maintain(task.path("name").asText());
         if (checks.containsKey(request) || starts.containsKey(request)) {
@@ -154,6 +160,13 @@ public final class EtcdRunbooks {
         copy.remove("each");
         copy.setAll((ObjectNode) REQUESTS.required(request));
         return copy.put("name", request + "-" + task.path("name").asText());
+    }
+
+    /** Returns a copy of a task with one of its bodies in place of their list. */
+    private static JsonNode withBody(JsonNode task, int index) {
+        ObjectNode copy = task.deepCopy();
+        copy.set("body", copy.remove("bodies").required(index));
+        return copy.put("name", task.path("name").asText() + "-" + (index + 1));
     }
 
     private static AlteredStart parseStart(JsonNode task, EtcdVersion version) {
@@ -213,6 +226,8 @@ public final class EtcdRunbooks {
     private static String expand(String text, EtcdVersion version) {
         return BYTES.matcher(text)
                 .replaceAll(bytes -> GatewayCall.base64(bytes.group(1)))
+                .replace("$MIN", Long.toString(Long.MIN_VALUE))
+                .replace("$MAX", Long.toString(Long.MAX_VALUE))
                 .replace("$CURRENT", version.major() + "." + version.minor())
                 .replace("$PREVIOUS", version.major() + "." + (version.minor() - 1));
     }

@@ -11,6 +11,10 @@ put-txn: {post: kv/txn, body: {success: [request_put: {key: <private>}]}}
 delete-txn: {post: kv/txn, body: {success: [request_delete_range: {key: <private>}]}}
 else-txn: {post: kv/txn, body: {failure: [request_put: {key: <private>}]}}
 nested-txn: {post: kv/txn, body: {success: [request_txn: {success: [request_put: {key: <private>}]}]}}
+nested-range-txn: {post: kv/txn, body: {success: [request_txn: {success: [request_range: {key: <private>}]}]}}
+mixed-range-txn:
+  post: kv/txn
+  body: {success: [request_range: {key: <public>, serializable: true}, request_range: {key: <private>}]}
 compaction: {post: kv/compaction, body: {revision: 1}}
 grant: {post: lease/grant, body: {TTL: 9999}}
 attach: {post: kv/put, body: {key: <attached>, lease: 11}}

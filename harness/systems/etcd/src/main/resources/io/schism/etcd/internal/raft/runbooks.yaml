@@ -26,6 +26,7 @@
 #   body    $ID and $URL are the member ID and the peer URL of the receiver
 #           `bulk` is a transaction that puts 3,600 keys, which depend on $N, and $LARGE a value of 1.2 MB
 #           `heartbeat` is a stale heartbeat from X-Server-From to X-Raft-To
+#   bodies  instead, several; each becomes a task, whose name ends with its position
 #   token   the authentication token
 #   expect  a regular expression that the response or the error must contain; by default, a response header
 #   error   instead, one that its error must contain; no attempt may succeed
@@ -55,8 +56,9 @@
 # revision, or of a `compacted` one. $CORRUPT is its ID. With `ahead` and `overcompacted`, it reports a future revision
 # as its latest or its compacted one. `scattered` alters the compacted hashes of all members, each in another way.
 #
-# <text> stands for its Base64 form, and $CURRENT and $PREVIOUS for minor versions. A request is repeated until it gets
-# the expected response, so that must allow for an earlier attempt that took effect.
+# <text> stands for its Base64 form, $CURRENT and $PREVIOUS for minor versions, and $MIN and $MAX for the limits of an
+# int64. A request is repeated until it gets the expected response, so that must allow for an earlier attempt that took
+# effect.
 
 - name: maintenance
   tasks:
@@ -469,6 +471,159 @@
       headers: {X-Etcd-Cluster-ID: 1}
       expect: '^HTTP/1.. 412'
 
+# Where the API defines no result, a member may accept a request or reject it as invalid (3) or out of range (11), but
+# the data must stay intact. AA== is the key \0.
+- name: boundaries
+  not-with: [auto-compaction-retention, max-txn-ops]
+  since-minor: 7
+  tasks:
+    - name: put-lower-bound
+      post: kv/put
+      body: {key: <b1>, value: <one>}
+      expect: '"revision":"(\d+)"'
+      save: LOWER
+    - name: put-upper-bound
+      post: kv/put
+      body: {key: <b2>, value: <two>}
+      expect: '"revision":"(\d+)"'
+      save: UPPER
+    - name: range-without-effective-bound
+      post: kv/range
+      bodies:
+        - {key: <b>, range_end: <c>, revision: -1}
+        - {key: <b>, range_end: <c>, revision: $MIN}
+        - {key: <b>, range_end: <c>, revision: $UPPER}
+        - {key: <b>, range_end: <c>, limit: 2}
+        - {key: <b>, range_end: <c>, limit: $MAX}
+        - {key: <b>, range_end: <c>, limit: $MAX, sort_target: MOD, sort_order: ASCEND}
+        - {key: <b>, range_end: <c>, min_mod_revision: $LOWER, max_mod_revision: $UPPER}
+        - {key: <b>, range_end: <c>, min_create_revision: $MIN, max_create_revision: $MAX}
+        - {key: <b1>, range_end: AA==}
+        - {key: AA==, range_end: AA==}
+      expect: '^(?!.*"more").*"<one>".*"<two>"'
+    - name: range-of-nothing
+      post: kv/range
+      bodies:
+        - {key: <b1>, range_end: <b1>}
+        - {key: <b2>, range_end: <b1>}
+        - {key: <b2>, range_end: <b1>, limit: 1, keys_only: true}
+        - {key: <b>, range_end: <b1>}
+        - {key: <b>, range_end: <c>, revision: 1}
+        - {key: <b>, range_end: <c>, min_mod_revision: $MAX}
+        - {key: <b>, range_end: <c>, min_mod_revision: $UPPER, max_mod_revision: $LOWER}
+      expect: '^(?!.*"(kvs|more)").*"header"'
+    - name: range-with-negative-limit
+      post: kv/range
+      bodies: [{key: <b>, range_end: <c>, limit: -1}, {key: <b>, range_end: <c>, limit: $MIN, sort_order: DESCEND}]
+      expect: '"header"|"code":(3|11)\b'
+    - name: range-stream-without-effective-bound
+      stream: {key: <b>, range_end: <c>, limit: $MAX, revision: -1}
+      expect: '^b1 b2 more=false count=2 '
+    - name: range-stream-of-inverted-range
+      stream: {key: <b2>, range_end: <b1>}
+      expect: '^more=false count=0 '
+    - name: delete-empty-range
+      post: kv/deleterange
+      bodies: [{key: <b1>, range_end: <b1>}, {key: <b2>, range_end: <b1>, prev_kv: true}, {key: <b>, range_end: <b1>}]
+      expect: '^(?!.*"deleted").*"revision":"$UPPER"'
+    - name: compare-with-extreme-operand
+      post: kv/txn
+      bodies:
+        - compare: [{key: <b1>, target: VERSION, result: GREATER, version: $MIN}]
+        - compare: [{key: <b1>, target: CREATE, result: LESS, create_revision: $MAX}]
+        - compare: [{key: <b1>, target: MOD, result: GREATER, mod_revision: $MIN}]
+        - compare: [{key: <b1>, target: LEASE, result: GREATER, lease: $MIN}]
+        - compare: [{key: <b2>, range_end: <b1>, target: VERSION, version: 0}]
+        - compare: [{key: <b1>, range_end: AA==, target: VERSION, result: GREATER, version: 0}]
+      expect: '"succeeded":true'
+    - name: apply-range-with-negative-bound
+      post: kv/txn
+      bodies:
+        - success: [request_delete_range: {key: <absent>}, request_range: {key: <b1>, revision: -1}]
+        - success: [request_delete_range: {key: <absent>}, request_range: {key: <b1>, revision: $MIN}]
+        - success: [request_delete_range: {key: <absent>}, request_range: {key: <b>, range_end: <c>, limit: -1}]
+      expect: '"<one>"|"code":(3|11)\b'
+    - name: check-invalid-txn
+      post: kv/txn
+      bodies:
+        - compare: [{target: VERSION}]
+        - success: [request_put: {value: <two>}]
+        - success: [request_delete_range: {range_end: AA==}]
+        - success: [request_put: {key: <b1>, value: <two>, ignore_value: true}]
+        - success: [request_put: {key: <b1>}, request_put: {key: <b1>}]
+        - success: [request_put: {key: <b1>}, request_delete_range: {key: <b>, range_end: <c>}]
+        - success: [request_put: {key: <b1>}, request_txn: {failure: [request_put: {key: <b1>}]}]
+        - failure: [{}]
+      error: '"code":3\b'
+    - name: apply-range-of-last-revision
+      post: kv/txn
+      body: {success: [request_put: {key: <b1>}, request_txn: {success: [request_range: {key: <b1>, revision: $MAX}]}]}
+      error: 'future revision'
+    - name: compact-last-revision
+      post: kv/compaction
+      body: {revision: $MAX}
+      error: 'future revision'
+    - name: compact-negative-revision
+      post: kv/compaction
+      bodies: [{revision: $MIN}, {revision: -1, physical: true}]
+      expect: '"header"|"code":(3|11)\b'
+    - name: hash-extreme-revision
+      post: maintenance/hashkv
+      bodies: [{revision: $MIN}, {revision: -1}, {revision: $MAX}]
+      expect: '"header"|"code":(3|11)\b'
+    # All watches that lag catch up together, from the lowest revision among them.
+    - name: sync-watchers-beside-extreme-revisions
+      watch:
+        - create_request: {key: <idle>, start_revision: -1}
+        - create_request: {key: <idle>, start_revision: $MIN}
+        - create_request: {key: <idle>, start_revision: $MAX}
+        - create_request: {key: <b2>, range_end: <b2>, start_revision: 1}
+        - cancel_request: {watch_id: -1}
+        - create_request: {key: <b>, range_end: AA==, start_revision: $LOWER, watch_id: $MAX}
+      expect: '"watch_id":"$MAX","events".*"<one>".*"<two>"'
+    - name: watch-all-keys
+      watch: [create_request: {range_end: AA==, start_revision: 1}]
+      expect: '(?s)"<one>".*"<two>"'
+    - name: grant-extreme-id
+      post: lease/grant
+      bodies: [{ID: $MIN, TTL: 9999}, {ID: -1, TTL: 9999}, {ID: $MAX, TTL: 9999}]
+      expect: '"TTL":"9999"|already exists'
+    - name: grant-negative-ttl
+      post: lease/grant
+      bodies: [{TTL: -1}, {TTL: $MIN}]
+      expect: '"TTL":"[1-9]\d?"|"code":(3|11)\b'
+    - name: grant-overflowing-ttl
+      post: lease/grant
+      body: {TTL: $MAX}
+      error: 'too large lease TTL'
+    - name: attach-to-extreme-id
+      post: kv/put
+      bodies: [{key: <a1>, lease: $MIN}, {key: <a2>, lease: -1}, {key: <a3>, lease: $MAX}]
+    - name: revoke-missing-id
+      post: lease/revoke
+      bodies: [{ID: 0}, {ID: -2}]
+      error: 'lease not found'
+    - restart
+    - name: renew-extreme-id
+      post: lease/keepalive
+      bodies: [{ID: $MIN}, {ID: -1}, {ID: $MAX}]
+      expect: '"TTL":"9999"'
+    - name: recover-extreme-ids
+      post: lease/leases
+      expect: '^(?=.*"$MIN")(?=.*"-1").*"$MAX"'
+    - name: revoke-extreme-id
+      post: lease/revoke
+      bodies: [{ID: $MIN}, {ID: -1}, {ID: $MAX}]
+      expect: '"header"|lease not found'
+    - name: keep-data-within-boundaries
+      post: kv/range
+      body: {key: <a>, range_end: <c>}
+      expect: '"<one>".*"<two>".*"count":"2"'
+    - name: keep-history-within-boundaries
+      post: kv/range
+      body: {key: <a>, range_end: <c>, revision: $LOWER}
+      expect: '"<one>".*"count":"1"'
+
 - name: leases
   tasks:
     - name: grant
@@ -547,6 +702,19 @@
     - name: await-expiry
       post: lease/leases
       expect: '^(?!.*"ID":"9").*"header"'
+    - name: grant-to-renew-too-late
+      since-minor: 7
+      at: leader
+      post: lease/grant
+      body: {ID: 12, TTL: 20}
+      expect: '"ID":"12"|already exists'
+    - name: renew-lease-whose-revocation-is-pending
+      since-minor: 7
+      at: leader
+      post: lease/keepalive
+      body: {ID: 12}
+      after-seconds: 25
+      expect: '"ID":"12"(?!,"TTL")'
     - name: grant-more-than-are-revoked-at-once
       post: lease/grant
       body: {ID: "10$N", TTL: 2}
@@ -1076,6 +1244,11 @@
           once: true
         - name: with-short-deadline
           each: [put-txn, delete, compaction, grant, revoke, renew, time-to-live, update-member, promote-member, list-alarms]
+          headers: {Grpc-Timeout: 100m}
+          expect: 'timed out|no leader|(?i:deadline ?exceeded)|dropped|cancel'
+        - name: with-short-deadline
+          since-minor: 7
+          each: [nested-range-txn, mixed-range-txn]
           headers: {Grpc-Timeout: 100m}
           expect: 'timed out|no leader|(?i:deadline ?exceeded)|dropped|cancel'
         - name: from-local-state
@@ -1837,6 +2010,12 @@
             X-PeerURLs: "unix://bystander:1"
           body: heartbeat
           expect: '^HTTP/1.. 204'
+        - name: process-message-for-other-member
+          since-minor: 7
+          peer: POST /raft
+          headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Server-From: 1, X-Raft-To: 3}
+          body: heartbeat
+          expect: '^HTTP/1.. [45]\d\d'
         - name: send-to-remote
           heard: bystander
           expect: '\b1\b'

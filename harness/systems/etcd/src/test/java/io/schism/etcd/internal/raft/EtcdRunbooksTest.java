@@ -59,6 +59,14 @@ class EtcdRunbooksTest {
     }
 
     @Test
+    void repeatsATaskForEachOfItsBodies() {
+        assertThat(List.of(task("hash-extreme-revision-1"), task("hash-extreme-revision-2")))
+                .allMatch(check -> check.path().equals("maintenance/hashkv"))
+                .extracting(EtcdRunbooks.Check::body)
+                .containsExactly("{\"revision\":\"-9223372036854775808\"}", "{\"revision\":\"-1\"}");
+    }
+
+    @Test
     void anInvalidRequestMustBeRejected() {
         EtcdRunbooks.Check check =
                 runbooks.checkOf(new Request.Maintain("remove-stranger")).orElseThrow();
