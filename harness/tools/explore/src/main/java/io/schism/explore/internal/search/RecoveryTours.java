@@ -189,11 +189,29 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
         });
     }
 
+    /** A recovery completes an installation that has got far enough, so a later site needs another snapshot. */
     void interruptInstalling(StepKind fault) throws IOException {
+        FaultPoints points = new FaultPoints(fault, during(FileSite.Stage.REWRITE), site -> site);
+        installUnder(points);
+        if (isHealthy()) {
+            replaceSnapshotSender();
+            installUnder(points);
+        }
+        inOrder(() -> restartAll(StepKind.POWER));
+    }
+
+    private void installUnder(FaultPoints points) throws IOException {
         Node follower = follower();
         leaveBehind(follower);
         cluster.apply(ScheduleStep.of(StepKind.HEAL_LINK, leader(), follower));
-        injectAtEachSite(fault, during(FileSite.Stage.REWRITE), () -> {});
+        repeatUnder(points, () -> {});
+    }
+
+    /** An etcd leader keeps its log for 30 s after it has sent a snapshot, so only a successor sends another. */
+    final void replaceSnapshotSender() throws IOException {
+        apply(StepKind.TRANSFER, leader(), follower());
+        flow();
+        write();
     }
 
     /** Also interrupts the recovery from each of those faults. */
@@ -255,9 +273,13 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
         return site -> site.stage() == stage;
     }
 
-    /** Repeats a load under {@link FaultPoints}, until several rounds have met no new one. */
     private void injectAtEachSite(StepKind fault, Predicate<FileSite> eligible, Stage load) throws IOException {
-        FaultPoints points = new FaultPoints(fault, eligible, site -> site);
+        repeatUnder(new FaultPoints(fault, eligible, site -> site), load);
+        inOrder(() -> restartAll(StepKind.POWER));
+    }
+
+    /** Repeats a load until several rounds have met no new fault, and settles. */
+    private void repeatUnder(FaultPoints points, Stage load) throws IOException {
         int idleRounds = 0;
         for (int i = 0; i < MAX_ROUNDS && idleRounds < MAX_IDLE_ROUNDS && isHealthy(); i++) {
             boolean interrupted = points.meet(() -> {
@@ -272,7 +294,6 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
             }
         }
         step(StepKind.SETTLE, "");
-        inOrder(() -> restartAll(StepKind.POWER));
     }
 
     private void restartFailedNodes() throws IOException {

@@ -38,14 +38,19 @@ final class StoreRecoveryTours extends RecoveryTours {
         }
     }
 
-    /** The first snapshot has all events that the watches have missed, and the second lacks some. */
+    /**
+     * The first snapshot has all events that the watches have missed. The second lacks some, and arrives during a
+     * compaction.
+     */
     void installSnapshots() throws IOException {
-        inOrder(
-                () -> installAfter(this::burst),
-                () -> installAfter(() -> {
-                    burst();
-                    clients.compact(leader());
-                }));
+        inOrder(() -> installAfter(this::burst), () -> {
+            replaceSnapshotSender();
+            clients.compact(leader());
+            installAfter(() -> {
+                burst();
+                clients.compact(leader());
+            });
+        });
     }
 
     private void installAfter(Stage missed) throws IOException {
