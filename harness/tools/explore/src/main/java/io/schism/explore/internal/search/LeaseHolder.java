@@ -33,6 +33,8 @@ final class LeaseHolder {
         PAUSE,
         SLOW_LOG,
         SLOW_STATE,
+        /** A slow log and a partition, so that the node neither times out nor hears of its successor. */
+        STALL,
         KILL
     }
 
@@ -89,6 +91,10 @@ final class LeaseHolder {
                 // A slow disk has no effect until there is something to sync.
                 policy.apply(StepKind.WRITE, victim);
                 policy.deliverPromptly(held -> true);
+            }
+            case STALL -> {
+                inject(Fault.SLOW_LOG, victim);
+                inject(Fault.PARTITION, victim);
             }
         }
     }
