@@ -10,23 +10,40 @@ import io.schism.explore.internal.search.ChangedSites.Relation;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * The tour of races in the changed methods of a Java server. It first learns which operations pass which of their sites.
- * It then parks one thread at a time, runs another operation at that node, and resumes the thread. Most races need no
- * more than that (Lu et al., "Learning from Mistakes", ASPLOS 2008), but random episodes spread their preemptions over
- * thousands of sites. Single-use.
+ * The tour of races in the changed methods of a Java server. It first learns which operations pass which of their
+ * sites. It then parks one thread at a time, runs other operations beside it, and resumes the thread. Most races need
+ * no more than that (Lu et al., "Learning from Mistakes", ASPLOS 2008), but random episodes spread their preemptions
+ * over thousands of sites. Single-use.
  */
 final class RaceTours extends TourPolicy {
     private static final int RACES = 16;
     private static final double INSIDE_SHARE = 0.75;
+
+    /** A race needs one conflicting operation and others rarely prevent it, so each parked thread meets several. */
+    private static final double REQUEST_RATE = 0.7;
+
+    private static final double ROLE_CHANGE_RATE = 0.4;
+
+    /** How often a follower needs a snapshot during a race, which keeps further threads of the leader busy. */
+    private static final double BACKLOG_RATE = 0.3;
+
+    /** A change of members takes as many steps as all other operations, and its node slows down the later ones. */
+    private static final double MEMBERSHIP_RATE = 0.3;
 
     /** Enough for a snapshot of several chunks. */
     private static final int TICKS_TO_CATCH_UP = 3;
@@ -35,23 +52,10 @@ final class RaceTours extends TourPolicy {
 
     private final ChangedSites sites;
 
-    /** For each site of the change, the operations that have passed it. */
-    private final Map<String, List<Operation>> passedBy = new TreeMap<>();
+    /** For each site of the change, the operations that have passed it, the shortest first. */
+    private final Map<String, List<Stage>> passedBy = new TreeMap<>();
 
-    /** The short actions, which run beside a parked thread. */
-    private final List<Action> interruptions = List.of(
-            node -> write(),
-            node -> apply(StepKind.READ, node),
-            node -> apply(StepKind.TICK, node),
-            node -> apply(StepKind.COMPACT, node),
-            this::changeRole,
-            this::transfer);
-
-    private interface Action {
-        void at(Node node) throws IOException;
-    }
-
-    private record Operation(Action action, boolean atLeader) {}
+    private final Map<String, Integer> attempts = new HashMap<>();
 
     RaceTours(Stepper cluster, RandomGenerator random, ChangedSites sites) {
         super(cluster, random);
@@ -59,51 +63,100 @@ final class RaceTours extends TourPolicy {
     }
 
     void race() throws IOException {
-        List<Action> actions = new ArrayList<>(interruptions);
-        actions.addAll(List.of(this::replaceLog, this::changeMembers));
-        for (Action action : actions) {
-            inOrder(() -> survey(new Operation(action, true)), () -> survey(new Operation(action, false)));
+        inOrder(
+                () -> survey(
+                        this::write,
+                        () -> apply(StepKind.TICK, leader()),
+                        () -> apply(StepKind.TICK, follower()),
+                        () -> apply(StepKind.READ, leader()),
+                        () -> apply(StepKind.READ, follower()),
+                        () -> apply(StepKind.COMPACT, leader()),
+                        () -> apply(StepKind.COMPACT, follower()),
+                        () -> transfer(leader())),
+                () -> survey(() -> changeRole(leader())),
+                () -> survey(() -> changeRole(follower())),
+                () -> survey(this::truncateLog),
+                () -> survey(this::installSnapshot));
+        if (chance(MEMBERSHIP_RATE)
+                || passedBy.keySet().stream().noneMatch(site -> sites.relationOf(site) == Relation.INSIDE)) {
+            inOrder(() -> survey(this::changeMembers));
         }
         for (int i = 0; i < RACES && !passedBy.isEmpty(); i++) {
             inOrder(() -> raceAt(drawSite()));
         }
     }
 
-    private void survey(Operation operation) throws IOException {
-        Set<String> passed = new TreeSet<>();
-        cluster.parkWhere(node -> (site, weight) -> {
-            if (sites.relationOf(site) != Relation.NONE) {
-                passed.add(site);
-            }
-            return false;
-        });
-        run(operation);
-        cluster.parkWhere(node -> NOWHERE);
-        passed.forEach(site ->
-                passedBy.computeIfAbsent(site, first -> new ArrayList<>()).add(operation));
+    private void survey(Stage... operations) throws IOException {
+        for (Stage operation : operations) {
+            Set<String> passed = new TreeSet<>();
+            runWith(operation, node -> (site, weight) -> {
+                if (sites.relationOf(site) != Relation.NONE) {
+                    passed.add(site);
+                }
+                return false;
+            });
+            passed.forEach(site ->
+                    passedBy.computeIfAbsent(site, first -> new ArrayList<>()).add(operation));
+        }
     }
 
+    private void runWith(Stage operation, Function<SteppedNode, Preemption.Chooser> choosers) throws IOException {
+        cluster.parkWhere(choosers);
+        operation.run();
+        flow();
+        cluster.parkWhere(node -> NOWHERE);
+    }
+
+    /** Draws without replacement. */
     private String drawSite() {
         Relation preferred = chance(INSIDE_SHARE) ? Relation.INSIDE : Relation.CALL;
-        List<String> matching = passedBy.keySet().stream()
-                .filter(site -> sites.relationOf(site) == preferred)
-                .toList();
-        return anyOf(matching.isEmpty() ? List.copyOf(passedBy.keySet()) : matching);
+        String drawn = Collections.min(
+                shuffled(passedBy.keySet()),
+                Comparator.comparing((String site) -> sites.relationOf(site) != preferred)
+                        .thenComparing(site -> attempts.getOrDefault(site, 0)));
+        attempts.merge(drawn, 1, Integer::sum);
+        return drawn;
     }
 
     private void raceAt(String target) throws IOException {
-        cluster.parkWhere(node -> parkedNode().isPresent() ? NOWHERE : (site, weight) -> site.equals(target));
-        run(anyOf(passedBy.getOrDefault(target, List.of())));
-        cluster.parkWhere(node -> NOWHERE);
+        List<Stage> operations = passedBy.getOrDefault(target, List.of());
+        if (chance(BACKLOG_RATE)) {
+            leaveBehind(follower(), this::burst);
+        }
+        runWith(
+                chance(0.5) ? operations.get(0) : anyOf(operations),
+                node -> parkedNode().isPresent() ? NOWHERE : (site, weight) -> site.equals(target));
         Optional<Node> parked = parkedNode();
         if (parked.isPresent()) {
-            do {
-                anyOf(interruptions).at(parked.get());
-                flow();
-            } while (chance(0.3));
+            interrupt(parked.get());
+            // No write follows until the cluster has settled, because it would make up for a lost wake-up.
             apply(StepKind.UNPARK, parked.get());
             flow();
         }
+    }
+
+    private void interrupt(Node node) throws IOException {
+        List<Stage> requests = List.of(
+                this::write,
+                this::readEverywhere,
+                () -> apply(StepKind.TICK, node),
+                () -> apply(StepKind.COMPACT, node));
+        for (Stage request : shuffled(requests)) {
+            if (chance(REQUEST_RATE)) {
+                request.run();
+                flow();
+            }
+        }
+        if (chance(ROLE_CHANGE_RATE)) {
+            anyOf(List.<Stage>of(() -> changeRole(node), () -> transfer(node))).run();
+            flow();
+        }
+    }
+
+    private <T> List<T> shuffled(Collection<T> values) {
+        List<T> copy = new ArrayList<>(values);
+        Collections.shuffle(copy, new Random(random.nextLong()));
+        return copy;
     }
 
     private Optional<Node> parkedNode() {
@@ -113,9 +166,10 @@ final class RaceTours extends TourPolicy {
                 .findFirst();
     }
 
-    private void run(Operation operation) throws IOException {
-        operation.action().at(operation.atLeader() ? leader() : follower());
-        flow();
+    private void readEverywhere() throws IOException {
+        for (SteppedNode node : cluster.membership().stayingVoters()) {
+            apply(StepKind.READ, node.name());
+        }
     }
 
     /** Lets a leader step down, or a follower campaign. */
@@ -131,15 +185,20 @@ final class RaceTours extends TourPolicy {
         apply(StepKind.TRANSFER, leader(), node.equals(leader()) ? follower() : node);
     }
 
-    /** Truncates the log of a leader, or replaces that of a follower with a snapshot. */
-    private void replaceLog(Node node) throws IOException {
-        if (node.equals(leader())) {
-            depose(node, 1);
-            network.isolate(Set.of());
-        } else {
-            leaveBehind(node, this::burst);
-            cluster.apply(ScheduleStep.of(StepKind.HEAL_LINK, leader(), node));
-        }
+    private void truncateLog() throws IOException {
+        depose(leader(), 1);
+        network.isolate(Set.of());
+        tickLeader();
+    }
+
+    private void installSnapshot() throws IOException {
+        Node follower = follower();
+        leaveBehind(follower, this::burst);
+        cluster.apply(ScheduleStep.of(StepKind.HEAL_LINK, leader(), follower));
+        tickLeader();
+    }
+
+    private void tickLeader() throws IOException {
         for (int i = 0; i < TICKS_TO_CATCH_UP; i++) {
             apply(StepKind.TICK, leader());
             flow();
@@ -147,7 +206,7 @@ final class RaceTours extends TourPolicy {
     }
 
     /** Adds a voter and removes it again, for as long as there are unused nodes. */
-    private void changeMembers(Node unused) throws IOException {
+    private void changeMembers() throws IOException {
         if (cluster.nodeCount() < ScheduleStep.MAX_NODES) {
             Node newcomer = ClusterShape.node(cluster.nodeCount() + 1);
             addAndJoin(leader(), newcomer);

@@ -39,6 +39,9 @@ final class RandomPreemption {
     private final Policy policy;
     private final Stepper cluster;
 
+    /** False in a tour, which decides itself when its parked threads continue. */
+    private final boolean enabled;
+
     /** Visits count by role, because the same code runs beside different threads in each. */
     private final Map<Role, Map<String, Integer>> visits = new EnumMap<>(Role.class);
 
@@ -51,7 +54,8 @@ final class RandomPreemption {
     RandomPreemption(Policy policy, Stepper cluster, Set<ExtraSteps> extras) {
         this.policy = policy;
         this.cluster = cluster;
-        double rate = extras.contains(ExtraSteps.PREEMPTION) ? policy.oneOf(0, 0.02, 0.06) : 0;
+        enabled = extras.contains(ExtraSteps.PREEMPTION);
+        double rate = enabled ? policy.oneOf(0, 0.02, 0.06) : 0;
         if (rate > 0) {
             double scaled = cluster.application().isPresent() ? APPLICATION_FACTOR * rate : rate;
             long seed = policy.random.nextLong();
@@ -74,7 +78,7 @@ final class RandomPreemption {
     /** Reacts to a step in which a node got an input. */
     void after(Node actor) throws IOException {
         for (SteppedNode node : cluster.running()) {
-            if (!provoking && node.name().equals(actor)) {
+            if (enabled && !provoking && node.name().equals(actor)) {
                 boolean changed = !node.state().equals(states.put(actor, node.state()));
                 for (String site : node.parked()) {
                     if (node.parked().contains(site)) {

@@ -53,6 +53,16 @@ class RaceToursTest {
         assertThat(play("race", "absent")).flatMap(Episode::steps).noneMatch(step -> step.kind() == StepKind.PARK);
     }
 
+    /** A random policy resumes threads by their sites, often before they have met another operation. */
+    @Test
+    void leavesNoParkedThreadToTheRandomPolicy() throws IOException {
+        assertThat(play("none", "write"))
+                .flatMap(Episode::steps)
+                .filteredOn(step -> step.kind() == StepKind.UNPARK)
+                .isNotEmpty()
+                .allMatch(step -> step.argument().isEmpty());
+    }
+
     private List<Episode> play(String flaw, String method) throws IOException {
         Tour tour = Tour.ofRaces(OptionalInt.of(1), Set.of(new SourceFunction("explore/RacyStore", method)));
         List<Episode> episodes = new ArrayList<>();
