@@ -25,7 +25,7 @@ final class OpeningTour {
     /** Returns a guide that opens with a tour. */
     static TourGuide guideTo(EpisodePool pool, String tour) {
         TourGuide guide = new TourGuide(pool, OptionalInt.empty(), TourIndex.parse("file\n  function " + tour));
-        guide.aimAt(Set.of(new SourceFunction("file", "function")));
+        guide.aimAt(Set.of(new SourceFunction("file", "function")), false);
         return guide;
     }
 

@@ -39,6 +39,11 @@ public sealed interface CodeChange permits JavaChange, GoChange, CodeChange.Unme
     /** Returns the function of each line, by its id. If the lines are not known, it has those that a diff names. */
     List<SourceFunction> functions();
 
+    /** Returns whether it adds, removes or reorders uses of monitors, volatile fields or concurrent classes. */
+    default boolean altersSynchronization() {
+        return false;
+    }
+
     /** Returns the result of a search, given the ids of the lines that ran in it. */
     ChangeCoverage coverage(Set<Integer> reached);
 

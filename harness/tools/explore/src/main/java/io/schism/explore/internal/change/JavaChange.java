@@ -30,10 +30,12 @@ public final class JavaChange implements CodeChange {
     private final Set<String> notes = new LinkedHashSet<>();
     private final List<SourceFunction> functions = new ArrayList<>();
     private final LineProbes probes;
+    private final boolean altersSynchronization;
 
     private JavaChange(ClassIndex reference, ClassIndex tested) throws IOException {
         Map<LineProbes.Position, Integer> positions = new HashMap<>();
         int removedMethods = 0;
+        boolean altered = false;
         for (String name : tested.differingFrom(reference)) {
             if (SHADED.matcher(name).find()) {
                 notes.add("changes in shaded libraries are not counted");
@@ -47,6 +49,7 @@ public final class JavaChange implements CodeChange {
             }
             BytecodeDiff diff = new BytecodeDiff(before, after);
             removedMethods += diff.removedMethods();
+            altered |= !Synchronization.of(before.values()).equals(Synchronization.of(after.values()));
             String file = type.sourceFile == null
                     ? name + ".java"
                     : name.substring(0, name.lastIndexOf('/') + 1) + type.sourceFile;
@@ -71,6 +74,7 @@ public final class JavaChange implements CodeChange {
                     + " without line numbers (compile both builds with javac -g)");
         }
         probes = new LineProbes(positions);
+        altersSynchronization = altered;
     }
 
     /** Compares two class paths, each of which takes precedence over the fallback. */
@@ -103,6 +107,11 @@ public final class JavaChange implements CodeChange {
     @Override
     public List<SourceFunction> functions() {
         return List.copyOf(functions);
+    }
+
+    @Override
+    public boolean altersSynchronization() {
+        return altersSynchronization;
     }
 
     @Override

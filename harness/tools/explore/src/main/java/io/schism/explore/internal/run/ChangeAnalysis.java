@@ -82,7 +82,8 @@ final class ChangeAnalysis {
 
     /** Steers a search to differences and changed lines, and lets the reference replay its episodes as they end. */
     void attachTo(RandomSearch search) {
-        search.aimAt(Set.copyOf(code.functions()));
+        boolean altersSynchronization = code.altersSynchronization();
+        search.aimAt(Set.copyOf(code.functions()), altersSynchronization);
         minEpisodes = Math.max(MIN_EPISODES, search.openingLength() + MIN_AFTER_OPENING);
         pool.measure(code);
         search.guideBy(differences);

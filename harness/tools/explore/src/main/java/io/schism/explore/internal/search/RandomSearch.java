@@ -152,8 +152,8 @@ public final class RandomSearch {
     }
 
     /** See {@link SearchGuide#aimAt}. */
-    public void aimAt(Set<SourceFunction> changed) {
-        guides.forEach(guide -> guide.aimAt(changed));
+    public void aimAt(Set<SourceFunction> changed, boolean altersSynchronization) {
+        guides.forEach(guide -> guide.aimAt(changed, altersSynchronization));
     }
 
     /** Returns how many directed episodes precede the first random one. */

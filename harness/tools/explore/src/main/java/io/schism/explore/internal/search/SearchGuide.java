@@ -35,7 +35,7 @@ public interface SearchGuide {
     }
 
     /** Receives the changed functions, before the first episode of a comparison. */
-    default void aimAt(Set<SourceFunction> changed) {}
+    default void aimAt(Set<SourceFunction> changed, boolean altersSynchronization) {}
 
     /** Receives the next episode of the search, with the proposal of any guide that it came from. */
     void observe(Episode episode, Optional<Proposal> origin);

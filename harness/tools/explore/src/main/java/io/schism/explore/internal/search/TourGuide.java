@@ -56,8 +56,11 @@ public final class TourGuide implements SearchGuide {
     /** How many of the most relevant tours are also played that way in the opening. */
     private static final int ALSO_WITH_DEFAULTS = 2;
 
-    /** One in this many tours looks for races in a change, because each time it tries only a few. */
-    private static final int RACE_INTERVAL = 8;
+    /** The positions of the tour of races. It has several, because each time it tries only a few. */
+    private static final List<Integer> RACES = List.of(6, 18, 30);
+
+    /** Its positions for a change that alters synchronization. */
+    private static final List<Integer> LIKELY_RACES = List.of(1, 3, 6, 9, 13, 18, 24, 30);
 
     private static final int CANDIDATES = 16;
 
@@ -116,7 +119,7 @@ public final class TourGuide implements SearchGuide {
     }
 
     @Override
-    public void aimAt(Set<SourceFunction> changed) {
+    public void aimAt(Set<SourceFunction> changed, boolean altersSynchronization) {
         relevance = new Relevance(changed.stream()
                 .flatMap(function -> Stream.of(function.file(), function.name()))
                 .toList());
@@ -148,8 +151,10 @@ public final class TourGuide implements SearchGuide {
         });
         if (parksThreads && !changed.isEmpty()) {
             Tour races = Tour.ofRaces(chosenVoters, changed);
-            for (int position = RELEVANT; position < tours.size(); position += RACE_INTERVAL) {
-                tours.add(position, new Progress(races, false));
+            for (int position : altersSynchronization ? LIKELY_RACES : RACES) {
+                if (position < tours.size()) {
+                    tours.add(position, new Progress(races, false));
+                }
             }
         }
     }

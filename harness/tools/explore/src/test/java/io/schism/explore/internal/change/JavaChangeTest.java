@@ -71,6 +71,20 @@ class JavaChangeTest {
                 .containsOnly(new SourceFunction("lib/Server", "run"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '@', textBlock = """
+            synchronized (this) {|-use(1);|+use(2);|}                  @ false
+            -synchronized (this) {|use(1);|-}                          @ true
+            }|+synchronized|void other() {|use(1);                     @ true
+            }|-volatile|int flag;|void other() {|use(flag);            @ true
+            +new java.util.concurrent.CountDownLatch(1).countDown();   @ true
+            +use(java.util.concurrent.TimeUnit.SECONDS.toMillis(1));   @ false
+            """)
+    void tellsWhetherAChangeAltersSynchronization(String diff, boolean expected) throws IOException {
+        assertThat(compare(diff.replace('|', '\n'), "-g", "-g").altersSynchronization())
+                .isEqualTo(expected);
+    }
+
     @Test
     void ignoresAccessorsThatOnlyOneBuildNeeds() throws IOException {
         JavaChange change = compare("use(new Object() { int copy = index++; });", "-g --release=8", "-g --release=17");

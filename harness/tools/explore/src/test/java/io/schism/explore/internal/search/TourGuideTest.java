@@ -8,6 +8,7 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.search.SearchGuide.Proposal;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,7 @@ class TourGuideTest {
               pause hold-syncs ...
             """);
 
-    private static final class OperatedStore extends ToyStore {
+    private static class OperatedStore extends ToyStore {
         @Override
         public Map<String, List<Task>> runbooks() {
             return Map.of("vacuum", List.of(new Task(new Request.Maintain("vacuum"), true)));
@@ -45,7 +46,7 @@ class TourGuideTest {
     void opensWithTheToursThatRunTheChangeAndItsFile() throws IOException {
         try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
             TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
-            guide.aimAt(Set.of(new SourceFunction("store/Cleaner", "pause")));
+            guide.aimAt(Set.of(new SourceFunction("store/Cleaner", "pause")), false);
             List<Proposal> opening = take(guide, guide.openingLength());
 
             assertThat(idsOf(opening))
@@ -58,7 +59,7 @@ class TourGuideTest {
     void repeatsTheOnlyToursThatRunAChangeEarlyAndStillPlaysAllOthers() throws IOException {
         try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
             TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
-            guide.aimAt(Set.of(new SourceFunction("store/Cleaner", "clean")));
+            guide.aimAt(Set.of(new SourceFunction("store/Cleaner", "clean")), false);
             List<String> all = Tour.allOf(pool.servers(Map.of()), OptionalInt.empty(), true).stream()
                     .map(tour -> tour.id)
                     .toList();
@@ -66,6 +67,29 @@ class TourGuideTest {
             assertThat(idsOf(take(guide, all.size() + 4)))
                     .startsWith("vacuum", "diverge", "vacuum", "diverge", "vacuum", "diverge", "hold-syncs")
                     .containsAll(all);
+        }
+    }
+
+    @Test
+    void looksForRacesEarlierAndMoreOftenIfTheChangeAltersSynchronization() throws IOException {
+        List<String> ordinary = openingWithPreemption(false);
+        List<String> altered = openingWithPreemption(true);
+
+        assertThat(altered.indexOf("races")).isNotNegative().isLessThan(ordinary.indexOf("races"));
+        assertThat(Collections.frequency(altered, "races")).isGreaterThan(Collections.frequency(ordinary, "races"));
+    }
+
+    private static List<String> openingWithPreemption(boolean altersSynchronization) throws IOException {
+        ToyStore preempted = new OperatedStore() {
+            @Override
+            public List<String> preemptedClasses() {
+                return List.of(ToyStore.Server.class.getName());
+            }
+        };
+        try (EpisodePool pool = new EpisodePool(preempted, Optional.empty(), 1)) {
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), TourIndex.EMPTY);
+            guide.aimAt(Set.of(new SourceFunction("store/Cleaner", "clean")), altersSynchronization);
+            return idsOf(take(guide, guide.openingLength()));
         }
     }
 
@@ -79,7 +103,7 @@ class TourGuideTest {
     void repeatsATourWithTheSettingThatIsNamedLikeTheChange() throws IOException {
         try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
             TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
-            guide.aimAt(Set.of(new SourceFunction("log/Output", "isVerbose")));
+            guide.aimAt(Set.of(new SourceFunction("log/Output", "isVerbose")), false);
             take(guide, guide.openingLength());
             Iterator<ClusterShape> draws = Stream.iterate(0, i -> i + 1)
                     .map(i -> DRAWN.withSettings(Map.of("flaw", i == 5 ? "verbose" : "hesitant")))
