@@ -20,7 +20,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /** A store on one node that replaces its whole file with each write. Its flaws need a race or a crash point. */
-public final class RacyStore extends ToyStore {
+public class RacyStore extends ToyStore {
     @Override
     public Class<? extends EmbeddedNode> nodeClass() {
         return Racer.class;
@@ -68,12 +68,12 @@ public final class RacyStore extends ToyStore {
 
         @Override
         public CompletableFuture<byte[]> write(byte[] command) {
-            String early = commands;
+            String early = bug.equals("window") ? readEarly() : commands;
             Lock exclusive = lock.writeLock();
             exclusive.lock();
             try {
                 synchronized (this) {
-                    String next = (bug.equals("race") ? early : commands)
+                    String next = (bug.matches("race|window") ? early : commands)
                             + Base64.getEncoder().encodeToString(command) + "\n";
                     save(next, bug.equals("overwrite"));
                     commands = next;
@@ -85,6 +85,13 @@ public final class RacyStore extends ToyStore {
             } finally {
                 exclusive.unlock();
             }
+        }
+
+        /** Has sites that no other flaw reaches. */
+        private String readEarly() {
+            String early = commands;
+            var unused = lock.readLock();
+            return early;
         }
 
         @Override

@@ -234,7 +234,8 @@ public final class BuildComparison {
             Suspect suspect = suspects.computeIfAbsent(
                     mismatch.getKey(), symptom -> new Suspect(symptom, hit, ++ordinals, onReference));
             suspect.addMismatch(index, hit);
-            if (outcome.followed(hit) && suspect.hasScheduleToCompare() && !foundNew()) {
+            boolean comparable = reference.synchronizesDifferently() ? outcome.tookSteps(hit) : outcome.followed(hit);
+            if (comparable && suspect.hasScheduleToCompare() && !foundNew()) {
                 mismatchListener.accept(hit);
                 compareSchedule(suspect, outcome, limits.perShrink(), trial -> revealsNewFailure(suspect, trial));
             }

@@ -50,6 +50,7 @@ public final class Reference implements AutoCloseable {
     private Consumer<Episode> observer = episode -> {};
     private Optional<EpisodePool> tested = Optional.empty();
     private Optional<SiteMapping> alignment = Optional.empty();
+    private boolean synchronizesDifferently;
     private final NavigableMap<Long, Future<Optional<Episode>>> playedAhead = new TreeMap<>();
     private final Map<Episode, Future<Optional<Replay>>> prefetched =
             Collections.synchronizedMap(new IdentityHashMap<>());
@@ -77,13 +78,17 @@ public final class Reference implements AutoCloseable {
 
         /** Returns whether it took and checked every step that led to a failure of the tested build. */
         boolean followed(Hit hit) {
+            return tookSteps(hit) && episode.parkedLike(hit.episode(), hit.step());
+        }
+
+        /** Like {@link #followed}, but its threads may have parked at other places, or not at all. */
+        boolean tookSteps(Hit hit) {
             boolean brokenRule = hit.failure().checker().equals(ProtocolReport.NAME);
             boolean checkedProgress =
                     hit.failure().systemFailure().isEmpty() || episode.checkedProgressLike(hit.episode());
             return script.appliedThrough(hit.step())
                     && checkedProgress
                     && !haltedBefore(hit)
-                    && episode.parkedLike(hit.episode(), hit.step())
                     && episode.conclusive()
                     && (!brokenRule
                             || episode.protocol().notChecked().size()
@@ -217,6 +222,18 @@ public final class Reference implements AutoCloseable {
     public void compareWith(EpisodePool testedBuild) {
         tested = Optional.of(testedBuild);
         alignment = ParkTranslation.align(testedBuild.servers(defaults), pool.servers(defaults));
+    }
+
+    /**
+     * Declares that the builds differ in their use of locks or shared variables. A place at which a thread of the
+     * tested build is parked may then have no equivalent here.
+     */
+    public void expectOtherSynchronization() {
+        synchronizesDifferently = true;
+    }
+
+    boolean synchronizesDifferently() {
+        return synchronizesDifferently;
     }
 
     /** See {@link EpisodePool#onStuck}. */

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Shrinks one failing schedule, and plays it on both builds. Not thread-safe.
@@ -60,8 +61,13 @@ final class ScheduleTrials {
      * What the trials showed.
      *
      * @param reproduced whether the reference had the anomaly in some form of the schedule; the sample is then empty
+     * @param exact false if the reference took the steps, but could not park its threads at the same places
      */
-    record Result(Hit shrunk, boolean reproduced, Sample sample) {}
+    record Result(Hit shrunk, boolean reproduced, Sample sample, boolean exact) {
+        Result(Hit shrunk, boolean reproduced, Sample sample) {
+            this(shrunk, reproduced, sample, true);
+        }
+    }
 
     /**
      * Creates the trials of one schedule.
@@ -166,15 +172,17 @@ final class ScheduleTrials {
         if (showsKnownBugLater(hit)) {
             return reproduced(hit);
         }
+        boolean exact = original.followed(hit) || !original.tookSteps(hit) || !reference.synchronizesDifferently();
+        Predicate<Reference.ReferenceReplay> counts = replay -> exact ? replay.followed(hit) : replay.tookSteps(hit);
         Sample sample = Sample.empty(ordinal);
-        for (int seed = 1; isWorthPlaying(seed, sample, original.followed(hit)); seed++) {
+        for (int seed = 1; isWorthPlaying(seed, sample, counts.test(original)); seed++) {
             if (!running.getAsBoolean()) {
                 return abandoned(hit);
             }
             Reference.ReferenceReplay outcome = reference.play(hit.episode(), ReplayScript.lenient(steps, seed));
             if (outcome.has(anomaly)) {
                 return reproduced(hit);
-            } else if (outcome.followed(hit) && !sample.showsRise()) {
+            } else if (counts.test(outcome) && !sample.showsRise()) {
                 Optional<Episode> trial = tested.run(shape, ReplayScript.exact(steps, seed), () -> true);
                 boolean failed = trial.flatMap(hit::in).isPresent();
                 if (failed || trial.filter(Episode::conclusive).isPresent()) {
@@ -183,7 +191,7 @@ final class ScheduleTrials {
             }
         }
         if (!sample.showsRise() && !shrinkTime.getAsBoolean()) {
-            return new Result(hit, false, sample);
+            return new Result(hit, false, sample, exact);
         }
         Episode passing = reference.replay(hit.episode()).episode();
         for (List<ScheduleStep> variant : Variants.of(hit.episode().lines(), passing.lines(), shape.voters())) {
@@ -194,7 +202,7 @@ final class ScheduleTrials {
                 return reproduced(hit);
             }
         }
-        return new Result(hit, false, sample);
+        return new Result(hit, false, sample, exact);
     }
 
     /**

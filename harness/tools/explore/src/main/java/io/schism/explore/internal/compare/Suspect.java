@@ -39,6 +39,12 @@ final class Suspect {
     /** The {@link ScheduleTrials} of the example. */
     private Sample schedule;
 
+    /**
+     * Those trials instead, if the reference lacks a place at which the example parks a thread. It may have the race in
+     * another window, so they count only once the whole budget has not revealed that.
+     */
+    private Sample inexactSchedule;
+
     /** The mutations of the example whose prefix the reference could follow. */
     private Sample nearby;
 
@@ -50,6 +56,7 @@ final class Suspect {
         group = new FailureGroup(symptom.bug(), example, Sampled.PENDING);
         episodes = Sample.empty(ordinal);
         schedule = episodes;
+        inexactSchedule = episodes;
         nearby = episodes;
     }
 
@@ -65,6 +72,8 @@ final class Suspect {
             return schedule.toComparison(false);
         } else if (nearby.showsRise() && absent) {
             return nearby.toComparison(false);
+        } else if (inexactSchedule.showsRise() && last && !seen && mutations >= MUTATIONS_BEFORE_NEW) {
+            return inexactSchedule.toComparison(false);
         }
         return (seen && !episodes.showsRise() ? withoutRise.orElse(episodes) : episodes).toComparison(seen);
     }
@@ -89,10 +98,13 @@ final class Suspect {
         shrinkable = result.shrunk().step() < example.step();
         if (result.reproduced()) {
             onReference.add(symptom);
-        } else if (result.sample().showsRise() || result.shrunk().step() <= example.step()) {
+        } else if (result.sample().showsRise()
+                || (result.shrunk().step() <= example.step() && !inexactSchedule.showsRise())) {
             example = result.shrunk();
             originalSteps = unexamined.map(hit -> hit.episode().lines().size()).orElse(originalSteps);
-            schedule = result.sample();
+            Sample none = Sample.empty(ordinal());
+            schedule = result.exact() ? result.sample() : none;
+            inexactSchedule = result.exact() ? none : result.sample();
         }
         unexamined = Optional.empty();
         examinations++;

@@ -84,6 +84,9 @@ final class ChangeAnalysis {
     void attachTo(RandomSearch search) {
         boolean altersSynchronization = code.altersSynchronization();
         search.aimAt(Set.copyOf(code.functions()), altersSynchronization);
+        if (altersSynchronization) {
+            reference.expectOtherSynchronization();
+        }
         minEpisodes = Math.max(MIN_EPISODES, search.openingLength() + MIN_AFTER_OPENING);
         pool.measure(code);
         search.guideBy(differences);
