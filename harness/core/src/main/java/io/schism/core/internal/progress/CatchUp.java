@@ -71,10 +71,12 @@ final class CatchUp {
 
     /**
      * A snapshot can advance a node's state and commit index without its reported applied index. Without a commit
-     * index, the revision decides.
+     * index, the revision decides. A leader is not excused: it installs no snapshot, and the first entry of its term
+     * follows any that it has installed before.
      */
     private boolean hasStaleIndex(NodeStatus status) {
-        return status.appliedIndex() < appliedIndex
+        return !status.isLeader()
+                && status.appliedIndex() < appliedIndex
                 && status.revision() >= revision
                 && (status.commitIndex() >= appliedIndex || status.commitIndex() <= 0);
     }

@@ -64,4 +64,14 @@ class CatchUpTest {
             assertThat(catchUp.withStaleIndex()).containsExactly(N2);
         }
     }
+
+    @Test
+    void waitsForALeaderWhoseAppliedIndexAloneIsBehind() {
+        NodeStatus leader = new NodeStatus("n2", true, true, 1, Optional.empty(), Optional.of("n2"), 50, 8, 9);
+        CatchUp catchUp = new CatchUp(0, Map.of());
+
+        assertThat(catchUp.behind(1, Map.of(N1, status(N1, 50, 50), N2, leader)))
+                .containsExactly(N2);
+        assertThat(catchUp.withStaleIndex()).isEmpty();
+    }
 }
