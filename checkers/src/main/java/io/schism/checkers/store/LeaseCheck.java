@@ -376,8 +376,9 @@ final class LeaseCheck {
         return Stream.concat(
                         Stream.of(expiry.grant).filter(grant -> covers(grant, expiry.observedAt())),
                         expiry.keepAlives.stream()
-                                .filter(keepAlive ->
-                                        !atFormerLeader && terms.confirmed(keepAlive, expiry.revision.number())))
+                                .filter(keepAlive -> atFormerLeader
+                                        ? terms.bindsEveryLeader(expiry.grant, keepAlive)
+                                        : terms.confirmed(keepAlive, expiry.revision.number())))
                 .max(Comparator.comparingLong(Extension::until));
     }
 

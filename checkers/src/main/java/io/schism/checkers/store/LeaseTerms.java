@@ -83,8 +83,8 @@ final class LeaseTerms {
     /**
      * In some etcd versions, a leader that resumes after a pause revokes leases that its successor has kept alive
      * (etcd-io/etcd#15247). For those versions the history records the term of each lease response. If the term has
-     * changed since the grant, then shortly after an election only the grant guarantees a TTL, because every leader
-     * knows of it.
+     * changed since the grant, then shortly after an election only the grant and the keep-alives that
+     * {@linkplain #bindsEveryLeader bind every leader} guarantee a TTL.
      */
     Optional<Exemption> formerLeader(Expiry expiry) {
         long observed = expiry.observedAt();
@@ -92,6 +92,18 @@ final class LeaseTerms {
                 .filter(start -> start <= observed + TERM_DELAY_NANOS)
                 .max(Comparator.naturalOrder())
                 .flatMap(elected -> formerLeader(elected, observed));
+    }
+
+    /**
+     * Returns whether no leader may revoke a lease within the TTL of a keep-alive. That holds if one leader served both
+     * the grant and the keep-alive, and still had a quorum afterwards: earlier leaders never timed the lease, and later
+     * ones restarted its TTL. A grant that was sent before its term was observed may belong to an earlier one.
+     */
+    boolean bindsEveryLeader(Extension grant, Extension keepAlive) {
+        long term = grant.response().term();
+        return termStarts.getOrDefault(term, Long.MAX_VALUE) < grant.sent()
+                && keepAlive.response().term() == term
+                && hadQuorumAfter(keepAlive.response().leader(), keepAlive.observedAt());
     }
 
     /** A fault can hold up the former leader's revocations only if it begins while they may still be pending. */

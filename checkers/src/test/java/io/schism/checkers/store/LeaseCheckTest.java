@@ -108,6 +108,33 @@ class LeaseCheckTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "500, 1, 3000, 1, lease-expired-early",
+        "1500, 1, 3000, 1, excused by former-leader-revokes", // an earlier leader may have granted the lease
+        "500, 1, 2800, 1, excused by former-leader-revokes", // the keep-alive is not confirmed
+        "500, 2, 3000, 2, excused by former-leader-revokes" // the leader of the grant missed the keep-alive
+    })
+    void formerLeaderExcusesNoKeepAliveThatTheLeaderOfTheGrantServed(
+            long termObserved, long keepAliveTerm, long confirmed, long confirmedTerm, String expected) {
+        String lines = grantInTerm(termObserved, termObserved < 1_000 ? 1 : 2, 1)
+                + leased(terms(1))
+                + renewed(2_900, terms(keepAliveTerm))
+                + grantInTerm(confirmed, 2, confirmedTerm)
+                + grantInTerm(3_400, 2, 2);
+
+        assertThat(outcome(lines + deleted(3_500))).isEqualTo(expected);
+    }
+
+    private static String terms(long term) {
+        return ",'term':" + term + ",'leader':" + term;
+    }
+
+    private static String grantInTerm(long time, long revision, long term) {
+        String response = "{'at':%d,'lease':%d,'seconds':2%s}".formatted(revision, time, terms(term));
+        return call(time, "grant", "{'seconds':2}", response);
+    }
+
+    @ParameterizedTest
     @CsvSource({"1, lease-expired-early", "2, excused by unconfirmed-keep-alive"})
     void keepAliveCountsOnceItsLeaderIsConfirmed(long term, String expected) {
         assertThat(outcome(leased(",'leader':1")
