@@ -7,6 +7,7 @@ import io.schism.nemesis.plan.Parameter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -102,11 +103,12 @@ public final class EtcdSettings {
             "",
             "Extra flags for every member: `--set flag=\"--max-wals=3 --snapshot-catchup-entries=10\"`. Flags that were experimental"
                     + " before 3.6 are translated to each version's spelling.");
-    public static final Parameter<String> NATIVE = Parameter.text(
-                    "etcd.*",
-                    "",
-                    "Any flag or feature gate of etcd, such as `etcd.max-wals=3` or `etcd.LeaseCheckpoint=true`. The seed varies some. Use `flag` for paths and other text.")
-            .restrict("a number, a duration, true or false", value -> value.matches("\\d+[a-z]{0,2}|true|false"));
+    public static final Parameter<String> NATIVE = new Parameter<>(
+            "etcd.*",
+            "",
+            "Any flag or feature gate of etcd, such as `etcd.max-wals=3` or `etcd.LeaseCheckpoint=true`. The seed varies some. Use `flag` for paths and other text.",
+            "a number, a duration, true or false",
+            text -> Optional.of(text).filter(value -> value.matches("\\d+[a-z]{0,2}|true|false")));
     public static final Parameter<Proxy> PROXY = Parameter.choice(
             "proxy",
             Proxy.NONE,
@@ -214,6 +216,7 @@ public final class EtcdSettings {
      * @throws UsageException if a key is unknown, a value is invalid, or two values conflict
      */
     public static Settings of(Map<String, String> overrides) {
+        overrides.forEach(EtcdSettings::rejectTextFlag);
         Settings settings = Settings.of(ALL, overrides);
         if (settings.get(ELECTION_TIMEOUT).compareTo(settings.get(HEARTBEAT).multipliedBy(5)) < 0) {
             throw new UsageException("--set election-timeout=" + settings.text(ELECTION_TIMEOUT)
@@ -243,5 +246,14 @@ public final class EtcdSettings {
         }
         var unused = EtcdFeature.parse(settings.get(FEATURE_GATES));
         return settings;
+    }
+
+    /** The setting can come from a file or the command line. Feature gates are capitalized, and never take text. */
+    private static void rejectTextFlag(String name, String value) {
+        if (name.matches("etcd\\.[a-z][\\w-]*") && !NATIVE.accepts(value)) {
+            String flag = "--" + name.substring("etcd.".length()) + "=" + value;
+            throw new UsageException("the setting " + name + " takes only " + NATIVE.range()
+                    + "; remove it, and add --set flag=" + flag + " to the command line");
+        }
     }
 }

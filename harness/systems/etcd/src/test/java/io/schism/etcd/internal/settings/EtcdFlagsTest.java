@@ -39,6 +39,16 @@ class EtcdFlagsTest {
     }
 
     @Test
+    void pointsToTheFlagSettingForText() {
+        assertThatThrownBy(() -> flags("3.6.1", Map.of("etcd.log-level", "debug")))
+                .hasMessage("the setting etcd.log-level takes only a number, a duration, true or false; remove it,"
+                        + " and add --set flag=--log-level=debug to the command line");
+        assertThatThrownBy(() -> flags("3.6.1", Map.of("etcd.LeaseCheckpoint", "on")))
+                .hasMessageEndingWith("it takes a number, a duration, true or false");
+        assertThat(flags("3.6.1", Map.of("flag", "--log-level=debug"))).contains("--log-level=debug");
+    }
+
+    @Test
     void shortensTheProgressIntervalOnlyForItsOwnClient() {
         String flag = "--watch-progress-notify-interval=250ms";
 
