@@ -3,8 +3,10 @@ package io.schism.checkers.spi.raft;
 import static io.schism.checkers.spi.raft.RaftScript.ack;
 import static io.schism.checkers.spi.raft.RaftScript.adding;
 import static io.schism.checkers.spi.raft.RaftScript.append;
+import static io.schism.checkers.spi.raft.RaftScript.campaign;
 import static io.schism.checkers.spi.raft.RaftScript.entry;
 import static io.schism.checkers.spi.raft.RaftScript.removing;
+import static io.schism.checkers.spi.raft.RaftScript.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.raft.Quorums;
@@ -34,6 +36,46 @@ final class RaftTolerancesTest {
         assertThat(acknowledgesUnsyncedInLaterTerm(false).broken()).containsExactly("ack-synced");
         acknowledgesUnsyncedInLaterTerm(true).assertClean();
         assertThat(acknowledgesUnsyncedInLaterTerm(true).report().excused()).isOne();
+    }
+
+    /** Lets b vote for a in term 1, with another term and vote on its disk. */
+    private static RaftScript votesWith(long term, String vote, boolean synced) {
+        return new RaftScript()
+                .pass(campaign("a", "b", 1, 0, 0))
+                .write("b", 1, "", 0)
+                .sync("b")
+                .write("b", term, vote, 0)
+                .syncUnless(!synced, "b")
+                .send(vote("b", "a", 1));
+    }
+
+    @Test
+    void syncedLaterTermStandsForAVote() {
+        assertThat(votesWith(2, "", true).broken()).isEmpty();
+        assertThat(votesWith(2, "", false).broken()).containsExactly("vote-synced");
+        assertThat(votesWith(1, "c", true).broken()).contains("vote-synced");
+    }
+
+    /** Lets c retry a read after entry 2 was committed. Only entry 1 was before its first attempt. */
+    private static RaftScript retriedRead(long index, boolean confirmed) {
+        RaftMessage request = RaftMessage.of(MessageType.READ_INDEX, "c", "a", 0);
+        return new RaftScript()
+                .firstTerm()
+                .pass(append("a", "b", 1, entry(1, 2)))
+                .passUnless(confirmed, ack("b", "a", 1, 2))
+                .pass(request)
+                .passUnless(!confirmed, ack("b", "a", 1, 2))
+                .commit("a", 1, 2)
+                .pass(request)
+                .send(RaftMessage.of(MessageType.READ_INDEX_RESPONSE, "a", "c", 1)
+                        .at(0, index));
+    }
+
+    @Test
+    void retriedReadCountsFromItsFirstAttempt() {
+        retriedRead(1, true).assertClean();
+        assertThat(retriedRead(0, true).broken()).contains("read-index-current");
+        assertThat(retriedRead(2, false).broken()).containsExactly("read-index-confirmed");
     }
 
     @Test
