@@ -11,6 +11,7 @@ import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.Change;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.nemesis.control.Node;
@@ -208,6 +209,20 @@ final class EtcdDecoderTest {
         feed(WAL, size, new EtcdDecoder().file(N1, "member/wal/0.tmp", content)::write);
 
         assertThat(content.records).containsExactly(3L, new LogEntry(2, 4, 0, null), new HardState(2, "n1", 3));
+    }
+
+    @Test
+    void ignoresOnlyTheChangesOfTermOne() throws IOException {
+        DecoderFixture content = new DecoderFixture();
+        byte[] addition = proto(3, 0x44);
+        byte[] wal = concat(
+                record(2, proto(1, 1, 2, 1, 3, 1, 4, addition)), record(2, proto(1, 1, 2, 2, 3, 2, 4, addition)));
+
+        new EtcdDecoder().file(N1, "member/wal/0.wal", content).write(0, wal);
+
+        assertThat(content.records)
+                .extracting(entry -> ((LogEntry) entry).change())
+                .containsExactly(null, new Change(List.of("44"), List.of(), List.of(), List.of()));
     }
 
     @Test

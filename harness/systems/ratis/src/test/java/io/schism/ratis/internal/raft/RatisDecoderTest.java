@@ -19,6 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -159,5 +162,48 @@ final class RatisDecoderTest {
                 data(3, AppendEntriesReplyProto.newBuilder().setIsHearbeat(true).setTerm(followerTerm)));
 
         assertThat(messages).extracting(RaftMessage::term).containsExactly(decoded);
+    }
+
+    @Test
+    void onlyTheLastChunkAcknowledgesASnapshot() throws IOException {
+        InstallSnapshotRequestProto.Builder request = InstallSnapshotRequestProto.newBuilder();
+        request.getSnapshotChunkBuilder()
+                .setTermIndex(TermIndexProto.newBuilder().setTerm(2).setIndex(7))
+                .setRequestIndex(1)
+                .setDone(true);
+        InstallSnapshotReplyProto.Builder reply = InstallSnapshotReplyProto.newBuilder();
+        reply.setResult(InstallSnapshotResult.SUCCESS);
+
+        assertThat(response(request, reply.setRequestIndex(0)))
+                .isEqualTo(RaftMessage.of(MessageType.HEARTBEAT_RESPONSE, "n2", "n1", 3));
+        assertThat(response(request, reply.setRequestIndex(1)))
+                .isEqualTo(RaftMessage.of(MessageType.SNAPSHOT_RESPONSE, "n2", "n1", 3)
+                        .at(2, 8));
+    }
+
+    @Test
+    void onlyAnInstalledSnapshotAcknowledgesANotification() throws IOException {
+        InstallSnapshotRequestProto.Builder request = InstallSnapshotRequestProto.newBuilder();
+        request.getNotificationBuilder()
+                .setFirstAvailableTermIndex(
+                        TermIndexProto.newBuilder().setTerm(2).setIndex(7));
+        InstallSnapshotReplyProto.Builder reply = InstallSnapshotReplyProto.newBuilder();
+        reply.setSnapshotIndex(7);
+
+        assertThat(response(request, reply.setResult(InstallSnapshotResult.IN_PROGRESS)))
+                .isEqualTo(RaftMessage.of(MessageType.HEARTBEAT_RESPONSE, "n2", "n1", 3)
+                        .withRejected(true));
+        assertThat(response(request, reply.setResult(InstallSnapshotResult.SNAPSHOT_INSTALLED)))
+                .isEqualTo(RaftMessage.of(MessageType.SNAPSHOT_RESPONSE, "n2", "n1", 3)
+                        .at(0, 8));
+    }
+
+    /** Decodes the response to a request of term 3. */
+    private RaftMessage response(InstallSnapshotRequestProto.Builder request, InstallSnapshotReplyProto.Builder reply)
+            throws IOException {
+        ConnectionDecoder connection = connection();
+        connection.fromClient(concat(REQUESTS, headers(7, "installSnapshot"), data(7, request.setLeaderTerm(3))));
+        connection.fromServer(data(7, reply));
+        return messages.get(messages.size() - 1);
     }
 }
