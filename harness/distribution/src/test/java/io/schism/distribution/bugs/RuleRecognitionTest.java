@@ -2,6 +2,7 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -11,6 +12,8 @@ import io.schism.checkers.spi.raft.SequenceDiagram.Step;
 import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.Failure;
+import io.schism.results.Incident;
+import io.schism.results.RunRecord;
 import io.schism.results.spec.KnownBug;
 import java.util.List;
 import java.util.Map;
@@ -200,6 +203,32 @@ final class RuleRecognitionTest extends RecognitionFixture {
 
         assertThat(classify("etcd", ETCD).failures()).extracting(Failure::bug).containsExactly(expected);
         assertThat(classify("ratis", RATIS).failures()).extracting(Failure::bug).containsExactly("");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3.3.0, LeaderStateImpl.getCurrentTerm, LogAppenderDaemon.run, ratis-appender-term-assertion",
+        "3.4.0, LeaderStateImpl.getCurrentTerm, LogAppenderDaemon.run, ''",
+        "3.3.0, LeaderStateImpl.commitIndex,    LogAppenderDaemon.run, ''",
+        "3.3.0, LeaderStateImpl.getCurrentTerm, StateMachineUpdater.run, ''"
+    })
+    void explainsOneAssertionOfALogAppender(String version, String method, String thread, String bug) {
+        staleRead("a", 2);
+        RunRecord run = record("ratis", Map.of("version", version));
+        Incident.Failed error = new Incident.Failed(
+                nanos(20),
+                SystemFailure.INTERNAL_ERROR,
+                "IllegalStateException in " + method,
+                List.of("n3"),
+                "",
+                Incident.NodeFacts.NONE,
+                List.of("\tat " + method + "(A.java:1)", "\tat " + thread + "(B.java:2)"));
+
+        assertThat(ApplicableBugs.of(PLUGINS.system("ratis"), run.info(), List.of())
+                        .behind(run, error.evidence())
+                        .map(KnownBug::id)
+                        .orElse(""))
+                .isEqualTo(bug);
     }
 
     private Finding finding(String rule, String fact, int count, Occurrence... occurrences) {

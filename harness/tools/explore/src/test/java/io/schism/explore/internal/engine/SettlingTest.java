@@ -132,6 +132,15 @@ class SettlingTest {
     }
 
     @Test
+    void anEchoOfHeartbeatsIsCutShortAndHidesNoLaggingMember() throws IOException {
+        Episode echo = run(new PrimaryBackup(), 3, "echoing", "write n1; settle");
+
+        assertThat(echo.counts().steps().get(StepKind.DELIVER)).isBetween(32L, 499L);
+        assertThat(failures("echoing", "write n1; settle")).isEmpty();
+        assertThat(failures("echoing-and-lazy", "write n1; settle")).containsOnly("no-progress (lagging member)");
+    }
+
+    @Test
     void aFailedIsolatedTaskHidesNoOther() throws IOException {
         assertThat(failures("failing-admin", "runbook isolated"))
                 .containsOnly("impossible-response (vacuum)", "impossible-response (sweep)");
@@ -502,7 +511,7 @@ class SettlingTest {
             } else if (flaw.matches("resending(-[A-Z]+)?") || (flaw.endsWith("briefly") && ticks < 20)) {
                 send(List.of());
             } else if (!flaw.endsWith("late") || ticks % 5 != 0) {
-                send(flaw.equals("lazy") ? List.of() : log);
+                send(flaw.endsWith("lazy") ? List.of() : log);
             }
         }
 
@@ -525,6 +534,8 @@ class SettlingTest {
                 if (!flaw.endsWith("briefly") || ticks < 20) {
                     context.send(from, "again", message, describeRepeat(from));
                 }
+            } else if (message.equals("ok") && flaw.startsWith("echoing")) {
+                context.send(from, "heartbeat", new State(List.of(), Set.copyOf(members)), Optional.empty());
             } else if (message instanceof State state && !flaw.equals("refusing")) {
                 state.log().stream().skip(log.size()).forEach(this::apply);
                 members = state.members();

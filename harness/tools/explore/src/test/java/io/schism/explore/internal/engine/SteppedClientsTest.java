@@ -27,6 +27,16 @@ class SteppedClientsTest {
     }
 
     @Test
+    void comparesNothingOnlyUntilAReadMeetsAnElement() {
+        succeed(N1, new Request.Read(false));
+        assertThat(historyVerdict()).isEqualTo(Verdict.VALID);
+        assertThat(clients.consistency().reason()).contains("no read and write to compare");
+
+        succeed(N1, new Request.Read(false), 1L); // which nobody has written
+        assertThat(historyVerdict()).isEqualTo(Verdict.INVALID);
+    }
+
+    @Test
     void allowsALocalReadToBeStale() {
         succeed(N1, clients.nextAppend(false));
         succeed(N1, new Request.Read(false), 1L);
