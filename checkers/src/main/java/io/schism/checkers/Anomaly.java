@@ -199,7 +199,9 @@ public final class Anomaly {
         return id;
     }
 
-    /** Returns the name for a heading, such as {@code Stale read}. It is derived from the id unless that is too terse. */
+    /**
+     * Returns the name for a heading, such as {@code Stale read}. It is derived from the id unless that is too terse.
+     */
     public String label() {
         return systemFailure().map(SystemFailure::label).orElseGet(() -> LABELS.getOrDefault(id, spelledOut()));
     }
@@ -210,7 +212,9 @@ public final class Anomaly {
                 : Character.toUpperCase(id.charAt(0)) + id.substring(1).replace('-', ' ');
     }
 
-    /** Returns the guarantee that this and other anomalies violate, such as {@code durability}; empty if it has its own. */
+    /**
+     * Returns the guarantee that this and other anomalies violate, such as {@code durability}; empty if it has its own.
+     */
     public Optional<String> guarantee() {
         return guarantee.isEmpty() ? Optional.empty() : Optional.of(guarantee);
     }
@@ -238,7 +242,10 @@ public final class Anomaly {
         return SystemFailure.of(id);
     }
 
-    /** Returns what tells this system failure from others of its kind; empty if it has no signature or is no such failure. */
+    /**
+     * Returns what tells this system failure from others of its kind; empty if it has no signature or is no such
+     * failure.
+     */
     public Optional<SystemFailure.Signature> signature() {
         return systemFailure().flatMap(kind -> kind.signatureIn(id));
     }

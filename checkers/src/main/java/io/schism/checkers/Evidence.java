@@ -94,8 +94,8 @@ public record Evidence(
     }
 
     /**
-     * Returns when the violation happened, in nanoseconds on the history's clock: the time that the checker gave, or else
-     * {@link #completedAt}. Empty if it is unknown, as it is for a wrong state that polling found later.
+     * Returns when the violation happened, in nanoseconds on the history's clock: the time that the checker gave, or
+     * else {@link #completedAt}. Empty if it is unknown, as it is for a wrong state that polling found later.
      */
     public OptionalLong time() {
         return timeNanos == null ? completedAt() : OptionalLong.of(timeNanos);

@@ -27,7 +27,8 @@ public interface IncrementalCheck {
 
     /**
      * Returns what the check had skipped when {@link #violated} was last called, or later. A check that gives up or
-     * postpones work without throwing must say so here, and a wrapper must forward the call. Does not affect the result.
+     * postpones work without throwing must say so here, and a wrapper must forward the call. Does not affect the
+     * result.
      */
     default Unchecked unchecked() {
         return Unchecked.NOTHING;

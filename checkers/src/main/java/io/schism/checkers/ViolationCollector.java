@@ -82,7 +82,10 @@ public final class ViolationCollector {
         add(anomaly, message, operations, Records.toJson(details));
     }
 
-    /** Records a violation that shows in the state of some nodes rather than in operations. See also {@link #observedAt}. */
+    /**
+     * Records a violation that shows in the state of some nodes rather than in operations. See also
+     * {@link #observedAt}.
+     */
     public void addOnNodes(Anomaly anomaly, String message, List<String> nodes, Record details) {
         collect(new Evidence(anomaly, message, message, List.of(), details, null).withNodes(nodes));
     }
@@ -113,8 +116,8 @@ public final class ViolationCollector {
     }
 
     /**
-     * Returns the tally of a guarantee, which becomes part of the result. The first call declares the guarantee, so call
-     * this up front: a guarantee that never gets a checked case is then reported as not tested.
+     * Returns the tally of a guarantee, which becomes part of the result. The first call declares the guarantee, so
+     * call this up front: a guarantee that never gets a checked case is then reported as not tested.
      */
     public GuaranteeTally guarantee(String id) {
         return guarantees.computeIfAbsent(id, GuaranteeTally::new);
@@ -153,8 +156,8 @@ public final class ViolationCollector {
 
     /**
      * Records an operation that breaks an assumption of the checker, such as unique values. The verdict can no longer
-     * be valid. Earlier violations stand, but later ones are not reported, because they may be false. Only the first such
-     * operation is reported.
+     * be valid. Earlier violations stand, but later ones are not reported, because they may be false. Only the first
+     * such operation is reported.
      */
     public void undecidable(Operation operation, String problem) {
         giveUp(operation, problem);
@@ -210,8 +213,8 @@ public final class ViolationCollector {
     }
 
     /**
-     * Records an operation as {@linkplain #undecidable undecidable} if it has a different key than earlier ones. Checkers
-     * that model a single object call this for every operation.
+     * Records an operation as {@linkplain #undecidable undecidable} if it has a different key than earlier ones.
+     * Checkers that model a single object call this for every operation.
      */
     public void requireSingleKey(Operation operation) {
         if (!operation.ofClient() || operation.key() == null || operation.key().equals(key)) {

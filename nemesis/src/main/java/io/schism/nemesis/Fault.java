@@ -33,7 +33,9 @@ public interface Fault {
         return Optional.empty();
     }
 
-    /** Returns extra time for injecting and for each healing attempt, for faults that block, as on a cluster restart. */
+    /**
+     * Returns extra time for injecting and for each healing attempt, for faults that block, as on a cluster restart.
+     */
     default Duration extraTimeout() {
         return Duration.ZERO;
     }

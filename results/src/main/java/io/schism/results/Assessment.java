@@ -58,8 +58,8 @@ public record Assessment(Result safety, Result limits, Result completeness) {
     }
 
     /**
-     * Returns the sorted ids of what left a run incomplete, for comparing runs; empty if it is complete. An id is the name
-     * of a checker, followed by one of its {@link Obstacles} if it lists any.
+     * Returns the sorted ids of what left a run incomplete, for comparing runs; empty if it is complete. An id is the
+     * name of a checker, followed by one of its {@link Obstacles} if it lists any.
      */
     public static List<String> obstacles(CheckResult run) {
         return parts(run).stream()

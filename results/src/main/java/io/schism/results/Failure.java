@@ -129,14 +129,19 @@ public record Failure(
         return anomaly + qualifier().map(id -> "/" + id).orElse("");
     }
 
-    /** Returns what tells this failure from others of the same anomaly: the id of its cause, or {@code not-examined}. */
+    /**
+     * Returns what tells this failure from others of the same anomaly: the id of its cause, or {@code not-examined}.
+     */
     public Optional<String> qualifier() {
         return unexamined
                 ? Optional.of("not-examined")
                 : Optional.ofNullable(cause).map(Cause.Rule::id);
     }
 
-    /** Returns the checker and the {@link #kind}, such as {@code replay: lost-write}. Some fingerprints depend on this format. */
+    /**
+     * Returns the checker and the {@link #kind}, such as {@code replay: lost-write}. Some fingerprints depend on this
+     * format.
+     */
     public String name() {
         return checker + (kind().isEmpty() ? "" : ": " + kind());
     }

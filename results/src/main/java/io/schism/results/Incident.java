@@ -14,7 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that happened to the nodes although the nemesis did not do it. One line of {@code incidents.jsonl}. Immutable.
+ * Something that happened to the nodes although the nemesis did not do it. One line of {@code incidents.jsonl}.
+ * Immutable.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({

@@ -55,7 +55,9 @@ public sealed interface ReferenceEvidence {
         }
     }
 
-    /** An application is under test. The failure is typical of its Raft library, but a state machine can cause it too. */
+    /**
+     * An application is under test. The failure is typical of its Raft library, but a state machine can cause it too.
+     */
     record Unattributed() implements ReferenceEvidence {
         @Override
         public String describe() {

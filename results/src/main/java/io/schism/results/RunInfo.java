@@ -120,7 +120,8 @@ public record RunInfo(
     }
 
     /**
-     * Returns the test with the defaults that applied, but without the settings, image and services that Schism has chosen.
+     * Returns the test with the defaults that applied, but without the settings, image and services that Schism has
+     * chosen.
      *
      * @throws IllegalArgumentException if the configuration is damaged
      */
@@ -198,7 +199,10 @@ public record RunInfo(
         return (versions.getOrDefault("software", system) + " " + versions.getOrDefault("version", "")).strip();
     }
 
-    /** Returns the {@link #software} with the start of its digest, if that is known: {@code etcd 3.7.5 (sha256 1f0c93ab77d2)}. */
+    /**
+     * Returns the {@link #software} with the start of its digest, if that is known: {@code etcd 3.7.5 (sha256
+     * 1f0c93ab77d2)}.
+     */
     public String build() {
         String digest = versions.getOrDefault("sha256", "");
         return software()

@@ -90,8 +90,8 @@ public record RunRecord(
     }
 
     /**
-     * Returns whether {@link #history} holds only the nemesis operations and the calls around the violations or, without
-     * a violation, at the end of the run.
+     * Returns whether {@link #history} holds only the nemesis operations and the calls around the violations or,
+     * without a violation, at the end of the run.
      */
     public boolean isExcerpt() {
         return history.size() < activity.size();

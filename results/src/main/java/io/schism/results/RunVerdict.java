@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The verdict of a run, which the console, the report, {@code verdict.json} and the exit code all show. It is valid only
- * if every failure is accepted or old, and the whole run was checked. Immutable.
+ * The verdict of a run, which the console, the report, {@code verdict.json} and the exit code all show. It is valid
+ * only if every failure is accepted or old, and the whole run was checked. Immutable.
  *
  * @param result the combined result of the checkers, which ignores the baseline and the reference
  * @param failures every violation and exceeded limit, grouped by anomaly and known bug
@@ -73,7 +73,10 @@ public record RunVerdict(
                         "undecided whether " + decision.failure().name() + " is old or new: " + decision.reason());
     }
 
-    /** Nothing proves that the anomalies after a divergence follow from it, so neither its entry nor its trials cover them. */
+    /**
+     * Nothing proves that the anomalies after a divergence follow from it, so neither its entry nor its trials cover
+     * them.
+     */
     private Optional<String> uncheckedConsequences() {
         if (!onlyAccepted()) {
             return Optional.empty();
@@ -116,7 +119,9 @@ public record RunVerdict(
         return noneNew(decisions) ? assessment().verdict() : result.verdict();
     }
 
-    /** Returns the id of the verdict, or {@code accepted} if it is valid only because its failures are accepted or old. */
+    /**
+     * Returns the id of the verdict, or {@code accepted} if it is valid only because its failures are accepted or old.
+     */
     public String status() {
         return onlyAccepted() && verdict() == Verdict.VALID
                 ? "accepted"

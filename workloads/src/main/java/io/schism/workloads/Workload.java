@@ -107,8 +107,8 @@ public interface Workload {
     }
 
     /**
-     * Returns the name of the built-in scenarios of {@code --faults targeted}. By default that is {@code cluster}, or for
-     * a client library {@code clients}, which break and stall the clients' connections.
+     * Returns the name of the built-in scenarios of {@code --faults targeted}. By default that is {@code cluster}, or
+     * for a client library {@code clients}, which break and stall the clients' connections.
      */
     default String scenarios() {
         return testsClients() ? "clients" : "cluster";

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One fault of a run, from planning to healing. Times are in nanoseconds since the start of the run. Immutable.
  *
- * <p>Checkers get it from the nemesis operations of a history, which has neither plans nor measurements. There it begins
- * with its injection, because it may have had an effect from then on. A run's record has it from the events of the
- * nemesis, where it begins once it has taken effect. {@link #from} is the start of the injection in both.
+ * <p>Checkers get it from the nemesis operations of a history, which has neither plans nor measurements. There it
+ * begins with its injection, because it may have had an effect from then on. A run's record has it from the events of
+ * the nemesis, where it begins once it has taken effect. {@link #from} is the start of the injection in both.
  *
  * @param id the fault's number within its run
  * @param family the kind of fault: {@code partition}, {@code kill}, {@code pause}, {@code clock}, …

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a history without holding it in memory, as often as needed. Yields the same operations as
- * {@link HistoryReader}. The file must be JSON lines, plain or gzipped, that hold one well-formed run in recorded order,
- * with a process on each line and integer timestamps. Named processes and out-of-order timestamps each cost one more
- * pass over the file, because their interpretation depends on all of it. Thread-safe.
+ * {@link HistoryReader}. The file must be JSON lines, plain or gzipped, that hold one well-formed run in recorded
+ * order, with a process on each line and integer timestamps. Named processes and out-of-order timestamps each cost one
+ * more pass over the file, because their interpretation depends on all of it. Thread-safe.
  */
 public final class HistoryStream implements HistoryArchive {
     /** Opens the history from its start. */
@@ -97,7 +97,9 @@ public final class HistoryStream implements HistoryArchive {
         }
     }
 
-    /** Describes the partially written last line, if it was dropped. Valid once the history has been read to its end. */
+    /**
+     * Describes the partially written last line, if it was dropped. Valid once the history has been read to its end.
+     */
     public Optional<String> dropped() {
         return dropped;
     }

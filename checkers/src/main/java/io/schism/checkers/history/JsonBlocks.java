@@ -21,8 +21,8 @@ import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses a {@code .jsonl} stream in parallel, in blocks of whole lines, a few blocks ahead of the caller. Plain lines go
- * to {@link PlainLineScanner} and the others to Jackson. Gives up on anything but well-formed operations with a
+ * Parses a {@code .jsonl} stream in parallel, in blocks of whole lines, a few blocks ahead of the caller. Plain lines
+ * go to {@link PlainLineScanner} and the others to Jackson. Gives up on anything but well-formed operations with a
  * process and an integer timestamp; {@link JsonSource} then rereads the file and reports any error with its location.
  * Not thread-safe.
  */
@@ -70,7 +70,9 @@ final class JsonBlocks implements AutoCloseable {
         this.count = count;
     }
 
-    /** Returns all operations, with placeholders for named processes, or empty if the file must be read sequentially. */
+    /**
+     * Returns all operations, with placeholders for named processes, or empty if the file must be read sequentially.
+     */
     static Optional<List<Operation>> read(InputStream in, int size, HistoryOptions options) {
         List<Operation> all = new ArrayList<>();
         ValueSharing sharing = new ValueSharing();

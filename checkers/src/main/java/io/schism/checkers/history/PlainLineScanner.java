@@ -66,7 +66,9 @@ final class PlainLineScanner {
     private final Interner interner;
     private final Map<String, Object> extras = new LinkedHashMap<>();
 
-    /** For each field, the one that followed it last. Lines have their fields in the same order, so it is tried first. */
+    /**
+     * For each field, the one that followed it last. Lines have their fields in the same order, so it is tried first.
+     */
     private final int[] following = new int[UNKNOWN + 2];
 
     private byte[] bytes = new byte[0];

@@ -59,7 +59,9 @@ final class RowFields {
                 .orElse(null);
     }
 
-    /** Removes those of these fields that have a zero value, as Go writes for the fields that a request does not use. */
+    /**
+     * Removes those of these fields that have a zero value, as Go writes for the fields that a request does not use.
+     */
     void dropZeros(List<String> names) {
         names.stream().filter(name -> isZero(values.get(name))).forEach(values::remove);
     }

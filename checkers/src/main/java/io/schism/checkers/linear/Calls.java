@@ -142,7 +142,9 @@ final class Calls {
         return actions.get(action[call]);
     }
 
-    /** Returns true if the call completed with {@code ok} or a failed precondition, and false if it is indeterminate. */
+    /**
+     * Returns true if the call completed with {@code ok} or a failed precondition, and false if it is indeterminate.
+     */
     boolean ok(int call) {
         return returned[call] != NEVER;
     }

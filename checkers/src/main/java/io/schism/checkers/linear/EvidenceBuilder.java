@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the {@link Evidence} for the calls that {@link HistoryShrinker} selected. The operations are shown as recorded, and
- * the message is true of the whole history, not only of the selected calls.
+ * Builds the {@link Evidence} for the calls that {@link HistoryShrinker} selected. The operations are shown as
+ * recorded, and the message is true of the whole history, not only of the selected calls.
  *
  * <p>The details are a {@link Linearizable.FailingCall} and a {@link Linearizable.Proof}.
  */

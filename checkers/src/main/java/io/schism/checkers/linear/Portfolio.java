@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>a {@link Refutation}, which proves only that they are invalid, and starts where the greedy search failed.
  * </ul>
  *
- * <p>Turns are measured in {@linkplain Search#effort effort} rather than time, so the result is deterministic. Most keys
- * are decided in the first turn of the exact search. Single use; not thread-safe.
+ * <p>Turns are measured in {@linkplain Search#effort effort} rather than time, so the result is deterministic. Most
+ * keys are decided in the first turn of the exact search. Single use; not thread-safe.
  */
 final class Portfolio {
     private static final long FIRST_TURN = 1 << 20;

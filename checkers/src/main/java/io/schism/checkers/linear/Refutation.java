@@ -71,7 +71,8 @@ final class Refutation {
     }
 
     /**
-     * Continues to slide windows over the calls, shortest first. Returns the violation, or null if there is none so far.
+     * Continues to slide windows over the calls, shortest first. Returns the violation, or null if there is none so
+     * far.
      *
      * @param verified the history index before which all completions are known to be linearizable
      * @param maxEffort the total {@linkplain Search#effort effort} at which to pause

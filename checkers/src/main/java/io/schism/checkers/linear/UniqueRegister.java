@@ -78,7 +78,10 @@ final class UniqueRegister {
         return array;
     }
 
-    /** Returns the result, or null if a value may have been written twice or a call is not a read, a write or a successful cas. */
+    /**
+     * Returns the result, or null if a value may have been written twice or a call is not a read, a write or a
+     * successful cas.
+     */
     static @Nullable SearchResult check(Calls all, Object initial) {
         if (!(initial instanceof Optional<?> start)) {
             return null;

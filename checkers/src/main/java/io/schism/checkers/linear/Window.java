@@ -48,7 +48,8 @@ final class Window {
     /**
      * The calls are linearizable up to the cut.
      *
-     * @param unused the indeterminate calls that have taken effect in no configuration and were left out of the frontier
+     * @param unused the indeterminate calls that have taken effect in no configuration and were left out of the
+     *     frontier
      * @param spent the indeterminate calls that have taken effect in every configuration and were left out too
      */
     record Passed(Frontier frontier, List<Call> unused, List<Call> spent) implements WindowResult {}

@@ -117,7 +117,9 @@ public final class Formats {
         return lines.stream().mapToInt(line -> line.get(column).length()).max().orElse(0);
     }
 
-    /** Escapes one line of text for XML or HTML. Replaces the characters that XML forbids, which a system may return. */
+    /**
+     * Escapes one line of text for XML or HTML. Replaces the characters that XML forbids, which a system may return.
+     */
     public static String xml(String text) {
         return text.replace("&", "&amp;")
                 .replace("<", "&lt;")

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * does not show the compaction revision. It does bound it: a compaction succeeds only above the previous one, so if
  * revision R was compacted, no later compaction up to R + 1 can succeed.
  *
- * <p>A store that has completed a {@linkplain Compact#physical physical} compaction is held to etcd's stricter rules. It
- * rejects every linearizable read below that revision, and cancels a watch with its exact compaction revision. Other
+ * <p>A store that has completed a {@linkplain Compact#physical physical} compaction is held to etcd's stricter rules.
+ * It rejects every linearizable read below that revision, and cancels a watch with its exact compaction revision. Other
  * stores may retain more history than required. Not thread-safe.
  */
 final class CompactionCheck {

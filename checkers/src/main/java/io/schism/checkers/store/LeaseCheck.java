@@ -310,8 +310,8 @@ final class LeaseCheck {
     }
 
     /**
-     * Returns the expiration of a lease whose keys a revision deleted, to be {@linkplain #decide decided} later. Returns
-     * null if the lease was revoked or its TTL had run out.
+     * Returns the expiration of a lease whose keys a revision deleted, to be {@linkplain #decide decided} later.
+     * Returns null if the lease was revoked or its TTL had run out.
      */
     @Nullable Expiry expiry(long id, Revision revision) {
         Lease lease = leases.get(id);
@@ -343,8 +343,8 @@ final class LeaseCheck {
     }
 
     /**
-     * Counts an expiration, and returns its violation if it is early and nothing excuses it. Call when the faults, terms
-     * and revokes of its time are known.
+     * Counts an expiration, and returns its violation if it is early and nothing excuses it. Call when the faults,
+     * terms and revokes of its time are known.
      */
     Optional<PendingViolation> decide(Expiry expiry) {
         if (!expiry.revokes.stream().allMatch(StoreCall::failed)) {
@@ -416,7 +416,9 @@ final class LeaseCheck {
                 .withCall(binding.call);
     }
 
-    /** Finds the first grants of the {@link #repeatedGrants} in the archive, and reports them. Call once, at the end. */
+    /**
+     * Finds the first grants of the {@link #repeatedGrants} in the archive, and reports them. Call once, at the end.
+     */
     void reportRepeatedGrants(HistoryArchive archive, long end) {
         if (repeatedGrants.isEmpty()) {
             return;

@@ -149,7 +149,10 @@ final class LeaseTiming {
         return Optional.empty();
     }
 
-    /** Returns the faults, elections and backlogs near an interval, ordered by start and extended by a new TTL with slack. */
+    /**
+     * Returns the faults, elections and backlogs near an interval, ordered by start and extended by a new TTL with
+     * slack.
+     */
     private List<Exemption> delays(long from, long extension, long to) {
         Duration recovery = Duration.ofNanos(Math.max(RECOVERY, extension));
         List<Exemption> delays = new ArrayList<>();

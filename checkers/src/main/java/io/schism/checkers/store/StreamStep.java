@@ -10,7 +10,9 @@ import java.util.Locale;
 public enum StreamStep {
     /** Creates the watch under test, without periodic progress notifications. */
     WATCH,
-    /** Starts to read the stream, and waits until the watch is confirmed. Until then, responses pile up in the server. */
+    /**
+     * Starts to read the stream, and waits until the watch is confirmed. Until then, responses pile up in the server.
+     */
     READ,
     /** Creates another watch with the same keys and start revision. */
     DUPLICATE,
@@ -24,7 +26,9 @@ public enum StreamStep {
     TAKEN_ID,
     /** Cancels the latest other watch, which may be cancelled already or not exist. */
     CANCEL,
-    /** Requests a progress notification. It covers only the watches created so far, so it must follow {@link #WATCH}. */
+    /**
+     * Requests a progress notification. It covers only the watches created so far, so it must follow {@link #WATCH}.
+     */
     PROGRESS,
     /** Gives the server time to catch the watches up. */
     WAIT;

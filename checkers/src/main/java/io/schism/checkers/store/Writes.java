@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that can explain a change in the log. Those in the {@link Retention} are kept whole. Of older indeterminate
- * requests, a summary remains that tells whether one of them {@linkplain #forgottenMayExplain may explain} a change.
- * Not thread-safe.
+ * The requests that can explain a change in the log. Those in the {@link Retention} are kept whole. Of older
+ * indeterminate requests, a summary remains that tells whether one of them {@linkplain #forgottenMayExplain may
+ * explain} a change. Not thread-safe.
  */
 final class Writes {
     private static final long BYTES_PER_CALL = 800;

@@ -8,9 +8,9 @@ import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.Arrays;
 
 /**
- * Indexes which version each committed transaction in {@link CommittedTransactions#members} read and wrote. Transactions are
- * numbered by their index in that array. Each key has an initial version, and one version for each of these
- * transactions that wrote the key. A transaction's reads of its own writes are omitted.
+ * Indexes which version each committed transaction in {@link CommittedTransactions#members} read and wrote.
+ * Transactions are numbered by their index in that array. Each key has an initial version, and one version for each of
+ * these transactions that wrote the key. A transaction's reads of its own writes are omitted.
  */
 final class Accesses {
     static final int NONE = -1;
@@ -84,8 +84,8 @@ final class Accesses {
 
     /**
      * Returns the version of a key that a transaction wrote, or a negative number if the transaction is not in
-     * {@link CommittedTransactions#members} or did not write the key. {@code tableNumber} is the transaction's number in the
-     * {@link TransactionTable}.
+     * {@link CommittedTransactions#members} or did not write the key. {@code tableNumber} is the transaction's number
+     * in the {@link TransactionTable}.
      */
     int version(int tableNumber, int ofKey) {
         return versions.getOrDefault(id(tableNumber, ofKey), ABSENT);

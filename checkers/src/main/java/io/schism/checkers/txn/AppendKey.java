@@ -9,9 +9,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link AppendMonitor} retains of one list. An append is <em>unobserved</em> from its invocation, <em>observed</em>
- * once a read has returned it, and <em>settled</em> once every pending transaction was invoked after that read. Only
- * the value of a settled append is kept. Not thread-safe, and unusable once a method has returned false.
+ * What {@link AppendMonitor} retains of one list. An append is <em>unobserved</em> from its invocation,
+ * <em>observed</em> once a read has returned it, and <em>settled</em> once every pending transaction was invoked after
+ * that read. Only the value of a settled append is kept. Not thread-safe, and unusable once a method has returned
+ * false.
  */
 final class AppendKey {
     /** Bounds the time of an append, which walks past the earlier ones. */

@@ -14,7 +14,9 @@ record Dependency(Kind kind, int from, int to, int subject, int literal) {
         WW,
         /** {@code to} overwrote the version {@code subject}, which {@code from} read. */
         RW,
-        /** {@code from} precedes {@code to} in the {@link CommittedTransactions.Chain} with the index {@code subject}. */
+        /**
+         * {@code from} precedes {@code to} in the {@link CommittedTransactions.Chain} with the index {@code subject}.
+         */
         KNOWN_WW,
         /** One process ran {@code from} before {@code to}. */
         PROCESS,

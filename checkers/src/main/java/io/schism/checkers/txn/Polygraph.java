@@ -298,8 +298,8 @@ final class Polygraph {
     }
 
     /**
-     * Forbids a cycle that {@link SerialExecution} found. Such a cycle includes an anti-dependency that this graph does not
-     * store, so adding edges cannot detect it.
+     * Forbids a cycle that {@link SerialExecution} found. Such a cycle includes an anti-dependency that this graph does
+     * not store, so adding edges cannot detect it.
      */
     void reject(Conflict conflict) {
         learn(conflict);

@@ -108,7 +108,9 @@ class FailedCompareAndSetTest {
         assertThat(seen).containsExactly(Verdict.VALID, Verdict.INVALID);
     }
 
-    /** Runs overlapping calls on a register that sometimes rejects a compare-and-set wrongly or returns an old value. */
+    /**
+     * Runs overlapping calls on a register that sometimes rejects a compare-and-set wrongly or returns an old value.
+     */
     private static List<Step> randomSteps(Random random, int values) {
         List<Step> steps = new ArrayList<>(List.of(WRITE));
         long previous = 1;

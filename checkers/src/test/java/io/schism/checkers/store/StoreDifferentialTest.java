@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks the same small histories with {@link StoreChecker} and, without revisions, with the linearizability search. The
- * replay has more information, so it must detect every violation that the search detects.
+ * Checks the same small histories with {@link StoreChecker} and, without revisions, with the linearizability search.
+ * The replay has more information, so it must detect every violation that the search detects.
  */
 @Tag(Trials.TAG)
 class StoreDifferentialTest {

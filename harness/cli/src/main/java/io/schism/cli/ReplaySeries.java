@@ -105,7 +105,8 @@ final class ReplaySeries {
     }
 
     /**
-     * Plays the trials. One that is inconclusive is repeated, and a failure on a single build is followed by its control.
+     * Plays the trials. One that is inconclusive is repeated, and a failure on a single build is followed by its
+     * control.
      *
      * @throws UsageException if a binary, a setting or an option is rejected
      */

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A binary's name scripts its trials: F has failed, A has failed in a way that the baseline accepts, P has passed, O had
- * another violation, and I was inconclusive.
+ * A binary's name scripts its trials: F has failed, A has failed in a way that the baseline accepts, P has passed, O
+ * had another violation, and I was inconclusive.
  */
 class ReplaySeriesTest {
     private final List<String> played = new ArrayList<>();

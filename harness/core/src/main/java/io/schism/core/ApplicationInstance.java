@@ -99,8 +99,8 @@ public final class ApplicationInstance {
     }
 
     /**
-     * Returns the next event that contains a match of a regular expression. It may have happened before this call. Later
-     * calls see only the events after it.
+     * Returns the next event that contains a match of a regular expression. It may have happened before this call.
+     * Later calls see only the events after it.
      *
      * @throws AssertionError if there is none in time
      */
@@ -120,8 +120,8 @@ public final class ApplicationInstance {
     }
 
     /**
-     * Partitions this instance from all nodes. What either side sends meanwhile arrives after the heal. The instance must
-     * have connected through its {@link #addresses}, and must not discover others.
+     * Partitions this instance from all nodes. What either side sends meanwhile arrives after the heal. The instance
+     * must have connected through its {@link #addresses}, and must not discover others.
      */
     public InjectedFault isolate() {
         return inject("partition", links::cut);

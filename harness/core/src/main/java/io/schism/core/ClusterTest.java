@@ -112,8 +112,8 @@ public final class ClusterTest {
     }
 
     /**
-     * Creates a test of your own state machine. Each node is a JVM with the test's class path, and the workload consists
-     * of the application's commands and queries. A known bug of the Raft library does not fail the test.
+     * Creates a test of your own state machine. Each node is a JVM with the test's class path, and the workload
+     * consists of the application's commands and queries. A known bug of the Raft library does not fail the test.
      *
      * @throws UsageException if the application has no command
      */

@@ -74,8 +74,8 @@ public final class RunningCluster implements AutoCloseable {
     }
 
     /**
-     * Returns the {@code host:port} at which clients reach a node. It survives restarts, and {@link #cutClients} applies
-     * to it.
+     * Returns the {@code host:port} at which clients reach a node. It survives restarts, and {@link #cutClients}
+     * applies to it.
      *
      * @throws IllegalStateException if the node's client port is not known
      */
@@ -85,7 +85,8 @@ public final class RunningCluster implements AutoCloseable {
     }
 
     /**
-     * Returns the leader, and waits up to 30 s for one. Until the others have replaced it, that can be an isolated node.
+     * Returns the leader, and waits up to 30 s for one. Until the others have replaced it, that can be an isolated
+     * node.
      *
      * @throws IllegalStateException if there is none
      */
@@ -216,7 +217,9 @@ public final class RunningCluster implements AutoCloseable {
         return instance;
     }
 
-    /** Like {@link #instance(String)}, but starts a process, such as a container, which can also be paused and killed. */
+    /**
+     * Like {@link #instance(String)}, but starts a process, such as a container, which can also be paused and killed.
+     */
     public ApplicationInstance instance(String name, ApplicationProcess process) {
         ApplicationInstance instance = instance(name);
         instance.start(process);

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 class JdkOnlyIT {
     private static final String LINUX = "Linux";
 
-    /** JDK 17 starts processes only under a name that it knows, and looks for missing classes if it begins with "Mac". */
+    /**
+     * JDK 17 starts processes only under a name that it knows, and looks for missing classes if it begins with "Mac".
+     */
     private static final String MAC = "Darwin OS X";
 
     @TempDir

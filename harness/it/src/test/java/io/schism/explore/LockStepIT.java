@@ -203,7 +203,10 @@ class LockStepIT {
                 .contains("applied incoming Raft snapshot");
     }
 
-    /** Only n1 can win, and needs the vote of n2. The removed n3 would take that vote in every term of a strict rotation. */
+    /**
+     * Only n1 can win, and needs the vote of n2. The removed n3 would take that vote in every term of a strict
+     * rotation.
+     */
     @Test
     void healsAlthoughARemovedMemberKeepsCampaigning() throws IOException {
         NeedsEtcd.version("3.7");

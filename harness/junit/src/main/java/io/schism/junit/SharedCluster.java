@@ -11,9 +11,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * Marks the static field of a cluster that all {@link FaultTest}s of a class share, in one run with one report.
  *
- * <p>After each test, the cluster is {@linkplain io.schism.core.RunningCluster#reset reset}; its data remains. A test that
- * fails ends the run, and the next one starts another. What only the end of the run shows, such as a broken rule of Raft,
- * fails the class. The tests must run one at a time, and cannot have scheduled faults, settings or a seed.
+ * <p>After each test, the cluster is {@linkplain io.schism.core.RunningCluster#reset reset}; its data remains. A test
+ * that fails ends the run, and the next one starts another. What only the end of the run shows, such as a broken rule
+ * of Raft, fails the class. The tests must run one at a time, and cannot have scheduled faults, settings or a seed.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

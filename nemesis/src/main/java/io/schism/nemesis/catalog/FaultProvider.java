@@ -20,7 +20,10 @@ public interface FaultProvider {
         return List.of();
     }
 
-    /** Returns files in the format of {@code --scenarios}, which targeted runs add to the built-in ones. None by default. */
+    /**
+     * Returns files in the format of {@code --scenarios}, which targeted runs add to the built-in ones. None by
+     * default.
+     */
     default List<URL> scenarios() {
         return List.of();
     }

@@ -51,7 +51,8 @@ public interface DiskControl {
     /**
      * Discards the unsynced writes of a dead node, as a power failure would.
      *
-     * @param undoneShare how many of the unsynced renames and removals to undo, latest first: from 0 for none to 1 for all
+     * @param undoneShare how many of the unsynced renames and removals to undo, latest first: from 0 for none to 1 for
+     *     all
      * @throws io.schism.nemesis.FaultException if the writes could not be discarded
      */
     Loss loseUnsynced(Node node, double undoneShare);
@@ -139,8 +140,9 @@ public interface DiskControl {
     }
 
     /**
-     * A system call that reads or changes a node's disk. An operation that fails has no phase {@code AFTER}, and changes to an
-     * unlinked file are not reported. A write with {@code O_SYNC} is a write and a sync. The kernel's periodic write-back is not reported.
+     * A system call that reads or changes a node's disk. An operation that fails has no phase {@code AFTER}, and
+     * changes to an unlinked file are not reported. A write with {@code O_SYNC} is a write and a sync. The kernel's
+     * periodic write-back is not reported.
      *
      * @param path the path, relative to the node's data directory
      * @param target the new path of a rename or link, otherwise empty

@@ -13,8 +13,8 @@ import java.util.Optional;
  */
 public interface MembershipControl {
     /**
-     * The extra time for a fault that changes the membership. A change may wait for other changes, for an isolated leader
-     * to step down and for a new node to start and catch up, and then be rolled back.
+     * The extra time for a fault that changes the membership. A change may wait for other changes, for an isolated
+     * leader to step down and for a new node to start and catch up, and then be rolled back.
      */
     Duration EXTRA_TIMEOUT = Duration.ofSeconds(90);
 

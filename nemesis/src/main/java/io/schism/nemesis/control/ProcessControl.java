@@ -34,8 +34,8 @@ public interface ProcessControl {
     void resume(Node node);
 
     /**
-     * Returns the exits since the previous call that neither {@link #kill} nor {@link #terminate} caused, including those
-     * of nodes that have been started again. Always empty if the environment cannot observe processes.
+     * Returns the exits since the previous call that neither {@link #kill} nor {@link #terminate} caused, including
+     * those of nodes that have been started again. Always empty if the environment cannot observe processes.
      */
     default List<ProcessExit> takeExits() {
         return List.of();

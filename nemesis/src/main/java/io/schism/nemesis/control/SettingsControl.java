@@ -17,8 +17,8 @@ public interface SettingsControl {
     /**
      * Sets how a node's settings differ from those of the run, from its next start on.
      *
-     * @param changes the values by name; replaces the node's earlier changes. A system may accept more settings and values
-     *     than it declares as {@link #variable}.
+     * @param changes the values by name; replaces the node's earlier changes. A system may accept more settings and
+     *     values than it declares as {@link #variable}.
      * @throws io.schism.nemesis.FaultException if a name or a value is invalid; the node then keeps its settings
      */
     void install(Node node, Map<String, String> changes);

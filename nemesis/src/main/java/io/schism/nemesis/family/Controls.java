@@ -36,7 +36,9 @@ public final class Controls {
     /** Maximum time to wait for a leader. After that, a fault that is aimed at a role is skipped. */
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The same for a replayed fault, which had a leader. Its cluster may need a restart and several elections first. */
+    /**
+     * The same for a replayed fault, which had a leader. Its cluster may need a restart and several elections first.
+     */
     private static final Duration RECORDED_LEADER_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -208,7 +210,9 @@ public final class Controls {
         choices.put(planned.id(), List.copyOf(nodes));
     }
 
-    /** Returns and forgets what {@link #recordChoice} has last received for a fault; empty if it has chosen no nodes. */
+    /**
+     * Returns and forgets what {@link #recordChoice} has last received for a fault; empty if it has chosen no nodes.
+     */
     public List<Node> takeChoice(PlannedFault planned) {
         return Objects.requireNonNullElse(choices.remove(planned.id()), List.of());
     }

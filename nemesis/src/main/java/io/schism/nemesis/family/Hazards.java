@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records when each node is exposed to a {@link Hazard}. The history lists a fault only once it is injected, which is too
- * late to explain a node that stops during the injection. Thread-safe.
+ * Records when each node is exposed to a {@link Hazard}. The history lists a fault only once it is injected, which is
+ * too late to explain a node that stops during the injection. Thread-safe.
  */
 public final class Hazards {
     private final List<Period> periods = new ArrayList<>();

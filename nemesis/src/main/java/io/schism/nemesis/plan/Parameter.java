@@ -206,7 +206,9 @@ public final class Parameter<T> {
         return name;
     }
 
-    /** Returns whether a key names this parameter. A name such as {@code raft.*} stands for all keys with that prefix. */
+    /**
+     * Returns whether a key names this parameter. A name such as {@code raft.*} stands for all keys with that prefix.
+     */
     public boolean matches(String key) {
         return name.endsWith("*")
                 ? key.matches(Pattern.quote(name.substring(0, name.length() - 1)) + "[\\w.-]+")

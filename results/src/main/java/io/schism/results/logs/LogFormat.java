@@ -28,8 +28,8 @@ public interface LogFormat {
     }
 
     /**
-     * Returns the event that a line reports, if any. Reports list the last events before a violation, and known bugs are
-     * recognized by them. Called for every line, so it must be fast. Empty by default.
+     * Returns the event that a line reports, if any. Reports list the last events before a violation, and known bugs
+     * are recognized by them. Called for every line, so it must be fast. Empty by default.
      */
     default Optional<NodeEvent.Kind> event(String line) {
         return Optional.empty();

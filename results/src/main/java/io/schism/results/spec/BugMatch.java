@@ -82,7 +82,9 @@ public record BugMatch(
     public enum Span {
         /** Until it is healed. */
         FAULT,
-        /** The same, but only if it had not ended before the first of the status responses that contradict each other. */
+        /**
+         * The same, but only if it had not ended before the first of the status responses that contradict each other.
+         */
         BETWEEN_RESPONSES,
         /** Until the node installs a snapshot. While it leads, its own snapshots pass the damage on. */
         UNTIL_SNAPSHOT

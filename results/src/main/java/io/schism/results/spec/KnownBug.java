@@ -208,8 +208,8 @@ public final class KnownBug {
     }
 
     /**
-     * Returns whether the setting keeps a guarantee by other means than the matched rule of Raft, as a leader lease does.
-     * The rule then does not apply, so breaking it needs no baseline.
+     * Returns whether the setting keeps a guarantee by other means than the matched rule of Raft, as a leader lease
+     * does. The rule then does not apply, so breaking it needs no baseline.
      */
     public boolean replacesRule() {
         return input.flag("replaces-rule");
@@ -263,8 +263,9 @@ public final class KnownBug {
     }
 
     /**
-     * Returns how many attempts make it unlikely that all miss the bug. By the rule of succession, the run after {@code f}
-     * failures in {@code n} runs misses with probability {@code (n - f + 1) / (n + 2)}. A bug that never showed gets one.
+     * Returns how many attempts make it unlikely that all miss the bug. By the rule of succession, the run after
+     * {@code f} failures in {@code n} runs misses with probability {@code (n - f + 1) / (n + 2)}. A bug that never
+     * showed gets one.
      */
     public int attempts() {
         Expectation recorded =

@@ -55,7 +55,10 @@ public final class TestFile {
         return read(file, TestFile::read);
     }
 
-    /** Like {@link #read(Path)}, with a function that converts the content and may check more than {@link #read(InputValue)}. */
+    /**
+     * Like {@link #read(Path)}, with a function that converts the content and may check more than
+     * {@link #read(InputValue)}.
+     */
     public static TestSpec read(Path file, Function<InputValue, TestSpec> reader) {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] content = in.readNBytes(MAX_BYTES + 1);

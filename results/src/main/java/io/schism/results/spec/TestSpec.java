@@ -191,7 +191,10 @@ public final class TestSpec {
         return find(TestKey.PLAN).filter(FaultPlan.Inline.class::isInstance).map(FaultPlan.Inline.class::cast);
     }
 
-    /** Returns whether steps or a case drive the cluster, in place of a workload and faults. Only a replay runs such a test. */
+    /**
+     * Returns whether steps or a case drive the cluster, in place of a workload and faults. Only a replay runs such a
+     * test.
+     */
     public boolean isScripted() {
         return has(TestKey.STEPS) || has(TestKey.CASE);
     }
@@ -210,8 +213,8 @@ public final class TestSpec {
     }
 
     /**
-     * Returns what a replay takes from a test that the user may not trust. Each key that names a program, a file or a host is
-     * removed, and listed under {@link TestKey#NEEDS}. The caller must check the settings.
+     * Returns what a replay takes from a test that the user may not trust. Each key that names a program, a file or a
+     * host is removed, and listed under {@link TestKey#NEEDS}. The caller must check the settings.
      */
     public TestSpec untrusted() {
         TestSpec test = only(key -> !key.is(TestKey.Trait.OPERATIONAL));
@@ -258,8 +261,8 @@ public final class TestSpec {
     }
 
     /**
-     * Returns the keys whose values name a program, a file, an image or a host. Settings are not among them, because only
-     * their system knows what they mean.
+     * Returns the keys whose values name a program, a file, an image or a host. Settings are not among them, because
+     * only their system knows what they mean.
      */
     public TestSpec external() {
         return of(bindings.values().stream().filter(Binding::isExternal));

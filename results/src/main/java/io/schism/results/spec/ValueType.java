@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** How the values of a {@link TestKey} are read, written and described. Reading what was written gives an equal value. */
+/**
+ * How the values of a {@link TestKey} are read, written and described. Reading what was written gives an equal value.
+ */
 interface ValueType<T> {
 
     /** Returns an immutable value, or throws a {@link UsageException} that names the input. */

@@ -46,7 +46,9 @@ public record Thoroughness(List<Guarantee> guarantees, List<Coverage> conditions
         return new Thoroughness(run.allGuarantees(), conditions, rules);
     }
 
-    /** Names what was missed, such as {@code guarantee expiry (skew); disk faults; 3 Raft rules}; empty if nothing was. */
+    /**
+     * Names what was missed, such as {@code guarantee expiry (skew); disk faults; 3 Raft rules}; empty if nothing was.
+     */
     public Optional<String> missed() {
         List<String> clauses = new ArrayList<>();
         long untested =

@@ -13,8 +13,8 @@ public interface Pipeline {
     /**
      * Sends a request through the store's log, even if it only reads, and returns at once.
      *
-     * @return a supplier that waits for the response, and throws {@link StoreException} if the request fails or the call
-     *     timeout, which begins now, passes
+     * @return a supplier that waits for the response, and throws {@link StoreException} if the request fails or the
+     *     call timeout, which begins now, passes
      */
     Supplier<StoreResponse> send(StoreRequest request);
 }

@@ -87,8 +87,8 @@ public interface RevisionedStore {
         /** Watches with a {@linkplain WatchOptions#script script}. They also need {@link #PROGRESS}. */
         STREAM_SCRIPTS,
         /**
-         * Scripts that request progress before their watch is confirmed. Without this feature, only the final phase of a
-         * run of more than 40 s has them.
+         * Scripts that request progress before their watch is confirmed. Without this feature, only the final phase of
+         * a run of more than 40 s has them.
          */
         EARLY_PROGRESS
     }
@@ -102,8 +102,8 @@ public interface RevisionedStore {
     }
 
     /**
-     * A store whose {@link #execute} reads and deletes key ranges. A {@link StoreRequest.Get} of a range may have a limit
-     * and a sort order, and may ask for only the keys or their count.
+     * A store whose {@link #execute} reads and deletes key ranges. A {@link StoreRequest.Get} of a range may have a
+     * limit and a sort order, and may ask for only the keys or their count.
      */
     interface RangeStore extends RevisionedStore {
         /** Returns all entries whose key has the prefix, in key order. */
@@ -116,8 +116,8 @@ public interface RevisionedStore {
     interface TransactionalStore extends RevisionedStore {}
 
     /**
-     * A store whose {@link #execute} reads at a past revision ({@link StoreRequest.Get#at}). It reports a revision that it
-     * no longer retains as {@link StoreException.Kind#COMPACTED}.
+     * A store whose {@link #execute} reads at a past revision ({@link StoreRequest.Get#at}). It reports a revision that
+     * it no longer retains as {@link StoreException.Kind#COMPACTED}.
      */
     interface MultiVersionStore extends RevisionedStore {}
 
@@ -129,8 +129,8 @@ public interface RevisionedStore {
     interface LeaseStore extends RangeStore, TransactionalStore, WatchableStore {}
 
     /**
-     * A store whose {@link #execute} accepts {@link StoreRequest.Acquire} and {@link StoreRequest.Release}, for locks and
-     * elections that are tied to a lease.
+     * A store whose {@link #execute} accepts {@link StoreRequest.Acquire} and {@link StoreRequest.Release}, for locks
+     * and elections that are tied to a lease.
      */
     interface LockStore extends LeaseStore {}
 

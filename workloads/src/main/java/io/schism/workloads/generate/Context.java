@@ -155,8 +155,8 @@ public final class Context {
     }
 
     /**
-     * Returns whether {@link Generators#racing} is asking for a write that conflicts with one in flight. It discards any
-     * other operation, so generators may ignore this.
+     * Returns whether {@link Generators#racing} is asking for a write that conflicts with one in flight. It discards
+     * any other operation, so generators may ignore this.
      */
     public boolean racing() {
         return racing;

@@ -185,9 +185,9 @@ public final class Generators {
     }
 
     /**
-     * Makes writes race. Now and then, while a write is in flight, up to two {@linkplain WrittenKeys conflicting} writes
-     * of the generator are sent at once, ahead of its {@link #rate}. Only nodes that served their latest write take
-     * part, so races happen at the leader if followers do not forward. At most about one operation in nine is sent
+     * Makes writes race. Now and then, while a write is in flight, up to two {@linkplain WrittenKeys conflicting}
+     * writes of the generator are sent at once, ahead of its {@link #rate}. Only nodes that served their latest write
+     * take part, so races happen at the leader if followers do not forward. At most about one operation in nine is sent
      * early; the mean rate and the share of reads stay the same.
      *
      * @param nodes the number of nodes; thread {@code i} is connected to node {@code i mod nodes}

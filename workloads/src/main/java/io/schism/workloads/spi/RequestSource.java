@@ -4,7 +4,10 @@ import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.workloads.WorkloadOptions;
 
-/** Draws the requests of the {@code store} workload for a caller that decides when and where to send each. Not thread-safe. */
+/**
+ * Draws the requests of the {@code store} workload for a caller that decides when and where to send each. Not
+ * thread-safe.
+ */
 public interface RequestSource {
     /** A TTL that outlasts every test, in seconds. */
     long ENDLESS_TTL = 86_400;

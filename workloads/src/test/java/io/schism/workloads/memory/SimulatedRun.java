@@ -184,7 +184,9 @@ public final class SimulatedRun {
         running.set(self);
     }
 
-    /** Invokes the operations that are due. Returns the process that runs next, or {@link #NONE} if the phase is over. */
+    /**
+     * Invokes the operations that are due. Returns the process that runs next, or {@link #NONE} if the phase is over.
+     */
     private int schedule() {
         while (waiting < STALL_TIMEOUT_NANOS) {
             Generator.Next step = generator.next(context);

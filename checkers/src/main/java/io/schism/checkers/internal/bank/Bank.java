@@ -163,7 +163,9 @@ public final class Bank implements IncrementalChecker {
         private final Map<String, Long> highestChanges = new HashMap<>();
         private boolean unbounded;
         private long lastTransfer = -1;
-        /** The last read invoked after the last transfer, unless an earlier one was correct, and what is wrong with it. */
+        /**
+         * The last read invoked after the last transfer, unless an earlier one was correct, and what is wrong with it.
+         */
         private List<Operation> last = List.of();
 
         private @Nullable String wrong;

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * separate lock and resource. {@code info} and {@code fail} completions are ignored. The origin of a token is not
  * checked, because a resource can only compare tokens.
  *
- * <p>The anomalies are {@code token-reused}, {@code token-decreased} and {@code stale-token-accepted}. Incremental; retains
- * the calls that returned the {@value #RECENT_TOKENS} highest tokens of each lock. The reuse of an older token is
- * reported as {@code token-decreased}. Ignores the time budget.
+ * <p>The anomalies are {@code token-reused}, {@code token-decreased} and {@code stale-token-accepted}. Incremental;
+ * retains the calls that returned the {@value #RECENT_TOKENS} highest tokens of each lock. The reuse of an older token
+ * is reported as {@code token-decreased}. Ignores the time budget.
  */
 public final class Fencing implements IncrementalChecker {
     private static final String NAME = "fencing";

@@ -1,4 +1,7 @@
-/** Checks sequential consistency of registers. Start at {@link io.schism.checkers.internal.sequential.SequentialConsistency}. */
+/**
+ * Checks sequential consistency of registers. Start at
+ * {@link io.schism.checkers.internal.sequential.SequentialConsistency}.
+ */
 @NullMarked
 package io.schism.checkers.internal.sequential;
 

@@ -17,7 +17,9 @@ import java.util.function.IntFunction;
 public final class MemberOutages {
     private static final int MIN_FAILURES = 3;
 
-    /** How often a member must take turns with others to show that it serves beside them. A failover causes a few turns. */
+    /**
+     * How often a member must take turns with others to show that it serves beside them. A failover causes a few turns.
+     */
     private static final int MIN_TURNS = 30;
 
     private final IntFunction<String> nodeOf;
@@ -119,8 +121,8 @@ public final class MemberOutages {
     }
 
     /**
-     * A client need not mark a follower's refusal as a redirect, so a former leader can look like a broken member. It is
-     * broken only if followers respond in this system. A member that has refused everything may be a learner.
+     * A client need not mark a follower's refusal as a redirect, so a former leader can look like a broken member. It
+     * is broken only if followers respond in this system. A member that has refused everything may be a learner.
      */
     private boolean mustRespond(Member member) {
         boolean followersRespond = members.values().stream()

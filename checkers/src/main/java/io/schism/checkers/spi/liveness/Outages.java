@@ -14,8 +14,8 @@ import java.util.function.IntFunction;
 
 /**
  * Finds the requests to which no node has responded lately, whether or not a fault is active. {@link Liveness} cannot
- * tell such an outage from the effect of frequent faults, so a run tries these requests again after healing. A rejection
- * counts as a response, and requests that block by design are ignored. Thread-safe.
+ * tell such an outage from the effect of frequent faults, so a run tries these requests again after healing. A
+ * rejection counts as a response, and requests that block by design are ignored. Thread-safe.
  */
 public final class Outages {
     private static final int MIN_FAILURES = 5;

@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summarizes the attempts of a history, one operation at a time, for the rules in {@link ProgressRules}. Keeps a failure
- * only while a rule may still report it: if its kind has never succeeded, or if it belongs to a stall that is still
- * going on or that no fault excuses. Not thread-safe.
+ * Summarizes the attempts of a history, one operation at a time, for the rules in {@link ProgressRules}. Keeps a
+ * failure only while a rule may still report it: if its kind has never succeeded, or if it belongs to a stall that is
+ * still going on or that no fault excuses. Not thread-safe.
  */
 final class Attempts {
     private static final int FAILURES_BETWEEN_CLEANUPS = 1 << 14;

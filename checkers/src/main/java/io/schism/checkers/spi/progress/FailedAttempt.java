@@ -22,7 +22,9 @@ final class FailedAttempt {
     final boolean blocking;
     private final String error;
 
-    /** The time of the first success of any kind at or after {@link #end}; {@link Long#MAX_VALUE} until there is one. */
+    /**
+     * The time of the first success of any kind at or after {@link #end}; {@link Long#MAX_VALUE} until there is one.
+     */
     long nextSuccess = Long.MAX_VALUE;
 
     /** Creates the failure of an attempt, given its {@linkplain Attempt#error error}. */

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Applies the rules of {@link Liveness} to a finished history. A method that returns an optional string checks one rule, and
- * returns a description of the problem if there is one. Not thread-safe.
+ * Applies the rules of {@link Liveness} to a finished history. A method that returns an optional string checks one
+ * rule, and returns a description of the problem if there is one. Not thread-safe.
  */
 final class ProgressRules {
     static final Duration RECOVERY = Duration.ofSeconds(2);

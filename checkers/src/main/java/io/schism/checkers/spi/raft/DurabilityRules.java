@@ -157,7 +157,9 @@ final class DurabilityRules {
                 .anyMatch(later -> later.offered.containsKey(ack.from()));
     }
 
-    /** Checks the log that a restarted member has recovered, which its pre-votes describe even if nobody grants them. */
+    /**
+     * Checks the log that a restarted member has recovered, which its pre-votes describe even if nobody grants them.
+     */
     void preVote(MemberState member, Traced sent) {
         RaftMessage request = sent.message();
         Traced ack = member.lastAck;

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * The logs and configurations of all leaders of one cluster.
  *
  * <p>A leader only appends, so its log is the one it campaigned with, followed by entries of its own term. The logs
- * therefore form a tree with one node per term, which gives the term of every entry despite lost messages and snapshots.
+ * therefore form a tree with one node per term, which gives the term of every entry despite lost messages and
+ * snapshots.
  */
 final class LeaderLogs {
     static final long UNKNOWN = -1;
@@ -217,7 +218,9 @@ final class LeaderLogs {
                         .sameVoters(voters);
     }
 
-    /** Returns whether a change that was never sent, or a rejected addition, may have left a member as the only voter. */
+    /**
+     * Returns whether a change that was never sent, or a rejected addition, may have left a member as the only voter.
+     */
     boolean mayBeOnlyVoter(String member) {
         return quorums.changes() == Quorums.Changes.ON_APPEND
                 || terms.values().stream().anyMatch(term -> term.hasLeader() && confirms(term, 0, member::equals));
@@ -245,7 +248,9 @@ final class LeaderLogs {
         return quorum(term, all.subList(start, end), index, supports, voters -> commitQuorum(term, voters));
     }
 
-    /** Notes that a leader has applied a change of its log without rejecting it, so that its next commits must obey it. */
+    /**
+     * Notes that a leader has applied a change of its log without rejecting it, so that its next commits must obey it.
+     */
     void applied(TermState term, Voters voters) {
         if (voters.index() > term.appliedChange) {
             term.appliedChange = voters.index();

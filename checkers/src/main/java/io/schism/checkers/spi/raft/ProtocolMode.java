@@ -11,8 +11,8 @@ public enum ProtocolMode {
     /** Violations and gaps are shown, but leave the verdict alone. */
     ADVISORY,
     /**
-     * A violation is invalid, unless it is a known bug of the tested release. Syncs are observed wherever FUSE works. What cannot be
-     * checked is shown. The default.
+     * A violation is invalid, unless it is a known bug of the tested release. Syncs are observed wherever FUSE works.
+     * What cannot be checked is shown. The default.
      */
     AUTO,
     /** Like {@link #AUTO}, but a gap is unknown, and so are syncs that are not seen. */

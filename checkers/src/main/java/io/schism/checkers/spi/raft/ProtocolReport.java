@@ -48,7 +48,8 @@ public record ProtocolReport(
     /**
      * The violations of one rule that have the same facts.
      *
-     * @param facts what else the trace shows about each of them, such as {@code powerLost}; see {@code docs/concepts/protocol.md}
+     * @param facts what else the trace shows about each of them, such as {@code powerLost}; see
+     *     {@code docs/concepts/protocol.md}
      * @param knownBug the bug that {@linkplain #excusing excuses} them
      * @param message describes the first violation
      * @param steps the events that prove it; the last one completes it

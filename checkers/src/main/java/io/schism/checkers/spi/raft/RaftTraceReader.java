@@ -175,7 +175,9 @@ public final class RaftTraceReader {
         };
     }
 
-    /** The unread members of a JSON object. A misspelled one must be an error, because its default could break a rule. */
+    /**
+     * The unread members of a JSON object. A misspelled one must be an error, because its default could break a rule.
+     */
     private record Fields(Map<?, ?> unread) {
         static <T> T convert(Object object, Function<Fields, T> conversion) {
             if (!(object instanceof Fields fields)) {

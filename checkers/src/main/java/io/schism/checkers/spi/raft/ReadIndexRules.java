@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The rules about the read indexes that followers request. A read at the leader causes no message, and is checked only if the trace has one from the leader to itself, whose index is unknown. */
+/**
+ * The rules about the read indexes that followers request. A read at the leader causes no message, and is checked only
+ * if the trace has one from the leader to itself, whose index is unknown.
+ */
 final class ReadIndexRules {
     private static final int MAX_REQUESTS_PER_MEMBER = 1024;
 
@@ -116,8 +119,8 @@ final class ReadIndexRules {
     }
 
     /**
-     * Returns whether a former leader passes on the index that another member gave it for a later request of its own. That
-     * member's response has been checked.
+     * Returns whether a former leader passes on the index that another member gave it for a later request of its own.
+     * That member's response has been checked.
      */
     private boolean isRelayed(RaftMessage response, Request request) {
         return response.term() == 0

@@ -2,7 +2,9 @@ package io.schism.checkers.spi.replica;
 
 import java.util.List;
 
-/** The details of {@link io.schism.checkers.Anomaly#REPLICAS_DIVERGED}: states that should have been equal. Immutable. */
+/**
+ * The details of {@link io.schism.checkers.Anomaly#REPLICAS_DIVERGED}: states that should have been equal. Immutable.
+ */
 public record ReplicaStates(List<Reported> states) {
     public ReplicaStates {
         states = states.stream().distinct().toList();

@@ -6,7 +6,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The details of the {@link Statistics} checker. They are read from the verdict, so that listing runs needs no histories.
+ * The details of the {@link Statistics} checker. They are read from the verdict, so that listing runs needs no
+ * histories.
  *
  * @param operations the number of invoked operations, excluding bookkeeping
  * @param okPerSecond the successful operations per second, or null if not measured

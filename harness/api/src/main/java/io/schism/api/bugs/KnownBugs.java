@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * What the known bugs of a system need beyond data. The bugs themselves are {@linkplain #listedBy listed in a resource},
- * so most {@link DatabaseProvider}s do not implement this interface. Implementations must be stateless.
+ * What the known bugs of a system need beyond data. The bugs themselves are {@linkplain #listedBy listed in a
+ * resource}, so most {@link DatabaseProvider}s do not implement this interface. Implementations must be stateless.
  */
 public interface KnownBugs {
     /** The key of a system's description that says whether its build is a {@value #RELEASE} or {@value #CUSTOM}. */
@@ -43,8 +43,8 @@ public interface KnownBugs {
     }
 
     /**
-     * Returns the weaker guarantee of an entry that permits stale reads; empty for other entries. The entry explains the
-     * violations of any checker that disappear under that guarantee.
+     * Returns the weaker guarantee of an entry that permits stale reads; empty for other entries. The entry explains
+     * the violations of any checker that disappear under that guarantee.
      *
      * @return for a run and one of its reads, the earliest time whose state the read may return, in nanoseconds
      */
@@ -67,7 +67,8 @@ public interface KnownBugs {
 
     /**
      * Reads the bugs of a system from the resource {@code META-INF/schism/bugs/SYSTEM.yaml}, which has the format of a
-     * baseline. Their ids must be unique among all systems. A reproducer that names a test file is replaced by its content.
+     * baseline. Their ids must be unique among all systems. A reproducer that names a test file is replaced by its
+     * content.
      *
      * @throws UsageException if the resource is malformed
      */

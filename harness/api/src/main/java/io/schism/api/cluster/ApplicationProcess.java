@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 
 /**
  * The process of one instance of your application, which a test can pause and kill. {@code ApplicationContainer} in
- * {@code schism-docker} implements this for containers. Each object serves one instance, and is called by one thread at a
- * time.
+ * {@code schism-docker} implements this for containers. Each object serves one instance, and is called by one thread at
+ * a time.
  */
 public interface ApplicationProcess extends AutoCloseable {
 

@@ -33,7 +33,9 @@ public interface Environment extends AutoCloseable {
         return List.of();
     }
 
-    /** Returns the IDs of the images that the started nodes run, which are digests of their content. Empty by default. */
+    /**
+     * Returns the IDs of the images that the started nodes run, which are digests of their content. Empty by default.
+     */
     default List<String> imageIds() {
         return List.of();
     }

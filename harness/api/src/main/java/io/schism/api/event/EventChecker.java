@@ -15,7 +15,9 @@ public interface EventChecker<E extends RunEvent> {
     /** Checks the next event. */
     void accept(E event);
 
-    /** Returns an invalid result if there is a violation so far. Polled for the progress line and {@code --fail-fast}. */
+    /**
+     * Returns an invalid result if there is a violation so far. Polled for the progress line and {@code --fail-fast}.
+     */
     default Optional<CheckResult> violation() {
         return Optional.empty();
     }

@@ -28,15 +28,15 @@ public interface EventStream {
     <E extends RunEvent> Subscription subscribe(Class<E> type, Consumer<? super E> subscriber);
 
     /**
-     * Adds a subscriber that runs on the source's thread before {@link #publish} returns, however far behind the checkers
-     * are. It must be thread-safe, and holds up the source for as long as it runs: for operations, that is every client.
-     * If it throws, the run cannot be valid.
+     * Adds a subscriber that runs on the source's thread before {@link #publish} returns, however far behind the
+     * checkers are. It must be thread-safe, and holds up the source for as long as it runs: for operations, that is
+     * every client. If it throws, the run cannot be valid.
      */
     <E extends RunEvent> Subscription subscribeDirect(Class<E> type, Consumer<? super E> subscriber);
 
     /**
-     * Adds a subscriber whose result is part of the verdict. It is called like those of {@link #subscribe}. If it throws,
-     * it gets no more events, and its result is the violation that it has found so far, or else unknown.
+     * Adds a subscriber whose result is part of the verdict. It is called like those of {@link #subscribe}. If it
+     * throws, it gets no more events, and its result is the violation that it has found so far, or else unknown.
      */
     <E extends RunEvent> void addChecker(Class<E> type, EventChecker<? super E> checker);
 

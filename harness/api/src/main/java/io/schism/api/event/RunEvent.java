@@ -41,7 +41,8 @@ public interface RunEvent {
     /**
      * A node's process has ended, before the teardown.
      *
-     * @param requested whether the nemesis ended it. Other exits are polled for, and may be published after the restart.
+     * @param requested whether the nemesis ended it. Other exits are polled for, and may be published after the
+     *     restart.
      */
     record ProcessExited(long time, Node node, boolean requested) implements RunEvent {}
 

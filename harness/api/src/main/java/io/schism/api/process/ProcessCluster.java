@@ -190,8 +190,8 @@ public abstract class ProcessCluster
     }
 
     /**
-     * Returns the program that {@code --binary} or {@code --against} selects for this run, or else the given one. To accept
-     * these options, implement {@link Binaries}, and use this method or {@link #classPath} in {@link #command}.
+     * Returns the program that {@code --binary} or {@code --against} selects for this run, or else the given one. To
+     * accept these options, implement {@link Binaries}, and use this method or {@link #classPath} in {@link #command}.
      */
     protected final String binary(String byDefault) {
         return program.orElse(byDefault);
@@ -199,8 +199,8 @@ public abstract class ProcessCluster
 
     /**
      * Returns the class path for nodes written in Java. With {@code ./schism --plugin} this is the plug-in's class path
-     * without Schism; in a JUnit test it is the test class path. If {@code --binary} or {@code --against} selects a jar,
-     * or a directory of jars or classes, that build comes first.
+     * without Schism; in a JUnit test it is the test class path. If {@code --binary} or {@code --against} selects a
+     * jar, or a directory of jars or classes, that build comes first.
      */
     protected final String classPath() {
         return Stream.concat(

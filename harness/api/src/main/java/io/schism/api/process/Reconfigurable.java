@@ -7,7 +7,9 @@ import java.util.List;
  * cluster must also identify its leader, with {@link ProcessCluster#roles} or {@link LeaderQuery}.
  */
 public interface Reconfigurable {
-    /** Returns this node's view of the membership, as {@linkplain ProcessNode#advertisedAddress advertised addresses}. */
+    /**
+     * Returns this node's view of the membership, as {@linkplain ProcessNode#advertisedAddress advertised addresses}.
+     */
     List<String> members(String node) throws Exception;
 
     /**

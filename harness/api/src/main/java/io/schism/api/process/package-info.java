@@ -1,4 +1,7 @@
-/** Base classes for a system whose nodes Schism starts as processes. Start at {@link io.schism.api.process.ProcessCluster}. */
+/**
+ * Base classes for a system whose nodes Schism starts as processes. Start at
+ * {@link io.schism.api.process.ProcessCluster}.
+ */
 @NullMarked
 package io.schism.api.process;
 

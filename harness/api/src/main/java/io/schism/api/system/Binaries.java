@@ -35,8 +35,9 @@ public interface Binaries {
     }
 
     /**
-     * Returns the value of {@code --binary} that selects the release from which a build derives. A campaign compares the
-     * build with it, unless {@code --against} names another reference. A release derives from itself. Empty by default.
+     * Returns the value of {@code --binary} that selects the release from which a build derives. A campaign compares
+     * the build with it, unless {@code --against} names another reference. A release derives from itself. Empty by
+     * default.
      *
      * @param program the value of {@code --binary}; empty for the default binary
      */
@@ -57,7 +58,9 @@ public interface Binaries {
                 .map(path -> new BuildFiles(path, List.of(path), Optional.empty()));
     }
 
-    /** Returns the commit that a build says it was made from, which campaigns show beside its digest. Empty by default. */
+    /**
+     * Returns the commit that a build says it was made from, which campaigns show beside its digest. Empty by default.
+     */
     default Optional<String> commitOf(Optional<String> program) {
         return Optional.empty();
     }

@@ -88,8 +88,8 @@ public interface Database extends Launcher {
     Set<Class<?>> capabilities();
 
     /**
-     * Returns the option that removes some capabilities from the {@link #capabilities}, such as {@code --set client=old},
-     * so that the error for an unsupported workload can name it. Empty by default.
+     * Returns the option that removes some capabilities from the {@link #capabilities}, such as {@code --set
+     * client=old}, so that the error for an unsupported workload can name it. Empty by default.
      */
     default Optional<String> capabilitiesLimitedBy(List<Class<?>> missing) {
         return Optional.empty();

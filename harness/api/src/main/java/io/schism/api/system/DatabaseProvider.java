@@ -22,7 +22,8 @@ import java.util.Optional;
  * <tr><td>{@link VariedSettings}</td><td>the settings that vary with the seed</td></tr>
  * <tr><td>{@link SystemWorkloads}</td><td>its own workloads, or weaker guarantees</td></tr>
  * <tr><td>{@link Binaries}</td><td>the versions that {@code --binary} can select</td></tr>
- * <tr><td>{@link io.schism.api.environment.provider.OwnEnvironment}</td><td>an environment that replaces {@code --env}</td></tr>
+ * <tr><td>{@link io.schism.api.environment.provider.OwnEnvironment}</td><td>an environment that replaces
+ * {@code --env}</td></tr>
  * <tr><td>{@link Attachable}</td><td>how to test a running cluster with {@code --endpoints}</td></tr>
  * <tr><td>{@link Documented}</td><td>the text of the reference page</td></tr>
  * <tr><td>{@link io.schism.results.logs.LogFormat}</td><td>how reports parse the node logs</td></tr>

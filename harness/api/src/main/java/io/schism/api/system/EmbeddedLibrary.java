@@ -12,14 +12,16 @@ import java.util.Set;
  * EmbeddedNode}, a {@link io.schism.api.process.StateMachineCluster} gets the rules of Raft, {@code schism explore} and
  * {@code schism replay}.
  *
- * <p>The methods are called after {@link DatabaseProvider#create} with the settings of an episode, so they may depend on
- * those settings.
+ * <p>The methods are called after {@link DatabaseProvider#create} with the settings of an episode, so they may depend
+ * on those settings.
  */
 public interface EmbeddedLibrary extends DatabaseProvider, LockStep {
     /** Returns the class of the nodes. */
     Class<? extends EmbeddedNode> nodeClass();
 
-    /** Returns the time after which an idle leader has certainly sent a heartbeat. A {@code tick} step takes this long. */
+    /**
+     * Returns the time after which an idle leader has certainly sent a heartbeat. A {@code tick} step takes this long.
+     */
     Duration heartbeatInterval();
 
     /** Returns the time after which a follower stops trusting a silent leader; at least one heartbeat interval. */
@@ -46,31 +48,33 @@ public interface EmbeddedLibrary extends DatabaseProvider, LockStep {
     }
 
     /**
-     * Returns whether the nodes write their files only through {@code java.io} and {@code java.nio}, without native code or
-     * memory mapping. Their disks then run inside the JVM, which is faster than FUSE and supports crash points. False by
-     * default.
+     * Returns whether the nodes write their files only through {@code java.io} and {@code java.nio}, without native
+     * code or memory mapping. Their disks then run inside the JVM, which is faster than FUSE and supports crash points.
+     * False by default.
      */
     default boolean pureJavaStorage() {
         return false;
     }
 
     /**
-     * Returns the prefixes of the names of the classes in which threads can be preempted, such as {@code org.example.raft.}.
-     * Whatever calls these classes must be thread-safe. Leave out those that lock static fields, which nodes may share. By
-     * default there are none, so a thread runs until it blocks.
+     * Returns the prefixes of the names of the classes in which threads can be preempted, such as
+     * {@code org.example.raft.}. Whatever calls these classes must be thread-safe. Leave out those that lock static
+     * fields, which nodes may share. By default there are none, so a thread runs until it blocks.
      */
     default List<String> preemptedClasses() {
         return List.of();
     }
 
-    /** Returns how the library forms quorums. By default, they are majorities of the latest configuration in the log. */
+    /**
+     * Returns how the library forms quorums. By default, they are majorities of the latest configuration in the log.
+     */
     default Quorums quorums() {
         return Quorums.majorities(Quorums.Changes.ON_APPEND);
     }
 
     /**
-     * Returns for how long the library recognizes a {@linkplain EmbeddedNode#write(byte[], long) repeated write}. Clients retry
-     * only within that time. Empty by default, so that they never do.
+     * Returns for how long the library recognizes a {@linkplain EmbeddedNode#write(byte[], long) repeated write}.
+     * Clients retry only within that time. Empty by default, so that they never do.
      */
     default Optional<Duration> retryWindow() {
         return Optional.empty();

@@ -58,8 +58,9 @@ public interface EmbeddedNode extends Replicator {
     }
 
     /**
-     * Serves a request from this member's own state, which may be stale, with {@link KeyValueStateMachine#read}. Watches of
-     * that state machine also call it from outside the node's threads, while those are idle, so it must not block for them.
+     * Serves a request from this member's own state, which may be stale, with {@link KeyValueStateMachine#read}.
+     * Watches of that state machine also call it from outside the node's threads, while those are idle, so it must not
+     * block for them.
      */
     byte[] readLocal(byte[] request);
 

@@ -37,18 +37,18 @@ public interface EmbeddedServers extends LockStep.Servers {
     }
 
     /**
-     * Returns whether the nodes write their files only through {@code java.io} and {@code java.nio}, without native code or
-     * memory mapping. Their disks then run inside the JVM, which is faster than FUSE and supports crash points. False by
-     * default.
+     * Returns whether the nodes write their files only through {@code java.io} and {@code java.nio}, without native
+     * code or memory mapping. Their disks then run inside the JVM, which is faster than FUSE and supports crash points.
+     * False by default.
      */
     default boolean pureJavaStorage() {
         return false;
     }
 
     /**
-     * Returns the prefixes of the names of the classes in which threads can be preempted, such as {@code org.example.raft.}.
-     * Whatever calls these classes must be thread-safe. Leave out those that lock static fields, which nodes may share. By
-     * default there are none, so a thread runs until it blocks.
+     * Returns the prefixes of the names of the classes in which threads can be preempted, such as
+     * {@code org.example.raft.}. Whatever calls these classes must be thread-safe. Leave out those that lock static
+     * fields, which nodes may share. By default there are none, so a thread runs until it blocks.
      */
     default List<String> preemptedClasses() {
         return List.of();

@@ -18,7 +18,8 @@ public interface Leadership {
     Optional<Node> leader(Environment environment, Duration timeout);
 
     /**
-     * Returns whether the nodes report their leader; true by default. If false, {@link #leader} is a guess or a stand-in.
+     * Returns whether the nodes report their leader; true by default. If false, {@link #leader} is a guess or a
+     * stand-in.
      */
     default boolean knowsLeader() {
         return true;
@@ -37,7 +38,9 @@ public interface Leadership {
         return database instanceof Leadership leadership ? leadership : firstReadyNode(database);
     }
 
-    /** Returns an implementation for a system without a known leader, in which the first ready node stands in for it. */
+    /**
+     * Returns an implementation for a system without a known leader, in which the first ready node stands in for it.
+     */
     static Leadership firstReadyNode(Database database) {
         return new Leadership() {
             @Override

@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** An {@link EmbeddedLibrary} with one combination of settings. Its nodes describe their messages, so it decodes nothing. */
+/**
+ * An {@link EmbeddedLibrary} with one combination of settings. Its nodes describe their messages, so it decodes
+ * nothing.
+ */
 final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
     private static final Pattern NO_FILE = Pattern.compile("(?!)");
 

@@ -30,8 +30,8 @@ public interface Lifecycle {
     }
 
     /**
-     * Returns a one-line reason if a node's client itself failed within the past {@code period}, for example because its
-     * process exited. A stall of that node in that period then does not count against the system. Empty by default.
+     * Returns a one-line reason if a node's client itself failed within the past {@code period}, for example because
+     * its process exited. A stall of that node in that period then does not count against the system. Empty by default.
      */
     default Optional<String> clientFailure(Node node, Duration period) {
         return Optional.empty();
@@ -45,8 +45,8 @@ public interface Lifecycle {
     default void warmUp(Environment environment) {}
 
     /**
-     * Returns the exits, since the previous call, of the programs under test that the system runs and restarts itself, such
-     * as proxies. Each is treated like the exit of a node. Called periodically during the run; empty by default.
+     * Returns the exits, since the previous call, of the programs under test that the system runs and restarts itself,
+     * such as proxies. Each is treated like the exit of a node. Called periodically during the run; empty by default.
      */
     default List<ProcessExit> takeExits() {
         return List.of();

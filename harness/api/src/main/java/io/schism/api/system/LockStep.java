@@ -55,7 +55,10 @@ public interface LockStep extends VariedSettings {
             return false;
         }
 
-        /** Returns what {@link Driver#store} supports; empty, the default, if the system lacks the {@code store} workload. */
+        /**
+         * Returns what {@link Driver#store} supports; empty, the default, if the system lacks the {@code store}
+         * workload.
+         */
         default Optional<SteppedStore.Support> storeSupport() {
             return Optional.empty();
         }
@@ -109,8 +112,9 @@ public interface LockStep extends VariedSettings {
             /** The first attempt must succeed. For an operation that does not depend on the state of the cluster. */
             ONCE,
             /**
-             * Like {@link #ONCE}, for a {@link Request.Maintain} that affects neither the cluster nor other tasks. A wrong
-             * response is named after its operation, and the runbook continues, so that an old failure hides no new one.
+             * Like {@link #ONCE}, for a {@link Request.Maintain} that affects neither the cluster nor other tasks. A
+             * wrong response is named after its operation, and the runbook continues, so that an old failure hides no
+             * new one.
              */
             ISOLATED,
             /**
@@ -179,7 +183,9 @@ public interface LockStep extends VariedSettings {
         FAILS_OVER,
         /** The members of a settled cluster have no {@linkplain Driver#brokenInvariants broken invariants}. */
         KEEPS_INVARIANTS,
-        /** A member loses nothing if a read fails while it restarts. It may exit. Only then does a search fail reads. */
+        /**
+         * A member loses nothing if a read fails while it restarts. It may exit. Only then does a search fail reads.
+         */
         SURVIVES_READ_ERRORS
     }
 

@@ -37,8 +37,8 @@ public interface NodeRequirements {
      * default. The local environment then keeps two spare processes for each node.
      *
      * <p>A spare gets one more argument: a directory that it may create and use. It warms up without any output, reads
-     * the rest of the node's command from standard input, one argument per line until the end, and becomes that node. It
-     * must not touch the node's data or ports before.
+     * the rest of the node's command from standard input, one argument per line until the end, and becomes that node.
+     * It must not touch the node's data or ports before.
      */
     default List<String> spareCommand() {
         return List.of();

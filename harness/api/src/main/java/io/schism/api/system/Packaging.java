@@ -37,8 +37,8 @@ public sealed interface Packaging {
     /**
      * The result of {@link #ofPrograms}.
      *
-     * @param publishedImage an image that has the same release of these programs on its PATH. Containers use it if it can be
-     *     pulled, so they also work where the local binaries are not for Linux.
+     * @param publishedImage an image that has the same release of these programs on its PATH. Containers use it if it
+     *     can be pulled, so they also work where the local binaries are not for Linux.
      */
     record NativePrograms(String version, List<Path> programs, Optional<String> publishedImage) implements Packaging {
         public NativePrograms {

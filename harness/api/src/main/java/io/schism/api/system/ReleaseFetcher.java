@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Installs releases of a system for {@code schism fetch}, where {@code --binary VERSION} finds them. Implementations are
- * found with {@link java.util.ServiceLoader}.
+ * Installs releases of a system for {@code schism fetch}, where {@code --binary VERSION} finds them. Implementations
+ * are found with {@link java.util.ServiceLoader}.
  */
 public interface ReleaseFetcher {
     /** Returns the name of the system, as given to {@code --system}. */

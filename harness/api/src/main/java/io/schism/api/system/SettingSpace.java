@@ -113,7 +113,10 @@ public final class SettingSpace {
         return settings;
     }
 
-    /** Returns the draws that a shrinker should try instead of one: without its optional settings, and then without each. */
+    /**
+     * Returns the draws that a shrinker should try instead of one: without its optional settings, and then without
+     * each.
+     */
     public List<Map<String, String>> simplerThan(Map<String, String> drawn) {
         Map<String, String> plain = new TreeMap<>(drawn);
         List<Map<String, String>> simpler = new ArrayList<>();

@@ -43,7 +43,9 @@ public final class Settings {
         return settings;
     }
 
-    /** Returns the values in their {@linkplain Parameter#canonical canonical} spelling. Unknown settings are unchanged. */
+    /**
+     * Returns the values in their {@linkplain Parameter#canonical canonical} spelling. Unknown settings are unchanged.
+     */
     public static Map<String, String> canonical(List<Parameter<?>> declared, Map<String, String> values) {
         Map<String, String> canonical = new TreeMap<>(values);
         canonical.replaceAll((name, text) -> declared.stream()
@@ -63,8 +65,8 @@ public final class Settings {
     }
 
     /**
-     * Returns the unparsed values of a family of settings, such as {@code raft.*}, by their full names. A family passes a
-     * system's native settings through, and has no defaults.
+     * Returns the unparsed values of a family of settings, such as {@code raft.*}, by their full names. A family passes
+     * a system's native settings through, and has no defaults.
      */
     public Map<String, String> matching(Parameter<?> family) {
         Map<String, String> found = new TreeMap<>(texts);

@@ -22,7 +22,8 @@ public interface SteppedStore {
     /**
      * What a system offers to the workload. Immutable.
      *
-     * @param capabilities the subtypes of {@link RevisionedStore} whose requests it accepts; they must include watches and ranges
+     * @param capabilities the subtypes of {@link RevisionedStore} whose requests it accepts; they must include watches
+     *     and ranges
      * @param features the optional requests that a search may send
      * @param retryWindow for how long the servers recognize a repeated write; empty if they never do
      */
@@ -59,8 +60,8 @@ public interface SteppedStore {
     /** Watches that share a stream to one run of a node. */
     interface Watches {
         /**
-         * Starts a watch. A response without events reports progress. The first response of a watch from revision 0 names the
-         * revision that it follows.
+         * Starts a watch. A response without events reports progress. The first response of a watch from revision 0
+         * names the revision that it follows.
          *
          * @param id positive, and unique in the episode
          */

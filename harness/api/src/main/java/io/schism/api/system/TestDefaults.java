@@ -9,7 +9,9 @@ import java.util.Set;
 
 /** A {@link DatabaseProvider} that changes the defaults of a run. Every method is optional. */
 public interface TestDefaults {
-    /** The usual {@link #defaultFaults}. Runs of 20 s or more add one clock skew to them, where the machine allows it. */
+    /**
+     * The usual {@link #defaultFaults}. Runs of 20 s or more add one clock skew to them, where the machine allows it.
+     */
     String USUAL_FAULTS = "partition,kill,pause";
 
     /** Returns whether to test this system when {@code --system} is omitted; false by default. */

@@ -9,8 +9,8 @@ import java.util.Map;
 public interface VariedSettings {
 
     /**
-     * Returns the settings that each local run with {@code --faults targeted} or {@code crash-point} draws from. None by
-     * default.
+     * Returns the settings that each local run with {@code --faults targeted} or {@code crash-point} draws from. None
+     * by default.
      *
      * @param explicit the user's {@code --set} values, with which every draw must be compatible
      */
@@ -19,8 +19,8 @@ public interface VariedSettings {
     }
 
     /**
-     * Returns the settings that each episode of {@code explore} draws from. None by default. A reference build runs with
-     * the drawn settings alone, so they must also be valid without the user's.
+     * Returns the settings that each episode of {@code explore} draws from. None by default. A reference build runs
+     * with the drawn settings alone, so they must also be valid without the user's.
      *
      * @param explicit the user's {@code --set} values, with which every draw must be compatible
      */

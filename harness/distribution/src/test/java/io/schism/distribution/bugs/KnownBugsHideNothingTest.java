@@ -37,9 +37,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests that adding a known bug never hides another bug. The history of every seeded bug is classified with the version,
- * settings, faults and log events of every known bug. If the workload can show the known bug, an occurrence of it is
- * also added to the history.
+ * Tests that adding a known bug never hides another bug. The history of every seeded bug is classified with the
+ * version, settings, faults and log events of every known bug. If the workload can show the known bug, an occurrence of
+ * it is also added to the history.
  */
 class KnownBugsHideNothingTest {
     /** The second at which the scripted part of a run begins. Every simulated run has ended by then. */
@@ -89,8 +89,8 @@ class KnownBugsHideNothingTest {
     }
 
     /**
-     * A setting that permits stale reads makes some violations legal, such as a lost write that is soon overwritten. Any
-     * bug other than stale reads must still show in a run that is long enough.
+     * A setting that permits stale reads makes some violations legal, such as a lost write that is soon overwritten.
+     * Any bug other than stale reads must still show in a run that is long enough.
      */
     private static void assertBreaksWeakerGuarantee(Scenario scenario, Bug seeded) {
         if (seeded != Bug.STALE_READS) {

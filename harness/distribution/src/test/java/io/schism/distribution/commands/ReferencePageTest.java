@@ -24,8 +24,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
 /**
- * Checks that the generated documentation is up to date. With {@code -Dpages=write} (see {@code scripts/generate-docs}), regenerates
- * it first.
+ * Checks that the generated documentation is up to date. With {@code -Dpages=write} (see
+ * {@code scripts/generate-docs}), regenerates it first.
  */
 class ReferencePageTest {
     private static final Path DOCS = Path.of("../../docs");

@@ -35,12 +35,13 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.lifecycle.Startables;
 
 /**
- * A cluster of Testcontainers containers, with partitions, packet faults, clock skew, kills, pauses and resource limits.
- * The images need no changes. The first container is {@code n1}. To run a workload, use the client {@linkplain #of of a
- * built-in system}, or override {@link #client} and use {@link #address} to locate nodes.
+ * A cluster of Testcontainers containers, with partitions, packet faults, clock skew, kills, pauses and resource
+ * limits. The images need no changes. The first container is {@code n1}. To run a workload, use the client
+ * {@linkplain #of of a built-in system}, or override {@link #client} and use {@link #address} to locate nodes.
  *
  * <p>Containers that are not running are started and later removed. Only those can have {@linkplain #withDataDirectory
- * disk faults} and a check of the Raft protocol, for which they give up their mapped ports. Running ones are left running.
+ * disk faults} and a check of the Raft protocol, for which they give up their mapped ports. Running ones are left
+ * running.
  */
 public class ContainerCluster implements Cluster, OwnEnvironment {
     private final Map<Node, GenericContainer<?>> containers = new LinkedHashMap<>();
@@ -126,7 +127,8 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
     /**
      * Starts the containers that are not running.
      *
-     * @throws EnvironmentException if a container has a writable mount outside the temporary directory, or uses the host's network
+     * @throws EnvironmentException if a container has a writable mount outside the temporary directory, or uses the
+     *     host's network
      */
     @Override
     public void start() throws Exception {
@@ -170,8 +172,8 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
     }
 
     /**
-     * Returns the {@code host:port} at which clients reach a port of a node. Unlike a mapped port, it stays the same for
-     * the whole run, and faults on client links apply to it. Outside a run, returns the current mapped port.
+     * Returns the {@code host:port} at which clients reach a port of a node. Unlike a mapped port, it stays the same
+     * for the whole run, and faults on client links apply to it. Outside a run, returns the current mapped port.
      */
     public String address(String node, int port) {
         return environment
@@ -194,7 +196,9 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
         return container(node).getHost() + ":" + bindings[0].getHostPortSpec();
     }
 
-    /** Checks that the container is running and not frozen. Override this method to probe software that starts slowly. */
+    /**
+     * Checks that the container is running and not frozen. Override this method to probe software that starts slowly.
+     */
     @Override
     public boolean ready(String node) throws Exception {
         var state = container(node).getCurrentContainerInfo().getState();

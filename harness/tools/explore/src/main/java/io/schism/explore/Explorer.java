@@ -73,8 +73,8 @@ public final class Explorer {
     }
 
     /**
-     * Returns an explorer of your own state machine, on three voters by default. Failures of its Raft library are listed in the
-     * report, and do not fail the test. {@link #workload} and {@link #against} do not apply.
+     * Returns an explorer of your own state machine, on three voters by default. Failures of its Raft library are
+     * listed in the report, and do not fail the test. {@link #workload} and {@link #against} do not apply.
      *
      * @throws UsageException if the application has no command
      */
@@ -118,8 +118,8 @@ public final class Explorer {
     }
 
     /**
-     * Sets the reference build, as {@code --against} does. It runs without the {@linkplain #set settings}, and the failures
-     * that it has too do not fail the search.
+     * Sets the reference build, as {@code --against} does. It runs without the {@linkplain #set settings}, and the
+     * failures that it has too do not fail the search.
      *
      * @param build a version or a path; for a library, a jar or a directory of jars or classes
      */
@@ -166,7 +166,8 @@ public final class Explorer {
     /**
      * Searches for a failure, and returns the run directory if there is none, or only {@linkplain #against old} ones.
      *
-     * @throws AssertionError if a failure is new or undecided, or the verdict is unknown; the message has the story and the path of the schedule
+     * @throws AssertionError if a failure is new or undecided, or the verdict is unknown; the message has the story and
+     *     the path of the schedule
      * @throws UsageException if the system rejects the settings, or a generator of an application throws
      * @throws UncheckedIOException if the run cannot be stored
      */

@@ -53,8 +53,8 @@ public record FailoverStatistics(
     }
 
     /**
-     * Silences several nodes at once, one of which leads, as the loss of a zone does. A trial ends with the first write,
-     * which {@link #followed} then reports too. Deterministic for a given seed.
+     * Silences several nodes at once, one of which leads, as the loss of a zone does. A trial ends with the first
+     * write, which {@link #followed} then reports too. Deterministic for a given seed.
      *
      * @param lost the nodes, numbered from 0; not empty
      */

@@ -3,8 +3,8 @@ package io.schism.simulation;
 import java.util.SplittableRandom;
 
 /**
- * A member of etcd 3.4 or newer. It measures time in ticks of one heartbeat interval, and misses ticks while it writes to
- * disk. Any higher term resets its election timer, even if it rejects the vote. It ignores candidates while it has
+ * A member of etcd 3.4 or newer. It measures time in ticks of one heartbeat interval, and misses ticks while it writes
+ * to disk. Any higher term resets its election timer, even if it rejects the vote. It ignores candidates while it has
  * heard from its leader within the election timeout.
  */
 final class SimulatedEtcdNode extends SimulatedNode {

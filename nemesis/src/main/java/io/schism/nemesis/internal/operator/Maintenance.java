@@ -32,8 +32,8 @@ import java.util.stream.Collectors;
  *
  * <h2>Failure modes</h2>
  * Nodes stopped by other faults are ignored, and the first error ends the fault. It is skipped only if the action
- * definitely ran nowhere, because the checkers excuse some anomalies during a fault. If no node confirmed the action, the
- * fault is injected but unverified. A defragmentation that times out blocks its node for an unknown time, and is a
+ * definitely ran nowhere, because the checkers excuse some anomalies during a fault. If no node confirmed the action,
+ * the fault is injected but unverified. A defragmentation that times out blocks its node for an unknown time, and is a
  * partial injection.
  */
 record Maintenance(Action action, List<Node> nodes, AdminControl admin, SharedProcesses processes) implements Fault {

@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
  * in the same way: it changes the other nodes too, or changes the targets back.
  *
  * <h2>Failure modes</h2>
- * If a node is not healthy within 10 s, the next one is restarted anyway. The fault is skipped if the system rejects the
- * settings, or while the nodes' settings differ already.
+ * If a node is not healthy within 10 s, the next one is restarted anyway. The fault is skipped if the system rejects
+ * the settings, or while the nodes' settings differ already.
  */
 record Retune(List<Node> targets, Map<String, String> changes, boolean completes, Controls controls) implements Fault {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);
@@ -70,7 +70,9 @@ record Retune(List<Node> targets, Map<String, String> changes, boolean completes
                 });
     }
 
-    /** Draws a value for each variable setting that differs from the node's, so that successive changes also go back. */
+    /**
+     * Draws a value for each variable setting that differs from the node's, so that successive changes also go back.
+     */
     private static Map<String, String> draw(SettingsControl settings, Node node, Random random) {
         Map<String, String> drawn = new TreeMap<>();
         new TreeMap<>(settings.variable()).forEach((name, values) -> {

@@ -44,9 +44,9 @@ import java.util.function.Supplier;
  * {@link Situation} to see which steps it takes there, and tries one of them. It uses only ordinary faults with
  * triggers, so the fault log replays and shrinks like any plan.
  *
- * <p>No situation begins until all nodes serve requests again. A node whose failed restart has been recorded is replaced
- * with an empty member where possible; any other node that cannot recover ends the sweep. Each instance serves one run.
- * {@link #faultChanged}, {@link #logged} and {@link #restartFailed} are thread-safe.
+ * <p>No situation begins until all nodes serve requests again. A node whose failed restart has been recorded is
+ * replaced with an empty member where possible; any other node that cannot recover ends the sweep. Each instance serves
+ * one run. {@link #faultChanged}, {@link #logged} and {@link #restartFailed} are thread-safe.
  */
 public final class CrashPointSweep {
     /** The value of {@code --faults} that selects the sweep. */
@@ -445,8 +445,8 @@ public final class CrashPointSweep {
     }
 
     /**
-     * Returns why a sweep has tested nothing, or empty if it has hit a point. It need not try them all, because few runs
-     * have the time for that; {@link #describe} says how many are left.
+     * Returns why a sweep has tested nothing, or empty if it has hit a point. It need not try them all, because few
+     * runs have the time for that; {@link #describe} says how many are left.
      */
     public static Optional<String> missing(List<CrashPointEntry> entries) {
         if (entries.isEmpty()) {

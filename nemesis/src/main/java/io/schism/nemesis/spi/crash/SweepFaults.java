@@ -103,7 +103,10 @@ final class SweepFaults {
         };
     }
 
-    /** Lets the operation return but no later sync, so that the node can act on what is not durable before the power fails. */
+    /**
+     * Lets the operation return but no later sync, so that the node can act on what is not durable before the power
+     * fails.
+     */
     private int armLatePower(Node node, Trigger trigger, Duration watched) {
         Map<String, String> delayed = new TreeMap<>(trigger.conditions());
         delayed.put(Trigger.AFTER.name(), "200ms");
@@ -145,7 +148,10 @@ final class SweepFaults {
         return fault;
     }
 
-    /** Waits for a fault to begin, and briefly for its verification, which never comes for a request whose node has crashed. */
+    /**
+     * Waits for a fault to begin, and briefly for its verification, which never comes for a request whose node has
+     * crashed.
+     */
     void awaitVerified(int fault) {
         awaitBegun(fault);
         await(() -> verified(fault) || !nemesis.active(fault), VERIFY_TIMEOUT);

@@ -4,7 +4,9 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Patterns of paths, in which {@code *} matches any text, and {@code #} a number, a hexadecimal ID or a series of them. */
+/**
+ * Patterns of paths, in which {@code *} matches any text, and {@code #} a number, a hexadecimal ID or a series of them.
+ */
 public final class PathPattern {
     /** A UUID, a hexadecimal ID or a number, but not the digit in a word such as {@code md5}. */
     private static final Pattern VARIABLE = Pattern.compile("\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}"

@@ -24,8 +24,8 @@ final class BackgroundLag implements FaultSource {
     static final FaultLabel FAULT = new FaultLabel("lag", Target.FOLLOWER.id());
 
     /**
-     * The delays, as fractions of the election timeout. The longest is for busy machines, where a client takes longer to
-     * send its next request to another node.
+     * The delays, as fractions of the election timeout. The longest is for busy machines, where a client takes longer
+     * to send its next request to another node.
      */
     private static final List<String> SHARES = List.of("0.25", "0.1", "0.75");
 
@@ -34,7 +34,9 @@ final class BackgroundLag implements FaultSource {
     /** Linearizable reads stall at a node that lags, so the cluster is free of lag most of the time. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    /** If this many turns at the start delay nothing, the nodes do not talk to each other, as with a shared database. */
+    /**
+     * If this many turns at the start delay nothing, the nodes do not talk to each other, as with a shared database.
+     */
     private static final int TRIAL_TURNS = 3;
 
     private final FaultCatalog catalog;

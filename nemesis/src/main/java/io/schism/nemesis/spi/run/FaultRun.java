@@ -261,7 +261,9 @@ final class FaultRun implements Runnable {
         return Optional.empty();
     }
 
-    /** Faults that wait for the same election see its result in any order, and a later one could mask an earlier one. */
+    /**
+     * Faults that wait for the same election see its result in any order, and a later one could mask an earlier one.
+     */
     private void awaitTurn() {
         var unused = Polling.until(
                 Boolean::booleanValue, () -> activeFaults.isNext(planned.id()), TURN_INTERVAL, TURN_TIMEOUT);

@@ -65,7 +65,9 @@ public interface FaultSource {
             Path directory,
             Consumer<String> skipped,
             Consumer<String> warnings) {
-        /** Returns how to stretch generated faults so that they outlast the election timeout, and warns if they cannot. */
+        /**
+         * Returns how to stretch generated faults so that they outlast the election timeout, and warns if they cannot.
+         */
         public TimeScale timeScale() {
             TimeScale scale = controls.cluster()
                     .electionTimeout()

@@ -25,9 +25,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Injects the faults of a run alongside its workload. Each fault runs on its own thread, so faults can overlap and a slow one
- * does not delay the others. Only those that are aimed at a role briefly wait for earlier ones to choose their targets.
- * Calls to the cluster have timeouts. If a nemesis thread dies, all faults are healed.
+ * Injects the faults of a run alongside its workload. Each fault runs on its own thread, so faults can overlap and a
+ * slow one does not delay the others. Only those that are aimed at a role briefly wait for earlier ones to choose their
+ * targets. Calls to the cluster have timeouts. If a nemesis thread dies, all faults are healed.
  *
  * <p>Each instance serves one run. Its {@link FaultSource}s {@link #start} a plan or {@link #inject} faults one by one.
  * {@link #stop} and {@link #close} are idempotent and thread-safe.
@@ -78,8 +78,8 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /**
-     * Starts executing the plan in the background. Call this before any other fault is injected, because the plan brings
-     * its own IDs.
+     * Starts executing the plan in the background. Call this before any other fault is injected, because the plan
+     * brings its own IDs.
      *
      * @throws UsageException if the plan has an unknown or unsupported fault; nothing is injected in that
      *     case
@@ -257,11 +257,11 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /**
-     * Tries once more to heal the faults that could not be healed, and blocks until done. Call this after {@link #stop}, when
-     * no other fault can take the quorum that healing needs.
+     * Tries once more to heal the faults that could not be healed, and blocks until done. Call this after
+     * {@link #stop}, when no other fault can take the quorum that healing needs.
      *
-     * @param repair called first if there is such a fault; restarts the nodes that other faults have left out of service,
-     *     and returns whether there were any
+     * @param repair called first if there is such a fault; restarts the nodes that other faults have left out of
+     *     service, and returns whether there were any
      */
     public void retryHealing(BooleanSupplier repair) {
         List<FaultHealer.Unhealed> unhealed = healer.takeUnhealed();

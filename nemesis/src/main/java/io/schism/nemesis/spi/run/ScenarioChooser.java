@@ -298,7 +298,9 @@ final class ScenarioChooser {
                 .orElse(Duration.ZERO);
     }
 
-    /** Turns a step into an entry of the run's plan. Where its ending event is unobservable, it lasts for its hold time. */
+    /**
+     * Turns a step into an entry of the run's plan. Where its ending event is unobservable, it lasts for its hold time.
+     */
     private PlannedFault placed(PlannedFault step, Duration shift, long seed, int stretch) {
         return new PlannedFault(
                 step.id(),

@@ -48,8 +48,8 @@ final class ScenarioGap {
     }
 
     /**
-     * Waits until each node has been healthy once, there is a leader, and the clients are being served again. A node that
-     * has rejoined Raft gets only as long as a lagging one, because it may take seconds more to accept clients. If
+     * Waits until each node has been healthy once, there is a leader, and the clients are being served again. A node
+     * that has rejoined Raft gets only as long as a lagging one, because it may take seconds more to accept clients. If
      * that was too short, later scenarios do not wait for it until it has been healthy again.
      *
      * @param scenarioNanos the {@link System#nanoTime} at which the last scenario began

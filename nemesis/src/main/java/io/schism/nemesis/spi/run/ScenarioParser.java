@@ -22,7 +22,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Parses a YAML list of scenarios. Each has a plan in {@link FaultNotation}, whose values may be ranges and alternatives. */
+/**
+ * Parses a YAML list of scenarios. Each has a plan in {@link FaultNotation}, whose values may be ranges and
+ * alternatives.
+ */
 final class ScenarioParser {
     private static final List<String> SCENARIO_KEYS =
             List.of("scenario", "coverage", "repeat-for", "fallback-for", "not-before", "optional", "plan");

@@ -45,12 +45,16 @@ public record Diagram(
         messages = List.copyOf(messages);
     }
 
-    /** Returns the diagram of a run up to {@code end}, in nanoseconds since its start, as the pages' scripts draw it. */
+    /**
+     * Returns the diagram of a run up to {@code end}, in nanoseconds since its start, as the pages' scripts draw it.
+     */
     public static Data of(RunRecord run, long end) {
         return RunDiagram.of(run, end).json();
     }
 
-    /** Returns the sentences under the diagram of a run: what is known about its first violation, apart from a cause. */
+    /**
+     * Returns the sentences under the diagram of a run: what is known about its first violation, apart from a cause.
+     */
     public static List<String> facts(RunRecord run, long end) {
         return RunDiagram.of(run, end).facts();
     }

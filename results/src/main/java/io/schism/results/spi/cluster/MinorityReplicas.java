@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The replicas that a majority contradicts. Once replicas have diverged, a response of either side conflicts with one of
- * the other, so only a comparison of all their states shows which side is at fault.
+ * The replicas that a majority contradicts. Once replicas have diverged, a response of either side conflicts with one
+ * of the other, so only a comparison of all their states shows which side is at fault.
  *
  * @param nodes the replicas in the minority; never empty
  * @param majority the others
@@ -47,7 +47,9 @@ record MinorityReplicas(RunRecord run, List<String> nodes, List<String> majority
                 .filter(found -> found.anomaly().equals(anomaly));
     }
 
-    /** Returns sentences that name these replicas, what last happened to them, and the request at which they diverged. */
+    /**
+     * Returns sentences that name these replicas, what last happened to them, and the request at which they diverged.
+     */
     List<String> describe(long time) {
         List<String> sentences = new ArrayList<>();
         sentences.add(CauseContext.joinNames(nodes) + (nodes.size() == 1 ? " is" : " are") + " in the minority: "
@@ -60,7 +62,9 @@ record MinorityReplicas(RunRecord run, List<String> nodes, List<String> majority
         return sentences;
     }
 
-    /** Each side may have given the revision to another request. Writes that changed nothing return it too, but later. */
+    /**
+     * Each side may have given the revision to another request. Writes that changed nothing return it too, but later.
+     */
     private List<String> requestsAt(long revision) {
         Set<Boolean> sides = new HashSet<>();
         return RecordedCall.of(run.history()).stream()

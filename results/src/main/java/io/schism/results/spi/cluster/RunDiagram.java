@@ -134,7 +134,9 @@ public final class RunDiagram {
                 .orElse(List.of());
     }
 
-    /** Returns the {@link #facts} about any failure of the run, after the {@link #cause} if it is the one that is drawn. */
+    /**
+     * Returns the {@link #facts} about any failure of the run, after the {@link #cause} if it is the one that is drawn.
+     */
     public List<String> eventsBefore(Failure failure) {
         if (failure.anomaly().equals(Anomaly.FAILED_TEST)) {
             return ApplicationEvents.of(run).describeUntil(failure.time().orElse(diagram.end()));

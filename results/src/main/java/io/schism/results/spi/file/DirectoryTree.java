@@ -50,7 +50,10 @@ public final class DirectoryTree {
         });
     }
 
-    /** Like {@link #remove}, for a temporary directory that another thread may still write to. Leaves what it cannot delete. */
+    /**
+     * Like {@link #remove}, for a temporary directory that another thread may still write to. Leaves what it cannot
+     * delete.
+     */
     public static void removeQuietly(Path directory) {
         try {
             remove(directory);
@@ -60,7 +63,8 @@ public final class DirectoryTree {
     }
 
     /**
-     * Copies the contents of a directory into another one, which is created if necessary. Does not follow symbolic links.
+     * Copies the contents of a directory into another one, which is created if necessary. Does not follow symbolic
+     * links.
      *
      * @throws NoSuchFileException if a file is deleted concurrently
      */

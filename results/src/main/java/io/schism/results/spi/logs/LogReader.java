@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams one log file into a {@link Selection}, placing each line on the run's clock. A line keeps its own timestamp if
- * that lies in the interval in which the {@linkplain LogTimes log grew}, and is otherwise moved into that interval.
+ * Streams one log file into a {@link Selection}, placing each line on the run's clock. A line keeps its own timestamp
+ * if that lies in the interval in which the {@linkplain LogTimes log grew}, and is otherwise moved into that interval.
  * Single-use.
  */
 final class LogReader {

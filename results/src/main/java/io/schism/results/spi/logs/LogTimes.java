@@ -17,11 +17,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Records when a log grew, on a clock that no fault touches. A node's own timestamps are wrong during a clock fault, and
- * some systems log none.
+ * Records when a log grew, on a clock that no fault touches. A node's own timestamps are wrong during a clock fault,
+ * and some systems log none.
  *
- * <p>The times of {@code output.log} are in {@code output.log.times}. A line {@code SIZE FROM TO} says that the log grew
- * to {@code SIZE} bytes between two times, in microseconds since the epoch. Not thread-safe.
+ * <p>The times of {@code output.log} are in {@code output.log.times}. A line {@code SIZE FROM TO} says that the log
+ * grew to {@code SIZE} bytes between two times, in microseconds since the epoch. Not thread-safe.
  */
 public final class LogTimes implements Closeable {
     /** The suffix that is appended to the name of a log. */

@@ -160,9 +160,9 @@ public final class MergedLog {
     }
 
     /**
-     * Returns the data for {@code logs.js}. An entry is an array of its time in microseconds, the index of its file, its
-     * level, its line number, the number of lines omitted before it, its skew in microseconds, its text, and a number that
-     * repeats of its message share.
+     * Returns the data for {@code logs.js}. An entry is an array of its time in microseconds, the index of its file,
+     * its level, its line number, the number of lines omitted before it, its skew in microseconds, its text, and a
+     * number that repeats of its message share.
      */
     public Data json() {
         List<Row> rows = new ArrayList<>();

@@ -42,7 +42,8 @@ public final class LogFile {
     }
 
     /**
-     * Reads up to {@code maxBytes} of what was appended since the last call, and passes on the lines that this completes.
+     * Reads up to {@code maxBytes} of what was appended since the last call, and passes on the lines that this
+     * completes.
      *
      * @throws IOException if the log is missing or unreadable
      */
@@ -69,7 +70,9 @@ public final class LogFile {
         }
     }
 
-    /** Lines are split with one character per byte, so that offsets count bytes and a read may end within a character. */
+    /**
+     * Lines are split with one character per byte, so that offsets count bytes and a read may end within a character.
+     */
     private static LineSink decoding(LineSink sink) {
         return (bytes, number, end) -> sink.accept(
                 new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8), number, end);

@@ -60,8 +60,8 @@ public final class CommandLine {
     }
 
     /**
-     * Returns the name under which the user calls Schism, such as {@code ./schism} in a clone or {@code schism} if it is
-     * on the {@code PATH}. The launcher script sets it. It is not quoted.
+     * Returns the name under which the user calls Schism, such as {@code ./schism} in a clone or {@code schism} if it
+     * is on the {@code PATH}. The launcher script sets it. It is not quoted.
      */
     public static String launcher() {
         return System.getProperty("schism.launcher", "./schism");

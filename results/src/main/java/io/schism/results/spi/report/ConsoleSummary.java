@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 
 /**
  * The console summary of a run: the verdict, its reason, key metrics and the commands to run next. The HTML report has
- * the rest. The summary of a valid or accepted run is cut to {@value #MAX_LINES_IF_VALID} lines, but always says what the
- * run missed, and names a new violation of a Raft rule.
+ * the rest. The summary of a valid or accepted run is cut to {@value #MAX_LINES_IF_VALID} lines, but always says what
+ * the run missed, and names a new violation of a Raft rule.
  */
 public final class ConsoleSummary {
     /** The number of anomalies that are described in addition to the headline's. */

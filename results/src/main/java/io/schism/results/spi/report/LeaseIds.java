@@ -8,7 +8,9 @@ import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The lease IDs in the first violation of each checker that the system prints differently from the history. Immutable. */
+/**
+ * The lease IDs in the first violation of each checker that the system prints differently from the history. Immutable.
+ */
 record LeaseIds(List<Id> all) {
     /** Shorter numbers are a workload's own names for its leases. */
     private static final long SMALLEST_ID = 1_000_000_000;

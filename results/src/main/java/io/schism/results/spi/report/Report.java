@@ -62,8 +62,8 @@ public final class Report {
     private Report() {}
 
     /**
-     * Renders the page of a stored run, with its node logs and known bug. The page stays under 5 MB however long the run
-     * was.
+     * Renders the page of a stored run, with its node logs and known bug. The page stays under 5 MB however long the
+     * run was.
      *
      * @param verdict the verdict that the page opens with
      */

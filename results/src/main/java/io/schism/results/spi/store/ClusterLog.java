@@ -64,7 +64,9 @@ public final class ClusterLog {
         return loggedRoles.isEmpty() ? polledRoles.changes() : List.copyOf(loggedRoles);
     }
 
-    /** Returns the highest index, because the last one hides the progress that a node made before a restart or a wipe. */
+    /**
+     * Returns the highest index, because the last one hides the progress that a node made before a restart or a wipe.
+     */
     public synchronized Optional<Long> highestApplied(Node node) {
         return observations.stream()
                 .filter(each ->

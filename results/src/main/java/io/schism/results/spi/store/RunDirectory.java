@@ -68,7 +68,10 @@ public final class RunDirectory {
         return path.resolve("resources.jsonl");
     }
 
-    /** Returns {@code history.jsonl}, the client and nemesis operations. A long run has {@linkplain #history() segments} instead. */
+    /**
+     * Returns {@code history.jsonl}, the client and nemesis operations. A long run has {@linkplain #history() segments}
+     * instead.
+     */
     public Path historyFile() {
         return path.resolve("history.jsonl");
     }
@@ -241,7 +244,9 @@ public final class RunDirectory {
         }
     }
 
-    /** Returns {@code interim.json}, the violations that were reported so far. It lasts until the verdict is written. */
+    /**
+     * Returns {@code interim.json}, the violations that were reported so far. It lasts until the verdict is written.
+     */
     public Path interimFile() {
         return path.resolve("interim.json");
     }

@@ -11,7 +11,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 
-/** A web server on 127.0.0.1 that rejects requests whose {@code Host} is not local, against DNS rebinding. Thread-safe. */
+/**
+ * A web server on 127.0.0.1 that rejects requests whose {@code Host} is not local, against DNS rebinding. Thread-safe.
+ */
 public final class LoopbackServer implements AutoCloseable {
     /**
      * Matches a local {@code Host} header. Any port is accepted, because a tunnel changes the port and DNS rebinding

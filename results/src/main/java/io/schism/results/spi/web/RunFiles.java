@@ -21,7 +21,10 @@ import java.util.regex.Pattern;
 
 /** Serves the contents of the runs directory: directory listings and files. */
 final class RunFiles {
-    /** The paths of pages that Schism writes: campaign and tuning pages, and reports of standalone, campaign and shrink runs. */
+    /**
+     * The paths of pages that Schism writes: campaign and tuning pages, and reports of standalone, campaign and shrink
+     * runs.
+     */
     private static final Pattern GENERATED_PAGES = Pattern.compile(
             "(campaigns|night)/[^/]+/(campaign|night)\\.html|tune/[^/]+/tune\\.html"
                     + "|((campaigns|night)/[^/]+/(part-\\d+/)?runs/)?[^/]+/[^/]+/(shrunk/(runs|job-\\d+)/[^/]+/[^/]+/)*report\\.html");

@@ -125,7 +125,8 @@ abstract class ApplicationCheck<S> implements IncrementalCheck {
     }
 
     /**
-     * Returns the exemption of a {@code listen} from deadlines, unless no fault has been active since a successful call.
+     * Returns the exemption of a {@code listen} from deadlines, unless no fault has been active since a successful
+     * call.
      *
      * @param success a successful call of the same process, or null if there is none
      */

@@ -16,8 +16,8 @@ import java.time.Duration;
  * <ul>
  *   <li>{@value LibraryAnomalies#MISSED_EVENT}: a watch went past a known change without delivering it.
  *   <li>{@value #REPEATED_EVENT}: a watch delivered a revision that it had already delivered or reported as progress.
- *   <li>{@value LibraryAnomalies#EARLY_EVENT}: a watch delivered a revision before its start. If it has no start revision, that
- *       requires a resumption, and a write that both the client and the confirming node had seen before.
+ *   <li>{@value LibraryAnomalies#EARLY_EVENT}: a watch delivered a revision before its start. If it has no start
+ *       revision, that requires a resumption, and a write that both the client and the confirming node had seen before.
  *   <li>{@code wrong-event}: an event is outside the watch's range or filter, or differs from the known change.
  *   <li>{@code stalled-watch}: a watch has neither delivered a known change nor ended for {@link #STALL_TIME},
  *       although no fault has been active since a successful write of the same process.

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Checks the keep-alives that a library runs in the background.
  *
  * <ul>
- *   <li>{@value LibraryAnomalies#UNANNOUNCED_EXPIRY}: a lease has ended, and the listener of its keep-alive has heard nothing for the
- *       {@linkplain #maxSilence longest allowed time}.
+ *   <li>{@value LibraryAnomalies#UNANNOUNCED_EXPIRY}: a lease has ended, and the listener of its keep-alive has heard
+ *       nothing for the {@linkplain #maxSilence longest allowed time}.
  *   <li>{@code stalled-keep-alive}: a keep-alive has neither renewed its lease nor ended for {@link #STALL_TIME},
  *       although no fault has been active since the same process was granted the lease.
  * </ul>

@@ -30,11 +30,12 @@ import org.jspecify.annotations.Nullable;
  * end at any time, and an indeterminate call may have any effect.
  *
  * <ul>
- *   <li>{@value LibraryAnomalies#TWO_HOLDERS}: two processes had acquired the lock, neither had begun to release it, and both leases
- *       existed.
+ *   <li>{@value LibraryAnomalies#TWO_HOLDERS}: two processes had acquired the lock, neither had begun to release it,
+ *       and both leases existed.
  *   <li>{@value LibraryAnomalies#LOST_LOCK}: a holder's key was missing, or was not the oldest.
- *   <li>{@value LibraryAnomalies#ORPHANED_LOCK_KEY}, {@value LibraryAnomalies#ORPHANED_CANDIDATE_KEY}: the key of a failed {@code lock} or
- *       {@code campaign} existed {@link #CLEANUP_TIME} later, and the library had not ended the lease's keep-alive.
+ *   <li>{@value LibraryAnomalies#ORPHANED_LOCK_KEY}, {@value LibraryAnomalies#ORPHANED_CANDIDATE_KEY}: the key of a
+ *       failed {@code lock} or {@code campaign} existed {@link #CLEANUP_TIME} later, and the library had not ended the
+ *       lease's keep-alive.
  *   <li>{@code unreleased-lock}: the key existed after a successful {@code unlock} or {@code resign}.
  *   <li>{@code wrong-leader}: a leader was told that another leads, or read another value than it had proclaimed.
  *   <li>{@code leader-regression}: an observer heard of an older leader or value after a newer one.

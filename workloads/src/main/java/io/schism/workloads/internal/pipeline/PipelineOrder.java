@@ -26,8 +26,8 @@ import java.util.stream.LongStream;
  *
  * <p>Operations: {@code append} with the value n sends the elements 0 to n - 1 to a key that no other operation writes,
  * and {@code read} returns the key's list. Anomalies: {@code duplicate-write}, {@code reordered-writes},
- * {@code lost-write} and {@code unexpected-element}, each reported once per key. Incremental; retains the append of each
- * key.
+ * {@code lost-write} and {@code unexpected-element}, each reported once per key. Incremental; retains the append of
+ * each key.
  */
 public final class PipelineOrder implements IncrementalChecker {
     public static final String APPEND = "append";

@@ -20,7 +20,8 @@ import java.util.Map;
 
 /**
  * Waits for the leases that clients stopped keeping alive to expire. After all faults are healed, the run polls until
- * their keys are gone. Frequent faults excuse those keys until then, so only this period shows whether they ever expire.
+ * their keys are gone. Frequent faults excuse those keys until then, so only this period shows whether they ever
+ * expire.
  */
 final class AbandonedLeases implements FinalPhase {
     private static final String PREFIX = "left";

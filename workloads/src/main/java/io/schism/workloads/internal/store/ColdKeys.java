@@ -42,8 +42,8 @@ record ColdKeys(KnownState known, int client, RandomGenerator random, WorkloadOp
     private static final KeyRange ALL_KEYS = KeyRange.from("\0");
 
     /**
-     * When a store without {@link Feature#BOUNDARY_READS} gets them anyway. A short run then stays valid, and a long one
-     * has few enough violations to attribute each to its known bug.
+     * When a store without {@link Feature#BOUNDARY_READS} gets them anyway. A short run then stays valid, and a long
+     * one has few enough violations to attribute each to its known bug.
      */
     private static final long BOUNDARIES_FROM_NANOS = TimeUnit.MINUTES.toNanos(1);
 

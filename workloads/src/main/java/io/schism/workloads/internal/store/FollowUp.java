@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 record FollowUp(int node, StoreRequest request) {
 
-    /** From when clients send a few requests of the shapes that a release is known to get wrong. Short runs stay valid. */
+    /**
+     * From when clients send a few requests of the shapes that a release is known to get wrong. Short runs stay valid.
+     */
     static final Duration KNOWN_BUGS_FROM = Duration.ofSeconds(40);
 
     private static final Duration KNOWN_BUGS_UNTIL = Duration.ofMinutes(3);

@@ -170,7 +170,9 @@ public final class MixWorkload implements SessionWorkload {
         return new StoreGenerator(options, ScaleParameters.of(options.seed()), mix);
     }
 
-    /** Lists the objects or waits for the leases, if there are any, and then collects the recent events from every node. */
+    /**
+     * Lists the objects or waits for the leases, if there are any, and then collects the recent events from every node.
+     */
     @Override
     public FinalPhase finalPhase(WorkloadOptions options) {
         Task list = Task.of(KubernetesRequests.LIST.f(), KubernetesRequests.LIST.json());

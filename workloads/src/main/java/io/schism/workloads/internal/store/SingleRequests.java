@@ -22,7 +22,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** Draws from {@link RandomRequests} and {@link LeaseRequests}, scaled to a history of a few dozen requests. Not thread-safe. */
+/**
+ * Draws from {@link RandomRequests} and {@link LeaseRequests}, scaled to a history of a few dozen requests. Not
+ * thread-safe.
+ */
 final class SingleRequests implements RequestSource {
     /** Revocations wait for this many leases, so that some are old enough to have met a fault. */
     private static final int FEW_LEASES = 2;

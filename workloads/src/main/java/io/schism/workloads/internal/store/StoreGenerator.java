@@ -30,8 +30,8 @@ import java.util.random.RandomGenerator;
  * supports filtered watches, two more clients watch a few keys. All other clients write, and read what was written on
  * another node. While the run lacks a coverage condition, some of them change their {@link Focus} to provoke it.
  *
- * <p>With enough clients, each node also has one that consumes a watch slowly, and one that audits the {@link ColdKeys}.
- * The mix varies over time: see {@link Swarm} and {@link QuietPhase}.
+ * <p>With enough clients, each node also has one that consumes a watch slowly, and one that audits the
+ * {@link ColdKeys}. The mix varies over time: see {@link Swarm} and {@link QuietPhase}.
  *
  * <p>Many incorrect responses arrive late, after a fault is healed. A client that is blocked for one second therefore
  * leaves its request in flight and continues on a spare thread. Three threads in four are spares. They also send a

@@ -280,7 +280,9 @@ final class WatchSituations {
         return pollAll(polls, Idle.NONE, () -> scripts(written, rounds - 1));
     }
 
-    /** Polls watches until each has arrived or failed. Ends the script if some have been idle long enough to be stuck. */
+    /**
+     * Polls watches until each has arrived or failed. Ends the script if some have been idle long enough to be stuck.
+     */
     private Generator pollAll(List<Request> polls, Idle before, Supplier<Generator> then) {
         if (polls.isEmpty()) {
             return then.get();

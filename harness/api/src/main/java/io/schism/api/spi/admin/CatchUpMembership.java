@@ -20,7 +20,9 @@ import java.util.Set;
 public final class CatchUpMembership<C extends OperatorClient.Connection> implements MemberReplacement {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
-    /** The extra time for a new node to catch up. A later attempt would not help, because it starts without data again. */
+    /**
+     * The extra time for a new node to catch up. A later attempt would not help, because it starts without data again.
+     */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(40);
 
     private final OperatorClient<C> operator;

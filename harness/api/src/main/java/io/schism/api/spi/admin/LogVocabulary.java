@@ -17,8 +17,8 @@ import java.util.Optional;
  *
  * <p>A line such as {@code [peer-lost]} names the {@link Kind} of the fragments below it, one per line. A fragment
  * matches if the message contains each of its parts, which {@code " * "} separates; the first match wins. The fragments
- * below {@code [KIND info]} match at every level, and the others only from warnings up. Those below {@code [KIND errors]}
- * occur in the logs of other programs too.
+ * below {@code [KIND info]} match at every level, and the others only from warnings up. Those below {@code [KIND
+ * errors]} occur in the logs of other programs too.
  */
 public final class LogVocabulary {
     private record Rule(Kind kind, String scope, List<String> parts) {

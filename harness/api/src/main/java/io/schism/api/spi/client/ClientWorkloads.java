@@ -48,8 +48,9 @@ public final class ClientWorkloads {
     }
 
     /**
-     * Returns the workloads that a campaign runs by default. A {@link ClusterClient} does not declare its operations, so
-     * it is assumed to support only {@code register}. Without watches, {@code store} is never valid, so it is omitted.
+     * Returns the workloads that a campaign runs by default. A {@link ClusterClient} does not declare its operations,
+     * so it is assumed to support only {@code register}. Without watches, {@code store} is never valid, so it is
+     * omitted.
      */
     public static List<SessionWorkload> nightly(Set<Class<?>> capabilities) {
         List<SessionWorkload> all = supported(of(capabilities), capabilities);

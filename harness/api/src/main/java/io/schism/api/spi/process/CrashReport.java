@@ -145,7 +145,10 @@ public record CrashReport(Severity severity, String message, String frame, List<
                 .orElse("");
     }
 
-    /** Returns what all occurrences of this error share: the message and its root cause without values, and the function. */
+    /**
+     * Returns what all occurrences of this error share: the message and its root cause without values, and the
+     * function.
+     */
     public String signature() {
         // Java wraps many different errors in one message, such as "failed to open the log".
         String cause = lines.stream()

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link io.schism.nemesis.control.ProcessControl#takeExits} for an environment, which reports each start and
- * stop while it holds the node's lock. An exit is therefore recorded before a restart can hide it. Thread-safe.
+ * Implements {@link io.schism.nemesis.control.ProcessControl#takeExits} for an environment, which reports each start
+ * and stop while it holds the node's lock. An exit is therefore recorded before a restart can hide it. Thread-safe.
  */
 public final class ExitWatch {
     /** The number of log lines to keep. After a fatal error, Go prints the stack of every goroutine. */

@@ -25,7 +25,9 @@ public final class JvmOptions {
 
     private JvmOptions() {}
 
-    /** Returns this JVM's {@code --add-opens} and {@code --add-exports}, which a user's classes also need on the nodes. */
+    /**
+     * Returns this JVM's {@code --add-opens} and {@code --add-exports}, which a user's classes also need on the nodes.
+     */
     public static List<String> moduleOptions() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.startsWith("--add-opens=") || option.startsWith("--add-exports="))

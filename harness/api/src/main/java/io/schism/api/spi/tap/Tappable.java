@@ -123,14 +123,14 @@ public interface Tappable {
         default void changed(Node node, NodeChange change) {}
 
         /**
-         * Passes the value of {@link Flow#intercepts} to a proxy in another process, now and whenever it may have changed.
-         * The change waits for the listener.
+         * Passes the value of {@link Flow#intercepts} to a proxy in another process, now and whenever it may have
+         * changed. The change waits for the listener.
          */
         default void watchInterception(Consumer<Boolean> listener) {}
 
         /**
-         * Runs calls to this tap and its flows as if they had been made at an earlier {@link System#nanoTime}. A proxy in
-         * another process uses this to report in batches. The order of the calls takes precedence over their times.
+         * Runs calls to this tap and its flows as if they had been made at an earlier {@link System#nanoTime}. A proxy
+         * in another process uses this to report in batches. The order of the calls takes precedence over their times.
          */
         default void backdate(long nanoTime, Runnable reports) {
             reports.run();

@@ -60,8 +60,8 @@ public sealed interface LogEvent {
      * prove that this system wrote the line.
      *
      * @param peer the ID of the other member that it is about; empty if there is none
-     * @param detail the error that the line states, if any; for an {@linkplain Kind#isUnexplained unexplained} kind, its
-     *     whole message
+     * @param detail the error that the line states, if any; for an {@linkplain Kind#isUnexplained unexplained} kind,
+     *     its whole message
      * @param length how long it lasted; zero if the line does not say
      */
     record Symptom(Symptom.Kind kind, String peer, String detail, Duration length) implements LogEvent {

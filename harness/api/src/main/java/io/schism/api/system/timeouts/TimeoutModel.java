@@ -61,7 +61,9 @@ public interface TimeoutModel {
     /** Returns the {@code --set} values that start a cluster with these timeouts and with pre-vote. */
     Map<String, String> settings(Timeouts timeouts);
 
-    /** Returns the {@code --set} name that passes a key of the user's configuration to the servers; empty by default. */
+    /**
+     * Returns the {@code --set} name that passes a key of the user's configuration to the servers; empty by default.
+     */
     default Optional<String> settingFor(String configurationKey) {
         return Optional.empty();
     }

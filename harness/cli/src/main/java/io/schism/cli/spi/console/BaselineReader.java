@@ -9,8 +9,8 @@ import java.util.ServiceLoader;
 import java.util.function.Consumer;
 
 /**
- * Reads the baselines of campaigns, for {@code test} and {@code check}. A module adds it by listing a public implementation in
- * {@code META-INF/services/io.schism.cli.spi.console.BaselineReader}.
+ * Reads the baselines of campaigns, for {@code test} and {@code check}. A module adds it by listing a public
+ * implementation in {@code META-INF/services/io.schism.cli.spi.console.BaselineReader}.
  */
 public interface BaselineReader {
     /**

@@ -116,7 +116,10 @@ public final class TestOptions {
         return TestKey.named(option.longestName().substring("--".length()));
     }
 
-    /** Returns what help and completion offer. Only installed plug-ins count, so that neither depends on {@code --plugin}. */
+    /**
+     * Returns what help and completion offer. Only installed plug-ins count, so that neither depends on
+     * {@code --plugin}.
+     */
     private static Stream<String> values(TestKey<?> key) {
         Plugins plugins = Plugins.installed();
         return switch (key.name()) {

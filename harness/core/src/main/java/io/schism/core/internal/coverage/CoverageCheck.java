@@ -140,8 +140,8 @@ public final class CoverageCheck implements IncrementalCheck {
     }
 
     /**
-     * Returns whether a {@linkplain NearMisses near miss} occurred in the last 30 s, during a healed partition that began
-     * after the given time.
+     * Returns whether a {@linkplain NearMisses near miss} occurred in the last 30 s, during a healed partition that
+     * began after the given time.
      *
      * @param time nanoseconds since the start of the run
      */

@@ -193,8 +193,8 @@ public final class EventBus implements EventStream, ResultSource, AutoCloseable 
     }
 
     /**
-     * Delivers the remaining events, finishes the added checkers and stops the thread. Afterwards the caller may use the
-     * subscribers' state, and events reach only direct subscribers. Idempotent.
+     * Delivers the remaining events, finishes the added checkers and stops the thread. Afterwards the caller may use
+     * the subscribers' state, and events reach only direct subscribers. Idempotent.
      */
     @Override
     public void close() {

@@ -8,7 +8,9 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the failure of an {@link EventChecker} into an unknown result, without losing a violation that it has found. */
+/**
+ * Turns the failure of an {@link EventChecker} into an unknown result, without losing a violation that it has found.
+ */
 final class GuardedChecker<E extends RunEvent> {
     private final EventChecker<? super E> checker;
     private final String name;

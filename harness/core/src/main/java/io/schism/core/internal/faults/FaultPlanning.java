@@ -119,7 +119,9 @@ public final class FaultPlanning {
         return selected instanceof FaultsOnRequest;
     }
 
-    /** Returns the controls (interfaces for manipulating processes, links, disks, and so on) that the faults may need. */
+    /**
+     * Returns the controls (interfaces for manipulating processes, links, disks, and so on) that the faults may need.
+     */
     public Set<Control<?>> needs() {
         // Disks must be mounted before the nodes start. The other controls are set up on first use.
         Stream<Control<?>> requested = acceptsRequests ? Stream.of(Control.DISKS) : Stream.empty();
@@ -259,7 +261,9 @@ public final class FaultPlanning {
                 : Optional.of("this run does not offer " + FaultLabel.of(family, variant) + "; add it to --faults");
     }
 
-    /** Returns the families of faults that are unavailable because the environment cannot mount disks or create nodes. */
+    /**
+     * Returns the families of faults that are unavailable because the environment cannot mount disks or create nodes.
+     */
     public List<String> unavailableFamilies(Environment environment, Controls controls) {
         // Asking the other families would start probes, or blame the environment for disks that were not requested.
         Set<Prerequisite> missing = EnumSet.noneOf(Prerequisite.class);

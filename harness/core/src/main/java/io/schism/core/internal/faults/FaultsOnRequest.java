@@ -11,7 +11,10 @@ import io.schism.nemesis.spi.run.NemesisSummary;
 import java.util.Optional;
 import java.util.Set;
 
-/** The faults of an {@linkplain TestRun#interactive interactive} run, which its caller {@linkplain LiveCluster#inject injects}. */
+/**
+ * The faults of an {@linkplain TestRun#interactive interactive} run, which its caller {@linkplain LiveCluster#inject
+ * injects}.
+ */
 record FaultsOnRequest(FaultCatalog catalog, FaultSelection offered) implements FaultSource {
     @Override
     public Set<Control<?>> needs() {

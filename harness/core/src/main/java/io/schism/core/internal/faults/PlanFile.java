@@ -29,8 +29,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The faults of {@code --plan}: those of a test file, or of a run's {@code faults.jsonl}. Any module or plug-in can ship
- * a test file as {@code META-INF/schism/plans/NAME.yaml}, which is then {@code builtin:NAME}.
+ * The faults of {@code --plan}: those of a test file, or of a run's {@code faults.jsonl}. Any module or plug-in can
+ * ship a test file as {@code META-INF/schism/plans/NAME.yaml}, which is then {@code builtin:NAME}.
  */
 public final class PlanFile implements FaultSource {
 

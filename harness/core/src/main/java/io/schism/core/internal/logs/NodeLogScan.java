@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
 
 /**
  * Reports the uncaught exceptions and panics in the node logs of a run as notes. The notes do not change the verdict,
- * because a process can survive an uncaught exception. {@link io.schism.core.internal.supervisor.Supervisor} reports exits.
+ * because a process can survive an uncaught exception. {@link io.schism.core.internal.supervisor.Supervisor} reports
+ * exits.
  */
 public final class NodeLogScan {
     private static final int MAX_NOTES = 5;

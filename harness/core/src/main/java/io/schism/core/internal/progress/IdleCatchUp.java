@@ -17,7 +17,8 @@ import java.util.Map;
  * The clients pause for the hold time, and then until every node serves reads and has the highest revision.
  *
  * <h2>Failure modes</h2>
- * A node that applies nothing is reported by the {@link ProgressCheck}. Time does not count while another fault is active.
+ * A node that applies nothing is reported by the {@link ProgressCheck}. Time does not count while another fault is
+ * active.
  */
 record IdleCatchUp(IdleControl control) implements Fault {
 

@@ -23,7 +23,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The control of the {@link IdleFaults}: pauses the clients of a run, and collects what the faults find. Thread-safe. */
+/**
+ * The control of the {@link IdleFaults}: pauses the clients of a run, and collects what the faults find. Thread-safe.
+ */
 public final class IdleControl {
 
     static final Control<IdleControl> CONTROL =

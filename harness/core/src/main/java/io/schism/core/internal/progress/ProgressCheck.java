@@ -91,7 +91,9 @@ public final class ProgressCheck {
         var unused = await(false, Map.of(), cancelled);
     }
 
-    /** Waits until every node serves reads and has caught up, and returns whether they did. No client may be writing. */
+    /**
+     * Waits until every node serves reads and has caught up, and returns whether they did. No client may be writing.
+     */
     public boolean awaitCatchUp() {
         return awaitCatchUp(Map.of());
     }
@@ -181,7 +183,9 @@ public final class ProgressCheck {
                 || (idle.compareTo(HALT_TIMEOUT) > 0 && recovery.mayHaveStopped(node, needed));
     }
 
-    /** Returns whether the other nodes are a majority with the latest leader, so that none of these can hold up another. */
+    /**
+     * Returns whether the other nodes are a majority with the latest leader, so that none of these can hold up another.
+     */
     private boolean worksWithout(Set<Node> nodes, Map<Node, NodeStatus> statuses) {
         long term = statuses.values().stream().mapToLong(NodeStatus::term).max().orElse(0);
         Map<Node, NodeStatus> others = new HashMap<>(statuses);

@@ -95,7 +95,9 @@ public final class ServingCheck {
         }
     }
 
-    /** Makes the run unknown if a member has failed for long without a fault; {@code reason} says why there is no probe. */
+    /**
+     * Makes the run unknown if a member has failed for long without a fault; {@code reason} says why there is no probe.
+     */
     public void concludeWithoutProbe(String reason) {
         suspects.forEach(suspect -> reportIfLong(suspect, reason));
     }

@@ -67,8 +67,8 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
 
     /**
      * Returns the bugs whose violations of Raft's rules need no baseline: the listed bugs of an unmodified release,
-     * and in any build the rules that a setting {@linkplain KnownBug#replacesRule replaces}. Only the user's baseline can
-     * accept a setting that gives up a guarantee.
+     * and in any build the rules that a setting {@linkplain KnownBug#replacesRule replaces}. Only the user's baseline
+     * can accept a setting that gives up a guarantee.
      */
     public static ApplicableBugs excusable(DatabaseProvider provider, Map<String, String> description) {
         boolean release = KnownBugs.RELEASE.equals(description.get(KnownBugs.BUILD));
@@ -91,7 +91,9 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
         return list.stream().filter(bug -> explains(bug, violation)).findFirst();
     }
 
-    /** Returns the bugs that would explain a violation if the tested build were a release, but do not explain it now. */
+    /**
+     * Returns the bugs that would explain a violation if the tested build were a release, but do not explain it now.
+     */
     public List<KnownBug> onlyInRelease(RunRecord run, HistoryArchive archive, Evidence evidence) {
         Map<String, String> ofRelease = new HashMap<>(settings);
         ofRelease.put(KnownBugs.BUILD, KnownBugs.RELEASE);

@@ -71,7 +71,8 @@ public final class Excerpt {
     }
 
     /**
-     * Like {@link #around}, and adds selected calls from a period before that is {@value #BACKGROUND_LEADS} times as long.
+     * Like {@link #around}, and adds selected calls from a period before that is {@value #BACKGROUND_LEADS} times as
+     * long.
      *
      * @param background selects calls by their invocations
      */

@@ -103,7 +103,9 @@ record NonlinearizableKeys(
         return byCause(part);
     }
 
-    /** Where a bug matches the cause {@code stale-leader}, a node may return the state from an election that it missed. */
+    /**
+     * Where a bug matches the cause {@code stale-leader}, a node may return the state from an election that it missed.
+     */
     private ToLongFunction<RecordedCall> atStaleLeaders(KnownBug bug) {
         List<Optional<FaultWindows>> bounds = bugs.matches(bug, Anomaly.NONLINEARIZABLE.id())
                 .filter(match -> match.causes().contains(Cause.Rule.STALE_LEADER.id()))

@@ -170,8 +170,8 @@ public final class AccompaniedRun {
     }
 
     /**
-     * Records that the application lost its route to the nodes, or could not be healed or removed. The test's own result
-     * becomes unknown, because the harness may have made it fail.
+     * Records that the application lost its route to the nodes, or could not be healed or removed. The test's own
+     * result becomes unknown, because the harness may have made it fail.
      */
     public void cleanupFailed(RuntimeException failure) {
         String message = "cannot clean up the application: " + failure.getMessage();

@@ -21,7 +21,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** Writes the log of each instance of the user's application, and keeps the latest events for the report. Thread-safe. */
+/**
+ * Writes the log of each instance of the user's application, and keeps the latest events for the report. Thread-safe.
+ */
 public final class ApplicationLog {
     /** The name under which the test itself logs. */
     public static final String TEST = "test";

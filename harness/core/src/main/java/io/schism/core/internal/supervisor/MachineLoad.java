@@ -52,9 +52,9 @@ public final class MachineLoad {
     }
 
     /**
-     * Returns the pressure that a run which starts now will meet. {@link #pressure} still reflects a build or a run that
-     * has just ended, so this is at most the share of the processors that other processes use now. Blocks for 200 ms
-     * unless the pressure is negligible.
+     * Returns the pressure that a run which starts now will meet. {@link #pressure} still reflects a build or a run
+     * that has just ended, so this is at most the share of the processors that other processes use now. Blocks for 200
+     * ms unless the pressure is negligible.
      */
     public static double pressureOfOthers() {
         double recent = pressure();
@@ -98,7 +98,9 @@ public final class MachineLoad {
         }
     }
 
-    /** Returns a clause with the measurement if the harness was suspended or the machine overloaded between two times. */
+    /**
+     * Returns a clause with the measurement if the harness was suspended or the machine overloaded between two times.
+     */
     Optional<String> starvation(long from, long to) {
         return suspension(from, to).or(() -> overload(from, to));
     }

@@ -77,7 +77,8 @@ public final class RecoveryCheck {
     }
 
     /**
-     * Waits for all nodes to become ready. If that fails, repairs what a fault may have left behind and waits once more.
+     * Waits for all nodes to become ready. If that fails, repairs what a fault may have left behind and waits once
+     * more.
      *
      * @return a one-line reason if the cluster did not recover
      */
@@ -94,8 +95,8 @@ public final class RecoveryCheck {
     }
 
     /**
-     * Demands that the other nodes serve requests while membership changes remain unhealed. Healing those needs a leader,
-     * so they must not excuse its absence. Does nothing unless the other nodes are an undamaged quorum.
+     * Demands that the other nodes serve requests while membership changes remain unhealed. Healing those needs a
+     * leader, so they must not excuse its absence. Does nothing unless the other nodes are an undamaged quorum.
      *
      * @param unhealed all faults that are still in effect
      * @param stopped whether the user has stopped the run, which ends the wait
@@ -164,7 +165,9 @@ public final class RecoveryCheck {
         }
     }
 
-    /** Reports lost members, and brings back the nodes whose absence a fault explains. Returns whether there were any. */
+    /**
+     * Reports lost members, and brings back the nodes whose absence a fault explains. Returns whether there were any.
+     */
     private boolean repair() {
         List<Node> members = supervisor.members().orElse(environment.nodes());
         List<Node> unready = unready();
@@ -225,7 +228,10 @@ public final class RecoveryCheck {
         });
     }
 
-    /** Restarts the nodes that have stopped serving in correct response to a fault that has ended. Returns whether it did. */
+    /**
+     * Restarts the nodes that have stopped serving in correct response to a fault that has ended. Returns whether it
+     * did.
+     */
     public boolean restartHalted() {
         boolean restarted = false;
         for (Node node : unready()) {
@@ -325,7 +331,8 @@ public final class RecoveryCheck {
     }
 
     /**
-     * Returns whether a node may have stopped serving in correct response to a fault, or a node that it needs has exited.
+     * Returns whether a node may have stopped serving in correct response to a fault, or a node that it needs has
+     * exited.
      *
      * @param needed the nodes that must run for it to make progress, including itself
      */
@@ -418,7 +425,9 @@ public final class RecoveryCheck {
                 .findFirst();
     }
 
-    /** Returns a clause with the measurement if a lack of resources can explain a stall that lasted until {@code end}. */
+    /**
+     * Returns a clause with the measurement if a lack of resources can explain a stall that lasted until {@code end}.
+     */
     private Optional<String> starvation(List<Node> nodes, String signature, Duration duration, long end) {
         long start = Math.max(0, end - duration.toNanos());
         return supervisor

@@ -114,7 +114,8 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Runs one phase like {@link #run(Generator)}. The conditions are polled under the engine's lock and must not block.
+     * Runs one phase like {@link #run(Generator)}. The conditions are polled under the engine's lock and must not
+     * block.
      *
      * @param hold whether invocations must wait; completions and timeouts are still recorded
      * @param end whether to end this phase as if {@link #stop} had been called

@@ -81,7 +81,9 @@ public final class Segments {
         return Math.min(MAX_SEGMENT_BYTES, plainBytes);
     }
 
-    /** Completes the newest segment, which must be closed, and returns the next one, which starts at the given index. */
+    /**
+     * Completes the newest segment, which must be closed, and returns the next one, which starts at the given index.
+     */
     OutputStream roll(long next) throws IOException {
         OutputStream stream = files.roll(from, next);
         from = next;

@@ -155,7 +155,9 @@ public final class RunConfiguration {
         return new RunOptions();
     }
 
-    /** Returns the test as it was requested, with its system, workload and seed. This is what {@code test.yaml} holds. */
+    /**
+     * Returns the test as it was requested, with its system, workload and seed. This is what {@code test.yaml} holds.
+     */
     public TestSpec test() {
         TestSpec test = selection.test().without(TestKey.RUNS).resolvedAgainst(Path.of(""));
         return test.find(TestKey.PLAN).map(test::withPlan).orElse(test);

@@ -78,8 +78,8 @@ record RunDefaults(
     }
 
     /**
-     * Returns the settings that the faults call for and the test does not have. They depend on the seed and on the load of
-     * the machine. A cluster that Schism does not start has none.
+     * Returns the settings that the faults call for and the test does not have. They depend on the seed and on the load
+     * of the machine. A cluster that Schism does not start has none.
      */
     Map<String, String> impliedSettings() {
         if (containers.definedByUser() || test.has(TestKey.ENDPOINTS)) {

@@ -147,8 +147,8 @@ public final class RunFacts {
     }
 
     /**
-     * Adds what only running nodes show: what the system has learned from them, such as their timeouts, and the digests of
-     * their images, which a tag does not identify.
+     * Adds what only running nodes show: what the system has learned from them, such as their timeouts, and the digests
+     * of their images, which a tag does not identify.
      */
     public static RunInfo ofStarted(RunInfo info, Database system, List<String> imageIds) {
         Map<String, String> versions = new LinkedHashMap<>(info.versions());

@@ -24,8 +24,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link RunConfiguration} from a {@link TestSpec} and from what a file cannot hold: the plug-ins, and a system,
- * workload or containers that are objects. Most setters are shorthand for {@link #with}. Not thread-safe.
+ * Builds a {@link RunConfiguration} from a {@link TestSpec} and from what a file cannot hold: the plug-ins, and a
+ * system, workload or containers that are objects. Most setters are shorthand for {@link #with}. Not thread-safe.
  */
 public final class RunOptions {
 

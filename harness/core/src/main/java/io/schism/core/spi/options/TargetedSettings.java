@@ -44,7 +44,9 @@ final class TargetedSettings {
         return Duration.ofMillis(10 * Math.round(Math.min(millis, (double) LONGEST.toMillis()) / 10));
     }
 
-    /** Returns the settings that the faults of a stored run were timed for, or none if the plan is not of such a run. */
+    /**
+     * Returns the settings that the faults of a stored run were timed for, or none if the plan is not of such a run.
+     */
     static Map<String, String> ofReplay(DatabaseProvider system, Path plan, Map<String, String> explicit) {
         if (!RunStore.isFaultLog(plan)) {
             return Map.of();

@@ -93,7 +93,10 @@ public final class ProtocolExtension implements RunExtension {
                 && protocol.raftUnsupportedReason().isEmpty();
     }
 
-    /** Returns whether the nodes get disks even without disk faults, so that their syncs are observed wherever FUSE works. */
+    /**
+     * Returns whether the nodes get disks even without disk faults, so that their syncs are observed wherever FUSE
+     * works.
+     */
     public static boolean needsDisks(ProtocolMode mode, Database system) {
         return mode != ProtocolMode.OFF
                 && mode != ProtocolMode.ADVISORY

@@ -72,7 +72,9 @@ final class TraceAssembler {
         }
     }
 
-    /** The messages that a piece of {@code length} bytes completes; see {@link ConnectionDecoder#lastPieceIsSeparable}. */
+    /**
+     * The messages that a piece of {@code length} bytes completes; see {@link ConnectionDecoder#lastPieceIsSeparable}.
+     */
     record DecodedPiece(List<Sent> messages, int length, boolean separable) {}
 
     /**

@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Writes faults to {@code faults.jsonl} and, if they matter to checkers, to the history. Stalls, repairs and failures of
- * the harness are recorded like faults, but only in the history. Thread-safe.
+ * Writes faults to {@code faults.jsonl} and, if they matter to checkers, to the history. Stalls, repairs and failures
+ * of the harness are recorded like faults, but only in the history. Thread-safe.
  */
 public final class FaultRecorder implements AutoCloseable {
     private final EventStream events;

@@ -71,7 +71,10 @@ public final class OnlineChecking {
         return options;
     }
 
-    /** Sets the sources of all results apart from those of the workload's checkers, in the order in which they are listed. */
+    /**
+     * Sets the sources of all results apart from those of the workload's checkers, in the order in which they are
+     * listed.
+     */
     public void combineWith(List<ResultSource> others) {
         sources = List.copyOf(others);
     }

@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Announces the first violation of a run and, with {@code --fail-fast}, ends the workload. The run then heals its faults
- * and does the final reads as usual, which shows whether the damage is permanent. With a baseline, only a violation
- * that it does not accept ends the workload. Thread-safe.
+ * Announces the first violation of a run and, with {@code --fail-fast}, ends the workload. The run then heals its
+ * faults and does the final reads as usual, which shows whether the damage is permanent. With a baseline, only a
+ * violation that it does not accept ends the workload. Thread-safe.
  */
 final class FailFast {
     /** The shortest time between the starts of two reviews. A new failure ends the workload after two of them. */

@@ -27,8 +27,8 @@ import java.util.ServiceLoader;
 import java.util.function.Function;
 
 /**
- * Plays one kind of recording again, for {@code replay}, {@code bisect} and the regression files of a campaign. A module
- * adds a kind by listing a public implementation in {@code META-INF/services/io.schism.core.spi.run.Replayer}.
+ * Plays one kind of recording again, for {@code replay}, {@code bisect} and the regression files of a campaign. A
+ * module adds a kind by listing a public implementation in {@code META-INF/services/io.schism.core.spi.run.Replayer}.
  *
  * <p>A recording is untrusted data. Whatever could name a program, a file or a host must come from the {@link Options}.
  */
@@ -224,8 +224,8 @@ public interface Replayer {
     }
 
     /**
-     * A replayer of schedules that also lets its caller choose further steps, each after seeing the last. Steps are lines of a schedule
-     * file, and going back means playing a shorter schedule. Thread-safe.
+     * A replayer of schedules that also lets its caller choose further steps, each after seeing the last. Steps are
+     * lines of a schedule file, and going back means playing a shorter schedule. Thread-safe.
      */
     interface Stepwise {
         /**
@@ -243,8 +243,8 @@ public interface Replayer {
         }
 
         /**
-         * Starts a cluster, applies the steps of a schedule and then those that the caller chooses, and stops the cluster.
-         * A step that does not apply is skipped.
+         * Starts a cluster, applies the steps of a schedule and then those that the caller chooses, and stops the
+         * cluster. A step that does not apply is skipped.
          *
          * @param schedule the text of a schedule file, which need not have a step
          * @param binary the value of {@code --binary}
@@ -263,11 +263,12 @@ public interface Replayer {
                 throws IOException;
 
         /**
-         * Stops the leader of a new cluster again and again, with all timers and messages on one virtual clock, and checks
-         * the history and the rules of Raft.
+         * Stops the leader of a new cluster again and again, with all timers and messages on one virtual clock, and
+         * checks the history and the rules of Raft.
          *
          * @throws UsageException if the system, a setting or this machine rules out lock-step
-         * @throws IOException if the harness or the machine fails, or the thread is interrupted; the message is one line
+         * @throws IOException if the harness or the machine fails, or the thread is interrupted; the message is one
+         *     line
          */
         Failovers measure(DatabaseProvider system, FailoverPlan plan) throws IOException;
 
@@ -304,7 +305,8 @@ public interface Replayer {
          * @param steps the steps that have applied, each with its recording
          * @param moments the cluster before the first step, and after each
          * @param calls the history, in the order of invocations
-         * @param divergence how the first step of the schedule that differed from its recording did so; empty if none did
+         * @param divergence how the first step of the schedule that differed from its recording did so; empty if none
+         *     did
          */
         record State(
                 String software,
@@ -319,8 +321,8 @@ public interface Replayer {
         /**
          * The cluster between two steps.
          *
-         * @param timers for each node, the time since it last restarted its election timer, as a fraction of the shortest
-         *     election timeout
+         * @param timers for each node, the time since it last restarted its election timer, as a fraction of the
+         *     shortest election timeout
          * @param waiting the messages that can be delivered, oldest first
          * @param down the nodes that are stopped
          * @param cut the links that are cut, each as its sender and its receiver

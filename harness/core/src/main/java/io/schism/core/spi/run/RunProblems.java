@@ -144,7 +144,9 @@ public final class RunProblems implements ResultSource {
         findings.add(complete ? result : result.withDetails(new Assessment.Obstacles(obstacles(summary))));
     }
 
-    /** Identifies the problem that may have caused the others or, without any, the families that were never exercised. */
+    /**
+     * Identifies the problem that may have caused the others or, without any, the families that were never exercised.
+     */
     private List<String> obstacles(NemesisSummary summary) {
         if (!summary.hasNoProblems()) {
             Problem problem = summary.lastingProblem().orElse(summary.problems().get(0));

@@ -112,7 +112,9 @@ final class RunRecovery implements RecoveryCheck.Run {
         }
     }
 
-    /** Restarts the nodes that have stopped serving in correct response to a fault, and returns whether there were any. */
+    /**
+     * Restarts the nodes that have stopped serving in correct response to a fault, and returns whether there were any.
+     */
     boolean restartHalted() {
         return check.restartHalted();
     }

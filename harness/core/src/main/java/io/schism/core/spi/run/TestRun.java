@@ -82,7 +82,8 @@ public final class TestRun {
     /**
      * Executes the run and returns after teardown and checking.
      *
-     * @throws UsageException if a fault is unavailable, which removes the run directory, or if the user's generator throws
+     * @throws UsageException if a fault is unavailable, which removes the run directory, or if the user's generator
+     *     throws
      * @throws EnvironmentException if the cluster cannot be set up or does not become ready; the node logs remain in
      *     the run directory
      */
@@ -266,8 +267,8 @@ public final class TestRun {
     }
 
     /**
-     * Makes the run wait for other code, which may {@linkplain LiveCluster#inject inject} any fault beside the scheduled
-     * ones. Call this before {@link #execute}.
+     * Makes the run wait for other code, which may {@linkplain LiveCluster#inject inject} any fault beside the
+     * scheduled ones. Call this before {@link #execute}.
      */
     public void accompany(Companion code) {
         companion = Optional.of(code);

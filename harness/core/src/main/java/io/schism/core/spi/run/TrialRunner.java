@@ -21,8 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Plays the recordings of one command, such as {@code replay}, {@code shrink} or {@code bisect}. Its {@linkplain TrialSeries series} share
- * a time budget, the progress output, and a log from which a later command resumes. Thread-safe.
+ * Plays the recordings of one command, such as {@code replay}, {@code shrink} or {@code bisect}. Its
+ * {@linkplain TrialSeries series} share a time budget, the progress output, and a log from which a later command
+ * resumes. Thread-safe.
  */
 public final class TrialRunner {
     private final Consumer<String> progress;

@@ -9,8 +9,8 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /**
- * Repeats one test on one build until its caller knows enough. An inconclusive trial is repeated and never counted; after
- * several in a row, the series gives up. Not thread-safe.
+ * Repeats one test on one build until its caller knows enough. An inconclusive trial is repeated and never counted;
+ * after several in a row, the series gives up. Not thread-safe.
  *
  * @param <T> the result of a trial
  * @see TrialRunner
@@ -36,7 +36,9 @@ public final class TrialSeries<T> {
         this.maxInconclusive = maxInconclusive;
     }
 
-    /** Adds a trial of an earlier process. It never makes the series give up, because the machine may have recovered. */
+    /**
+     * Adds a trial of an earlier process. It never makes the series give up, because the machine may have recovered.
+     */
     void restore(T trial) {
         trials.add(trial);
         if (finding.apply(trial) != Finding.INCONCLUSIVE) {

@@ -23,8 +23,8 @@ public final class BugLookup {
     }
 
     /**
-     * Returns those of some bugs that explain a violation in every respect, including its cause and the preceding faults,
-     * except that they are recognized only in a release.
+     * Returns those of some bugs that explain a violation in every respect, including its cause and the preceding
+     * faults, except that they are recognized only in a release.
      *
      * @param archive the whole history, of which the record may hold an excerpt
      */

@@ -172,7 +172,9 @@ public record CheckedRun(
         return new RunOutcome(directory.path(), verdict, explained.with(verdict.result(), notes));
     }
 
-    /** Returns the cards of the failures: the new ones first, then those that no known bug explains, then the earliest. */
+    /**
+     * Returns the cards of the failures: the new ones first, then those that no known bug explains, then the earliest.
+     */
     private static List<Failure.Card> cards(RunRecord run, RunVerdict verdict, RunDirectory directory) {
         return verdict.decisions().stream()
                 .sorted(Comparator.comparing(Decision::status)

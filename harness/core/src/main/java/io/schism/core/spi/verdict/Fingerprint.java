@@ -31,7 +31,8 @@ public final class Fingerprint {
 
     /**
      * Groups the failures of one run by id, in order of first occurrence. The anomalies that follow from another,
-     * such as diverged replicas or a lease that has expired early, have the id of that failure and follow it in its list.
+     * such as diverged replicas or a lease that has expired early, have the id of that failure and follow it in its
+     * list.
      *
      * @param failures the failures in {@linkplain Failure#chronological chronological} order
      */
@@ -122,7 +123,8 @@ public final class Fingerprint {
     /**
      * Returns the name of a target, such as {@code ratis 3.3.0 read=stale, local}.
      *
-     * @param binary the value of {@code --binary}; a path becomes {@code custom}, because it may change with every build
+     * @param binary the value of {@code --binary}; a path becomes {@code custom}, because it may change with every
+     *     build
      * @param settings the {@linkplain Settings#canonical canonical} values of {@code --set}
      */
     public static String target(
@@ -161,8 +163,8 @@ public final class Fingerprint {
     }
 
     /**
-     * Returns the environment in a target's name, with its Compose file or its image. The file's directory differs between
-     * machines and the image's tag changes with upgrades, so both are left out.
+     * Returns the environment in a target's name, with its Compose file or its image. The file's directory differs
+     * between machines and the image's tag changes with upgrades, so both are left out.
      */
     public static String environment(String name, Optional<String> compose, Optional<String> image) {
         return name
@@ -171,7 +173,9 @@ public final class Fingerprint {
                         .orElse("");
     }
 
-    /** Returns the name of a target without its patch version, which changes with every upgrade, or a canary's shard. */
+    /**
+     * Returns the name of a target without its patch version, which changes with every upgrade, or a canary's shard.
+     */
     public static String series(String target) {
         return target.replaceFirst("^(\\S+ \\d+\\.\\d+)\\.\\d[^\\s,]*", "$1").replaceFirst("^(canary, [^,]*),.*", "$1");
     }

@@ -91,8 +91,8 @@ public final class StatusRule {
 
     /**
      * Applies Wald's sequential probability ratio test (<i>Sequential Analysis</i>, 1947) to a common rate, under the
-     * Jeffreys prior, against a rise from {@link #RARE} to {@link #FREQUENT}. By Ville's inequality, its error bound holds
-     * whenever the caller stops.
+     * Jeffreys prior, against a rise from {@link #RARE} to {@link #FREQUENT}. By Ville's inequality, its error bound
+     * holds whenever the caller stops.
      */
     private static boolean rulesOutRise(Trials build, Trials reference) {
         double commonRate = logRisingFactorial(0.5, build.failed() + reference.failed())

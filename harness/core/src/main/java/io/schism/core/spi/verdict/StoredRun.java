@@ -73,8 +73,8 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
     }
 
     /**
-     * Checks the trace again if the result is that of the protocol. The run may have checked more than it stored, so the
-     * original result stands unless the trace is complete or newly fails.
+     * Checks the trace again if the result is that of the protocol. The run may have checked more than it stored, so
+     * the original result stands unless the trace is complete or newly fails.
      */
     private CheckResult recheck(CheckResult original) {
         return original.details(ProtocolReport.class)
@@ -98,8 +98,8 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
     }
 
     /**
-     * Returns what the files of an unfinished run show. It is never valid, because it may lack the final reads that would
-     * expose the effects of its last faults.
+     * Returns what the files of an unfinished run show. It is never valid, because it may lack the final reads that
+     * would expose the effects of its last faults.
      */
     private List<CheckResult> withoutVerdict() {
         String openFault = directory.readFaults().stream()

@@ -41,7 +41,9 @@ class FaultRecorderTest {
     @TempDir
     Path runs;
 
-    /** Checkers excuse from the start of the injection, while the record claims a fault only once it has taken effect. */
+    /**
+     * Checkers excuse from the start of the injection, while the record claims a fault only once it has taken effect.
+     */
     @Test
     void beginsAFaultInTheHistoryWithItsInjection() {
         RunDirectory directory = RunStore.at(runs).create(ScriptedRun.INFO);

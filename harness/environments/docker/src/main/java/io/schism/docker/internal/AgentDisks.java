@@ -64,8 +64,8 @@ final class AgentDisks implements DiskControl {
     }
 
     /**
-     * Creates the volume for the mount points. It is a file system of its own, which the engine detaches, with all disks
-     * in it, as soon as the agent's container stops. So not even a killed agent leaves a mount behind.
+     * Creates the volume for the mount points. It is a file system of its own, which the engine detaches, with all
+     * disks in it, as soon as the agent's container stops. So not even a killed agent leaves a mount behind.
      */
     static Mounts createMounts(Helpers helpers) {
         var volume = helpers.volume("mounts", Map.of("type", "tmpfs", "device", "tmpfs", "o", "size=1m,mode=0700"));

@@ -187,7 +187,9 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         return port.isPresent() ? forwarded(node, port.getAsInt()) : InetSocketAddress.createUnresolved(node.name(), 0);
     }
 
-    /** Returns the local address of a port of a container. Empty until it has started, or if the proxy lacks the port. */
+    /**
+     * Returns the local address of a port of a container. Empty until it has started, or if the proxy lacks the port.
+     */
     public Optional<InetSocketAddress> address(Node node, int port) {
         boolean offered = proxy.isEmpty() || containers.clientPort(node).equals(OptionalInt.of(port));
         return sidecar(node).container().isEmpty() || !offered ? Optional.empty() : Optional.of(forwarded(node, port));
@@ -333,7 +335,9 @@ public final class AttachedEnvironment extends ContainerEnvironment {
                 .toList();
     }
 
-    /** Gives a container that has just started a new sidecar, unless it has a holder. Returns false if it has exited. */
+    /**
+     * Gives a container that has just started a new sidecar, unless it has a holder. Returns false if it has exited.
+     */
     private boolean attach(Node node) {
         if (held.contains(node)) {
             started(node);

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A Compose file as {@code docker compose config} prints it, with variables, includes and short forms resolved. */
 final class ComposeModel {
-    /** Capabilities that act on the machine. With SYS_TIME, an NTP client could answer a clock fault by setting its clock. */
+    /**
+     * Capabilities that act on the machine. With SYS_TIME, an NTP client could answer a clock fault by setting its
+     * clock.
+     */
     private static final Pattern HOST_CAPABILITY =
             Pattern.compile("(?i)(CAP_)?(ALL|SYS_(ADMIN|BOOT|MODULE|RAWIO|TIME))");
 
@@ -185,8 +188,8 @@ final class ComposeModel {
     }
 
     /**
-     * Returns a service whose files a disk at this directory of a node could hide. Nodes may share a volume if each has a
-     * directory of its own in it.
+     * Returns a service whose files a disk at this directory of a node could hide. Nodes may share a volume if each has
+     * a directory of its own in it.
      */
     Optional<String> otherUserOf(String name, String directory, Set<String> nodes) {
         JsonNode lender = service(name).at("/volumes_from/0");
@@ -233,8 +236,8 @@ final class ComposeModel {
     }
 
     /**
-     * Returns a copy that shares nothing with the machine or with another instance of the file: it publishes no ports, has
-     * no fixed names, and uses only new volumes and networks. Everything in it has the given labels.
+     * Returns a copy that shares nothing with the machine or with another instance of the file: it publishes no ports,
+     * has no fixed names, and uses only new volumes and networks. Everything in it has the given labels.
      *
      * @throws UsageException if a service cannot be isolated
      */

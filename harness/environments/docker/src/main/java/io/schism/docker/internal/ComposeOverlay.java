@@ -22,7 +22,9 @@ final class ComposeOverlay {
         this.original = services.deepCopy();
     }
 
-    /** Makes one replica of a service a service of its own, and returns its name. The first keeps that of the service. */
+    /**
+     * Makes one replica of a service a service of its own, and returns its name. The first keeps that of the service.
+     */
     String separate(String service, int number) {
         String name = number == 1 ? service : service + "-replica-" + number;
         ObjectNode replica = original.withObjectProperty(service).deepCopy();

@@ -456,8 +456,8 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
     }
 
     /**
-     * Runs a step for several nodes in parallel. Waits for all of them even if one fails, so that no container is created
-     * after cleanup.
+     * Runs a step for several nodes in parallel. Waits for all of them even if one fails, so that no container is
+     * created after cleanup.
      */
     void forEachInParallel(Collection<Node> targets, Consumer<Node> step) {
         try {

@@ -87,7 +87,9 @@ public final class DockerEngine {
                 + "); start one (Debian: apt-get install docker.io; dockerd) or point DOCKER_HOST at it";
     }
 
-    /** Returns the image of the helper containers, building it if necessary, on top of {@code --helper-image} if given. */
+    /**
+     * Returns the image of the helper containers, building it if necessary, on top of {@code --helper-image} if given.
+     */
     String sidecarImage(Optional<String> helperImage, Consumer<String> progress) {
         LocalImages images = new LocalImages(client, progress);
         Optional<String> base = helperImage.or(() -> Optional.ofNullable(System.getenv("SCHISM_HELPER_IMAGE")));

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Heals freezes, kills and limits, and restores restart policies, if the harness is killed. Only the engine can do that,
- * and helper containers must not control it. So for each container, a shell on this machine waits for the end of its
- * input, and then runs the {@code docker} command. Without that command, it does nothing. Thread-safe.
+ * Heals freezes, kills and limits, and restores restart policies, if the harness is killed. Only the engine can do
+ * that, and helper containers must not control it. So for each container, a shell on this machine waits for the end of
+ * its input, and then runs the {@code docker} command. Without that command, it does nothing. Thread-safe.
  */
 final class HealingWatchdog implements AutoCloseable {
     /** A service is started only after SIGKILL, because it may be a job that has completed. */

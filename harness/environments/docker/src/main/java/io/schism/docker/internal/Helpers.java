@@ -146,7 +146,9 @@ final class Helpers {
                         .exec());
     }
 
-    /** Returns whether the engine's bridges are devices of this machine, and a sidecar on the run's network responds. */
+    /**
+     * Returns whether the engine's bridges are devices of this machine, and a sidecar on the run's network responds.
+     */
     boolean isRoutable(Sidecar sidecar) {
         try {
             return NetworkInterface.getByName("br-" + network.substring(0, 12)) != null

@@ -29,7 +29,9 @@ import org.testcontainers.containers.output.OutputFrame;
 
 /** The container of one instance of the user's application, during one test. Not thread-safe. */
 public final class InstanceContainer implements AutoCloseable {
-    /** The name under which the container reaches its gateway, a helper whose ports lead to the instance's addresses. */
+    /**
+     * The name under which the container reaches its gateway, a helper whose ports lead to the instance's addresses.
+     */
     public static final String GATEWAY = "schism-gateway";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -50,7 +52,9 @@ public final class InstanceContainer implements AutoCloseable {
         this.output = frame -> frame.getUtf8String().lines().forEach(lines);
     }
 
-    /** Starts the container, and a gateway on its network that forwards the ports to this machine's loopback interface. */
+    /**
+     * Starts the container, and a gateway on its network that forwards the ports to this machine's loopback interface.
+     */
     public void start(Set<Integer> ports) {
         if (container.getContainerId() != null) {
             throw new UsageException(

@@ -32,8 +32,8 @@ public final class MappedPorts {
     private MappedPorts() {}
 
     /**
-     * Forwards the first mapped ports to the current ones, until the container is stopped through Testcontainers. If the
-     * ports were on another machine, makes {@code getMappedPort} return the current ones instead.
+     * Forwards the first mapped ports to the current ones, until the container is stopped through Testcontainers. If
+     * the ports were on another machine, makes {@code getMappedPort} return the current ones instead.
      */
     public static void restore(GenericContainer<?> container) {
         Map<ExposedPort, Binding[]> remembered = bindings(container.getContainerInfo());

@@ -26,9 +26,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Sends the traffic between containers through the agent's proxy. In each node's network namespace, a NAT rule redirects
- * connections to the peer ports of the others, so no peer URL changes. The source address identifies the sender. Clients
- * run on this machine, so their links have a proxy here, which can refuse connections while a node is down. Thread-safe.
+ * Sends the traffic between containers through the agent's proxy. In each node's network namespace, a NAT rule
+ * redirects connections to the peer ports of the others, so no peer URL changes. The source address identifies the
+ * sender. Clients run on this machine, so their links have a proxy here, which can refuse connections while a node is
+ * down. Thread-safe.
  *
  * <p>Other protocols bypass the proxy, so partitions and resets are also applied to packets.
  */

@@ -41,7 +41,9 @@ public interface UserContainers {
 
     /** Schism's side of the nodes, which is put in place before they start. */
     interface Preparation {
-        /** Returns the name with which to {@linkplain DockerCleanup#labels label} what the environment should remove. */
+        /**
+         * Returns the name with which to {@linkplain DockerCleanup#labels label} what the environment should remove.
+         */
         String run();
 
         /** Returns the image of holders. A holder only sleeps, and owns the network namespace of one container. */

@@ -25,8 +25,8 @@ public record LocalLayout(
     }
 
     /**
-     * Returns a layout with logs in {@code nodes/} and data in {@code data/} under the run directory. The data is deleted
-     * after the run.
+     * Returns a layout with logs in {@code nodes/} and data in {@code data/} under the run directory. The data is
+     * deleted after the run.
      */
     public static LocalLayout of(List<Node> nodes, Path runDirectory) {
         return new LocalLayout(nodes, runDirectory.resolve("nodes"), runDirectory.resolve("data"), false, 0, false);

@@ -169,7 +169,9 @@ final class NodeProcess {
         }
     }
 
-    /** Starts a spare for a later {@link #start}, unless there are enough. Returns whether there is room for another. */
+    /**
+     * Starts a spare for a later {@link #start}, unless there are enough. Returns whether there is room for another.
+     */
     synchronized boolean prepareSpare(List<String> command, Map<String, String> environment) {
         if (spares.size() < MAX_SPARES) {
             List<String> arguments = new ArrayList<>(command);

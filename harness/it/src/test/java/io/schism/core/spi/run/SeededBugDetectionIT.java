@@ -70,7 +70,9 @@ class SeededBugDetectionIT {
         assertDetected(seed -> etcd("serializable").seed(seed));
     }
 
-    /** On a busy machine, an election can outlast the pause between two rounds of the plan, whose faults need a leader. */
+    /**
+     * On a busy machine, an election can outlast the pause between two rounds of the plan, whose faults need a leader.
+     */
     private static boolean onlySkippedAFault(CheckResult result) {
         return result.verdict() == Verdict.UNKNOWN
                 && Assessment.obstacles(result).equals(List.of("nemesis/not-exercised"));

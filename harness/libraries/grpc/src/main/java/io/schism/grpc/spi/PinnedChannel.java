@@ -207,7 +207,9 @@ public final class PinnedChannel implements OperatorClient.Connection {
         return stream(method, headers, false, onMessage, onEnd);
     }
 
-    /** Opens a bidirectional stream that reads only the messages that the caller requests from the returned observer. */
+    /**
+     * Opens a bidirectional stream that reads only the messages that the caller requests from the returned observer.
+     */
     public <Q, A> ClientCallStreamObserver<Q> pausedStream(
             MethodDescriptor<Q, A> method, Consumer<A> onMessage, Consumer<StoreException> onEnd) {
         return stream(method, Map.of(), true, onMessage, onEnd);

@@ -37,9 +37,9 @@ import org.eclipse.aether.util.repository.ChainedLocalRepositoryManager;
 import org.eclipse.aether.util.repository.SimpleArtifactDescriptorPolicy;
 
 /**
- * Resolves jars as the user's Maven would: with the local repository, remote repositories, mirrors, credentials, proxies
- * and offline mode of {@code settings.xml}. Maven need not be installed. A download must match the checksum that its
- * repository publishes. The local repository is only read. Not thread-safe.
+ * Resolves jars as the user's Maven would: with the local repository, remote repositories, mirrors, credentials,
+ * proxies and offline mode of {@code settings.xml}. Maven need not be installed. A download must match the checksum
+ * that its repository publishes. The local repository is only read. Not thread-safe.
  */
 public final class MavenRepositories implements AutoCloseable {
     /** Maven Resolver would wait 30 minutes for a silent server. */

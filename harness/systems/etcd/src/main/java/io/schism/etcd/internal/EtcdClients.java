@@ -51,7 +51,9 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
-/** Opens the connections to an {@link EtcdSystem}, and decides which features its clients use. Thread-safe once probed. */
+/**
+ * Opens the connections to an {@link EtcdSystem}, and decides which features its clients use. Thread-safe once probed.
+ */
 final class EtcdClients {
     private final Settings settings;
 

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Compares {@code etcd-api.md} with the protobuf descriptors in the binary of etcd 3.7, which are newer than jetcd's. Each
- * RPC needs a row that names every field of its request, as checked or as left out.
+ * Compares {@code etcd-api.md} with the protobuf descriptors in the binary of etcd 3.7, which are newer than jetcd's.
+ * Each RPC needs a row that names every field of its request, as checked or as left out.
  */
 class EtcdApiPageIT {
     private static final Path PAGE = Path.of("../../../docs/reference/etcd-api.md");

@@ -25,7 +25,9 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** Validates {@code --set raft.*}. Ratis ignores a misspelled property, and may read a malformed one only as a leader. */
+/**
+ * Validates {@code --set raft.*}. Ratis ignores a misspelled property, and may read a malformed one only as a leader.
+ */
 final class NativeProperties {
 
     /** The properties that Schism must know too, with the setting that replaces each. */

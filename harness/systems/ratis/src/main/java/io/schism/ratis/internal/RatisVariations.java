@@ -12,8 +12,8 @@ final class RatisVariations {
     private static final int MODEL_SEEDS = 1000;
 
     /**
-     * A lease is measured on the monotonic clock, which no fault changes for Ratis. {@code RaftClient} is left to its own
-     * workload, which tells its known bugs from others.
+     * A lease is measured on the monotonic clock, which no fault changes for Ratis. {@code RaftClient} is left to its
+     * own workload, which tells its known bugs from others.
      */
     static final SettingSpace REAL_TIME = SettingSpace.EMPTY
             .always(RatisSettings.SNAPSHOT_THRESHOLD.name(), "60", "100", "200")

@@ -312,7 +312,9 @@ public final class Advisor {
         return new Advice(reason, current, proposed, stall, grid, evaluations);
     }
 
-    /** Replays the stalls with the settings that are worth comparing, and returns them by ascending election timeout. */
+    /**
+     * Replays the stalls with the settings that are worth comparing, and returns them by ascending election timeout.
+     */
     public List<Advice.Option> options(Advice advice) {
         Forecast current = advice.current();
         Forecast proposed = advice.proposed();
@@ -345,8 +347,8 @@ public final class Advisor {
     }
 
     /**
-     * Returns what the observed stalls cause with the current setting if each meets the leader that it really met; empty
-     * if their frequency is unknown. Stated spikes are left out, because they cannot explain what happened.
+     * Returns what the observed stalls cause with the current setting if each meets the leader that it really met;
+     * empty if their frequency is unknown. Stated spikes are left out, because they cannot explain what happened.
      */
     public Optional<StallForecast> replayObserved() {
         Observations observed = deployment.stalls().observed();

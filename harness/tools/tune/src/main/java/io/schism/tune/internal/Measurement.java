@@ -53,8 +53,9 @@ public record Measurement(
     }
 
     /**
-     * Adds the trials on the virtual clock. The worse of the two verdicts applies. Computing takes no virtual time, so each
-     * trial is lengthened by the median time that a real leader needed for its first write, beyond two round trips.
+     * Adds the trials on the virtual clock. The worse of the two verdicts applies. Computing takes no virtual time, so
+     * each trial is lengthened by the median time that a real leader needed for its first write, beyond two round
+     * trips.
      */
     Measurement withVirtual(Measurement trials, Duration roundTrip) {
         Duration processing = median(each -> each.elected.map(each.outage::minus))

@@ -69,8 +69,9 @@ public record StallProfile(
     private record Seen(
             String node, Duration shortest, Duration longest, long count, boolean disk, Duration span, int members) {
         /**
-         * Returns the rate of these stalls on the nodes whose own are not dated. The nodes are pooled unless one is slow, because in a small sample some node has no stall
-         * by chance, and would keep the leadership forever in the simulation.
+         * Returns the rate of these stalls on the nodes whose own are not dated. The nodes are pooled unless one is
+         * slow, because in a small sample some node has no stall by chance, and would keep the leadership forever in
+         * the simulation.
          */
         Undated rate(List<Integer> nodes, Optional<String> slow) {
             boolean pooled = node.isEmpty() || slow.isEmpty() || members == 1 || nodes.size() == 1;

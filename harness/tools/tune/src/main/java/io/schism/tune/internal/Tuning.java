@@ -144,7 +144,10 @@ public final class Tuning {
         }
     }
 
-    /** Measures for this fraction of the remaining budget: on the virtual clock if possible, and in real time as a check. */
+    /**
+     * Measures for this fraction of the remaining budget: on the virtual clock if possible, and in real time as a
+     * check.
+     */
     private void measure(String activity, Timeouts timeouts, double fraction) {
         Duration time = Duration.ofNanos((long) (remaining().toNanos() * fraction));
         long began = System.nanoTime();

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds container images from published ones or local programs. An image is built on first use and then cached; its tag
- * changes with its content. Thread-safe.
+ * Builds container images from published ones or local programs. An image is built on first use and then cached; its
+ * tag changes with its content. Thread-safe.
  */
 public final class LocalImages implements ImageStore, NodeImages.Catalog {
     static final String REPOSITORY_PREFIX = ImageSpec.REPOSITORY_PREFIX;

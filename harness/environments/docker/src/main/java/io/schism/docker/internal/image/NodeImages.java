@@ -12,7 +12,9 @@ import java.util.function.Consumer;
 final class NodeImages {
     /** What the choice needs of the engine. */
     interface Catalog {
-        /** Returns the architecture of an image that the engine has, in Go's spelling, or empty if it lacks the image. */
+        /**
+         * Returns the architecture of an image that the engine has, in Go's spelling, or empty if it lacks the image.
+         */
         Optional<String> architectureOf(String image);
 
         /** Pulls an image. Returns why that failed, or empty if it did not. */

@@ -62,8 +62,8 @@ final class SidecarImage {
     }
 
     /**
-     * Returns the default image. Copies its programs from this machine if possible, which needs no network, and otherwise
-     * uses the Dockerfile. The tag is the same either way, so an engine that has the image needs neither.
+     * Returns the default image. Copies its programs from this machine if possible, which needs no network, and
+     * otherwise uses the Dockerfile. The tag is the same either way, so an engine that has the image needs neither.
      *
      * @param engineArchitecture the engine's CPU architecture in Go's spelling, such as {@code arm64}
      */

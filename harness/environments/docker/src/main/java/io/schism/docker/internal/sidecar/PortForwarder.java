@@ -45,8 +45,8 @@ public final class PortForwarder implements AutoCloseable {
 
     /**
      * Starts a tunnel to a helper container. Like {@code ssh -R}, the helper listens on each {@code offered} port, and
-     * forwards its connections to the same port on this machine's loopback interface. A tunnel with such ports carries no
-     * connections in the other direction.
+     * forwards its connections to the same port on this machine's loopback interface. A tunnel with such ports carries
+     * no connections in the other direction.
      */
     public PortForwarder(DockerClient client, String helper, String command, Set<Integer> offered, Runnable onExit) {
         String ports = offered.stream().map(port -> " " + port).collect(Collectors.joining());

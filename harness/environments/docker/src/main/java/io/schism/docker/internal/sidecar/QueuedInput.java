@@ -6,8 +6,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * A stream to or from a program in a container. Safe for multiple writers and a single reader. {@link java.io.PipedInputStream} is
- * unsuitable, because it breaks when the thread that last wrote to it exits.
+ * A stream to or from a program in a container. Safe for multiple writers and a single reader.
+ * {@link java.io.PipedInputStream} is unsuitable, because it breaks when the thread that last wrote to it exits.
  */
 final class QueuedInput extends InputStream {
     private static final byte[] END = new byte[0];

@@ -66,7 +66,9 @@ public final class Tunnel {
         this.out = out;
     }
 
-    /** Runs the far end on standard input and output. It forwards the given ports to the other end's loopback interface. */
+    /**
+     * Runs the far end on standard input and output. It forwards the given ports to the other end's loopback interface.
+     */
     public static void main(String[] ports) throws IOException {
         Tunnel tunnel = new Tunnel(System.in, new FileOutputStream(FileDescriptor.out));
         for (String port : ports) {

@@ -169,8 +169,8 @@ final class LocalProcess implements TargetProcess {
     }
 
     /**
-     * Writes to {@code /proc/PID/mem}, and returns false if the process has exited. The kernel then accepts 0 bytes without an
-     * error, which {@link RandomAccessFile#write} would retry forever.
+     * Writes to {@code /proc/PID/mem}, and returns false if the process has exited. The kernel then accepts 0 bytes
+     * without an error, which {@link RandomAccessFile#write} would retry forever.
      */
     static boolean write(RandomAccessFile memory, long address, byte[] bytes) throws IOException {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);

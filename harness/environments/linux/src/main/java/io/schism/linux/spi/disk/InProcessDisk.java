@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The disk of a node that runs inside this JVM. It has the durability model of {@link NodeDisks}, but needs no FUSE: the
- * node reads its directory directly, and its changes are redirected to this class. Not thread-safe.
+ * The disk of a node that runs inside this JVM. It has the durability model of {@link NodeDisks}, but needs no FUSE:
+ * the node reads its directory directly, and its changes are redirected to this class. Not thread-safe.
  */
 public final class InProcessDisk implements AutoCloseable {
     static final Caller CALLER = () -> false;

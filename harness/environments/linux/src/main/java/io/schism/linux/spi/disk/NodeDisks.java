@@ -264,7 +264,9 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         return server().listen(node, interest, listener);
     }
 
-    /** Returns the first error that a node got from its disk although no fault injected it. Call before {@link #close}. */
+    /**
+     * Returns the first error that a node got from its disk although no fault injected it. Call before {@link #close}.
+     */
     public Optional<InternalFailure> internalFailure() {
         List<InternalFailure> failures = new ArrayList<>();
         if (process != null) {

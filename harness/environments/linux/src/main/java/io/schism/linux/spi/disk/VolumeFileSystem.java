@@ -300,7 +300,9 @@ final class VolumeFileSystem {
         directIo = true;
     }
 
-    /** Appends {@code fuse_open_out}. Without {@code FOPEN_KEEP_CACHE}, the kernel drops the pages that it has cached. */
+    /**
+     * Appends {@code fuse_open_out}. Without {@code FOPEN_KEEP_CACHE}, the kernel drops the pages that it has cached.
+     */
     private void putHandle(Inode inode, long handle, int flags, ByteBuffer out) throws IOException {
         inode.size = volume.size(handle);
         out.putLong(handle).putInt(flags).putInt(0);

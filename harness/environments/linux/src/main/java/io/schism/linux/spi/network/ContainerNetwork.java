@@ -24,7 +24,10 @@ import java.util.function.Function;
  * reads packets from an NFQUEUE. Client links never use netem.
  */
 public final class ContainerNetwork implements NetworkControl, AutoCloseable {
-    /** The command that removes all impairments in a sidecar, and its detour through the proxy. The shaper's end when its shell exits. */
+    /**
+     * The command that removes all impairments in a sidecar, and its detour through the proxy. The shaper's end when
+     * its shell exits.
+     */
     public static final String HEAL_ALL = "nft delete table inet schism; nft delete table ip schism_proxy";
 
     /** The command that removes netem from a device that belongs to the run. */

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Impairs links with a {@link io.schism.linux.internal.shaper.Shaper} process in each sidecar, to which firewall rules send
- * the affected packets. The shaper starts on first use. If it dies, packets pass unimpaired. Thread-safe.
+ * Impairs links with a {@link io.schism.linux.internal.shaper.Shaper} process in each sidecar, to which firewall rules
+ * send the affected packets. The shaper starts on first use. If it dies, packets pass unimpaired. Thread-safe.
  */
 final class ShaperLinks {
     /** Dummy links to an unused address (RFC 5737), used to test whether NFQUEUE rules can be created. */

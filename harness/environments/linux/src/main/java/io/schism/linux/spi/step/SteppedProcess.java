@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An unmodified program whose clocks stand still from its first instruction on, so that it acts only on input or when
- * its clocks are advanced. It must read the time through the vDSO, and wait for its timers in {@code epoll}, as Go does.
- * Its monotonic clock still {@linkplain FrozenClock gains a nanosecond with each reading}. A timer of a few nanoseconds
- * can therefore expire while the clocks are not advanced, but {@link #awaitIdle} does not wait for that.
+ * its clocks are advanced. It must read the time through the vDSO, and wait for its timers in {@code epoll}, as Go
+ * does. Its monotonic clock still {@linkplain FrozenClock gains a nanosecond with each reading}. A timer of a few
+ * nanoseconds can therefore expire while the clocks are not advanced, but {@link #awaitIdle} does not wait for that.
  *
  * <p>All calls must come from the thread that started the process. The kernel kills the process when that thread ends,
  * also after a {@code kill -9} of the harness. The thread can no longer start set-user-ID programs afterwards.
@@ -87,8 +87,8 @@ public final class SteppedProcess implements AutoCloseable {
 
     /**
      * Confines the calling thread, and all that it starts, to a core of its own. A thread and its processes take turns,
-     * and waking one on another core costs about as much as a step. Does nothing unless there is exactly one such thread
-     * for each core that this process may use, since idle cores would then stay unused.
+     * and waking one on another core costs about as much as a step. Does nothing unless there is exactly one such
+     * thread for each core that this process may use, since idle cores would then stay unused.
      *
      * @param index the number of this thread, from 0
      * @param threads the number of threads that step processes
@@ -103,8 +103,9 @@ public final class SteppedProcess implements AutoCloseable {
     }
 
     /**
-     * Makes the preallocation of files fail as unsupported in the calling thread and all that it starts, because it would
-     * take longer than many steps, and fill the memory on a tmpfs. Irreversible. Does nothing on an unsupported machine.
+     * Makes the preallocation of files fail as unsupported in the calling thread and all that it starts, because it
+     * would take longer than many steps, and fill the memory on a tmpfs. Irreversible. Does nothing on an unsupported
+     * machine.
      */
     public static void rejectPreallocation() {
         if (!PREPARED.get() && unsupportedReason().isEmpty()) {
@@ -220,7 +221,8 @@ public final class SteppedProcess implements AutoCloseable {
     }
 
     /**
-     * Gives 64-bit global variables new values before the program starts. Call this before the first {@link #awaitIdle}.
+     * Gives 64-bit global variables new values before the program starts. Call this before the first
+     * {@link #awaitIdle}.
      *
      * @param replacements by initial value; one is ignored unless exactly one variable has that value
      */
@@ -243,7 +245,9 @@ public final class SteppedProcess implements AutoCloseable {
         return !(event instanceof Event.None);
     }
 
-    /** Sets the clocks to a later time, in nanoseconds since the epoch. The next {@link #awaitIdle} wakes its timers. */
+    /**
+     * Sets the clocks to a later time, in nanoseconds since the epoch. The next {@link #awaitIdle} wakes its timers.
+     */
     public void advanceTo(long newNanos) throws IOException {
         nanos = newNanos;
         if (clock != null && exitStatus.isEmpty()) {

@@ -22,13 +22,13 @@ import java.util.stream.Collectors;
  * Tells from {@code /proc/PID/task} whether a process is idle. It is if every thread waits for input, for a lock or for
  * time to pass, none is runnable, and none ran during the scan. Not thread-safe.
  *
- * <p>That takes two files per thread. {@code stat} shows a thread that waits for a disk as asleep. {@code syscall} shows
- * a thread that has been woken as still blocked, until its core has handled the wake-up ({@code TASK_WAKING}). That cannot
- * happen if the observer shares a single core with the process, and {@code syscall} then suffices.
+ * <p>That takes two files per thread. {@code stat} shows a thread that waits for a disk as asleep. {@code syscall}
+ * shows a thread that has been woken as still blocked, until its core has handled the wake-up ({@code TASK_WAKING}).
+ * That cannot happen if the observer shares a single core with the process, and {@code syscall} then suffices.
  *
  * <p>FUSE locks a file or directory during its sync, so a held sync also blocks other calls on it. The kernel does not
- * show which lock a thread waits for. While a sync is held, a thread therefore counts as waiting once it has slept through
- * {@link #SCANS_UNTIL_BLOCKED} scans, and until it runs again.
+ * show which lock a thread waits for. While a sync is held, a thread therefore counts as waiting once it has slept
+ * through {@link #SCANS_UNTIL_BLOCKED} scans, and until it runs again.
  */
 final class ThreadStates implements AutoCloseable {
     private static final Set<SystemCall> POLLS =
@@ -38,10 +38,15 @@ final class ThreadStates implements AutoCloseable {
     private static final Set<SystemCall> SYNCS = EnumSet.of(SystemCall.FSYNC, SystemCall.FDATASYNC);
     private static final Set<SystemCall> FILE_LOCKS = EnumSet.of(SystemCall.FCNTL, SystemCall.FLOCK);
 
-    /** At least two seconds, far longer than a file operation takes. Unlike a clock, scans pause when the machine does. */
+    /**
+     * At least two seconds, far longer than a file operation takes. Unlike a clock, scans pause when the machine does.
+     */
     private static final int SCANS_UNTIL_BLOCKED = 2_000;
 
-    /** The length of the sleeps in {@code runtime.freezetheworld}. Go's monitor thread never sleeps for exactly this long. */
+    /**
+     * The length of the sleeps in {@code runtime.freezetheworld}. Go's monitor thread never sleeps for exactly this
+     * long.
+     */
     private static final Duration SLEEP_BEFORE_PANIC = Duration.ofMillis(1);
 
     private static final int NO_CALL = -2;
@@ -155,8 +160,9 @@ final class ThreadStates implements AutoCloseable {
     }
 
     /**
-     * Wakes a thread that is about to print a panic, and returns whether there is one. Go first sleeps several times, which
-     * the timer slack stretches to seconds. The process would meanwhile seem idle, and its crash would look like a stall.
+     * Wakes a thread that is about to print a panic, and returns whether there is one. Go first sleeps several times,
+     * which the timer slack stretches to seconds. The process would meanwhile seem idle, and its crash would look like
+     * a stall.
      */
     private boolean resumePanic() {
         for (Task thread : threads) {
@@ -168,7 +174,10 @@ final class ThreadStates implements AutoCloseable {
         return false;
     }
 
-    /** Reads the {@code timespec} to which the first argument of {@code nanosleep} points; zero unless it is under a second. */
+    /**
+     * Reads the {@code timespec} to which the first argument of {@code nanosleep} points; zero unless it is under a
+     * second.
+     */
     private Duration sleepOf(Task thread) {
         try {
             var unused = readStart(thread.syscall);

@@ -15,8 +15,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the VM built by {@code harness/environments/linux/src/test/netem/make-vm.sh}, in which network namespaces n1 to n3
- * stand in for sidecars. Commands are sent over the serial port, one at a time, with a one-minute timeout.
+ * Runs the VM built by {@code harness/environments/linux/src/test/netem/make-vm.sh}, in which network namespaces n1 to
+ * n3 stand in for sidecars. Commands are sent over the serial port, one at a time, with a one-minute timeout.
  */
 final class VirtualMachine implements Machines.Shells, AutoCloseable {
     private static final String END_MARKER = "schism-end-of-output-";

@@ -46,7 +46,9 @@ public final class EtcdMaintenance implements AdminControl {
 
     private final OperatorClient<PinnedChannel> operator;
 
-    /** etcd silently abandons a slow transfer or an overlapping membership change, so its call waits until the deadline. */
+    /**
+     * etcd silently abandons a slow transfer or an overlapping membership change, so its call waits until the deadline.
+     */
     private final Duration abandonTimeout;
 
     public EtcdMaintenance(OperatorClient<PinnedChannel> operator, Duration electionTimeout) {

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The conditions that {@code etcd.yaml} and {@code kine.yaml} name as {@code matcher}, because data cannot express them. */
+/**
+ * The conditions that {@code etcd.yaml} and {@code kine.yaml} name as {@code matcher}, because data cannot express
+ * them.
+ */
 public final class EtcdMatchers {
     public static final Map<String, Predicate<Violation>> OF_ETCD = Map.of(
             "unapplied-revocation",

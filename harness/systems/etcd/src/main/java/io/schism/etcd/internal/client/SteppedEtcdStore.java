@@ -89,7 +89,9 @@ public final class SteppedEtcdStore implements SteppedStore {
         }
     }
 
-    /** Lists the leases in the step that has completed a linearizable read. The header has the revision at that time. */
+    /**
+     * Lists the leases in the step that has completed a linearizable read. The header has the revision at that time.
+     */
     private void listLeases(Node node, long since, Listener listener) throws IOException {
         var list = new Rpc<>(
                 EtcdLeases.LEASES,

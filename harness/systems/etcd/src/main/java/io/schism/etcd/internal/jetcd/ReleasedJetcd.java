@@ -130,8 +130,8 @@ public final class ReleasedJetcd {
     }
 
     /**
-     * Finds the adapter and the newest release in {@code lib} of the release archive, or in {@code systems} of a clone by
-     * searching upwards from this class's own location. The older release must have been fetched.
+     * Finds the adapter and the newest release in {@code lib} of the release archive, or in {@code systems} of a clone
+     * by searching upwards from this class's own location. The older release must have been fetched.
      */
     private static List<URL> jars(Client client) {
         Path location = codeLocation();

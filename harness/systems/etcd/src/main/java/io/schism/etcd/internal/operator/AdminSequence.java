@@ -260,7 +260,9 @@ public final class AdminSequence implements AdminRequests.Sequence {
         auth.ifPresent(tokens -> tokens.logInAgain(operator.client()));
     }
 
-    /** Returns a request for each way in which an entry can change nothing: it reads, matches no key, or is rejected. */
+    /**
+     * Returns a request for each way in which an entry can change nothing: it reads, matches no key, or is rejected.
+     */
     private List<Request> withoutEffect() {
         DeleteRangeRequest delete =
                 DeleteRangeRequest.newBuilder().setKey(Bytes.of(NAME)).build();

@@ -49,9 +49,9 @@ import java.util.stream.Stream;
  *
  * <h2>Phases</h2>
  * The target's state is noted. It is then killed and its data copied, or a snapshot is saved, while the cluster goes
- * on. The recovered member must have that state with its users and roles, be the only member, accept a write, and keep it
- * across a restart. The writes that the cluster has acknowledged since are lost, and their revisions are used again; etcd
- * documents both, so they are only reported. The spare node is then removed.
+ * on. The recovered member must have that state with its users and roles, be the only member, accept a write, and keep
+ * it across a restart. The writes that the cluster has acknowledged since are lost, and their revisions are used again;
+ * etcd documents both, so they are only reported. The spare node is then removed.
  *
  * <h2>Failure modes</h2>
  * The fault is skipped if the target has no quorum, or if the recovered member is too slow to start.

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Adds one learner more than etcd allows by default. Each member decides on that by its own settings, so this is for use
- * during a {@code retune}.
+ * Adds one learner more than etcd allows by default. Each member decides on that by its own settings, so this is for
+ * use during a {@code retune}.
  *
  * <h2>Phases</h2>
  * Two learners that never start are added, the members' views are compared, and the learners are removed. No member

@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * One end of etcd's {@code msgappv2} stream. An append that continues the previous one has a compact form, which consists
- * of its entries and its commit index. Not thread-safe.
+ * One end of etcd's {@code msgappv2} stream. An append that continues the previous one has a compact form, which
+ * consists of its entries and its commit index. Not thread-safe.
  */
 final class AppendStream {
     static final byte KEEP_ALIVE = 0;
@@ -56,7 +56,9 @@ final class AppendStream {
         return frame.toByteArray();
     }
 
-    /** Returns a buffer that passes on each append as a serialized {@code Message}, and a keep-alive as an empty one. */
+    /**
+     * Returns a buffer that passes on each append as a serialized {@code Message}, and a keep-alive as an empty one.
+     */
     FrameBuffer decoder(HttpCodecs.Stream messages) {
         return new FrameBuffer(bytes -> missingEntries < 0 ? readHead(bytes, messages) : readPart(bytes, messages));
     }

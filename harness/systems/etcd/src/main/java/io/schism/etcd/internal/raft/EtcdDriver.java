@@ -40,7 +40,8 @@ import java.util.stream.Collectors;
  * Stands in for the peers and clients of every etcd member in lock-step. Each member advertises a Unix socket of this
  * class as its peer URL, so members never connect to each other, and a connection never needs two of them to run.
  *
- * <p>As between real members, messages use a stream if there is one, and a request of their own otherwise. Not thread-safe.
+ * <p>As between real members, messages use a stream if there is one, and a request of their own otherwise. Not
+ * thread-safe.
  */
 public final class EtcdDriver implements LockStep.Driver {
 

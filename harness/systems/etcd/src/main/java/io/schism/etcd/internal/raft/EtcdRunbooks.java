@@ -38,7 +38,9 @@ public final class EtcdRunbooks {
     private final Map<Request, Check> checks = new HashMap<>();
     private final Map<Request, AlteredStart> starts = new HashMap<>();
 
-    /** A request with its expected response. The YAML file describes the components, which are empty if it omits them. */
+    /**
+     * A request with its expected response. The YAML file describes the components, which are empty if it omits them.
+     */
     record Check(
             Target target,
             String path,

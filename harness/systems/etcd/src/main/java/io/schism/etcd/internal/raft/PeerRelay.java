@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** Carries the HTTP requests that the driver cannot serve, and their responses, as lock-step messages. Not thread-safe. */
+/**
+ * Carries the HTTP requests that the driver cannot serve, and their responses, as lock-step messages. Not thread-safe.
+ */
 final class PeerRelay {
     private static final String RESPONSE = "-response";
 

@@ -105,8 +105,9 @@ final class PeerTransport {
     }
 
     /**
-     * Records a node's members, and returns those that it has listed only earlier. Other strangers do not count, because
-     * a member that replays a rejected addition dials that peer. An empty list means that the node did not respond.
+     * Records a node's members, and returns those that it has listed only earlier. Other strangers do not count,
+     * because a member that replays a rejected addition dials that peer. An empty list means that the node did not
+     * respond.
      */
     Set<Node> removedSinceListing(Node node, Set<Node> members) {
         Set<Node> known = listed.computeIfAbsent(node, first -> new HashSet<>());

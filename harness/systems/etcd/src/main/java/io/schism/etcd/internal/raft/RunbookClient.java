@@ -24,7 +24,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Encodes and verifies the requests of one cluster's {@link EtcdRunbooks}, and keeps their variables. Not thread-safe. */
+/**
+ * Encodes and verifies the requests of one cluster's {@link EtcdRunbooks}, and keeps their variables. Not thread-safe.
+ */
 final class RunbookClient {
     private static final Pattern VARIABLE = Pattern.compile("\\$([A-Z]+)");
 

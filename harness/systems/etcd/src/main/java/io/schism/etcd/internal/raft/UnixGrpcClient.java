@@ -27,7 +27,9 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 
-/** A gRPC connection to one member, without the threads and timers of grpc-java. Netty speaks HTTP/2. Not thread-safe. */
+/**
+ * A gRPC connection to one member, without the threads and timers of grpc-java. Netty speaks HTTP/2. Not thread-safe.
+ */
 final class UnixGrpcClient implements UnixSockets.Receiver {
     /** A message starts with a flag for compression, and its length. */
     private static final int PREFIX_BYTES = 5;

@@ -85,7 +85,9 @@ public record EtcdRelease(String program, EtcdVersion version, Optional<String> 
         return Optional.of(OFFICIAL_IMAGE);
     }
 
-    /** Returns whether this is known to be the release of its version. Any image but Schism's default may be patched. */
+    /**
+     * Returns whether this is known to be the release of its version. Any image but Schism's default may be patched.
+     */
     public boolean isUnmodified() {
         return image.map(OFFICIAL_IMAGE::equals)
                 .orElseGet(() -> EtcdReleases.ofThisMachine().isRelease(program));

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Imports a report of etcd's robustness tests ({@code tests/robustness/report} in the etcd repository), which has an
  * {@code operations.json} and a {@code watch.json} for each client. {@link #read} parses one file, and {@link #history}
- * converts all files into a history for {@link StoreChecker}. Requests become {@link StoreRequest}s, and each watch response
- * becomes a poll.
+ * converts all files into a history for {@link StoreChecker}. Requests become {@link StoreRequest}s, and each watch
+ * response becomes a poll.
  *
  * <p>The files omit the lease and create_revision of entries; {@link ReportedLog} derives them.
  * {@link ReportedCompactions} checks the compactions, and {@link ReportSchema} finds what is not modeled. A

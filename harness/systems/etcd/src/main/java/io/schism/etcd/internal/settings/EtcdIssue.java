@@ -42,7 +42,9 @@ public enum EtcdIssue {
     RANGE_OPTIONS("range-options", "", Feature.BOUNDARY_READS),
     /** A transaction without steps is served from the member's local state. */
     EMPTY_TRANSACTIONS("empty-txn", "", Feature.EMPTY_TRANSACTIONS),
-    /** On a busy stream, a requested progress notification overtakes the confirmation and the backlog of a new watch. */
+    /**
+     * On a busy stream, a requested progress notification overtakes the confirmation and the backlog of a new watch.
+     */
     EARLY_PROGRESS("early-progress", "", Feature.EARLY_PROGRESS);
 
     private static final ExemptionRule AVOIDED = new ExemptionRule(

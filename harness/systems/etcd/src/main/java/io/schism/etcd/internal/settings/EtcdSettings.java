@@ -141,7 +141,10 @@ public final class EtcdSettings {
             PROXY,
             PREFIX);
 
-    /** The settings that apply when Schism does not start the members. The election timeout scales the faults if the members do not log theirs. */
+    /**
+     * The settings that apply when Schism does not start the members. The election timeout scales the faults if the
+     * members do not log theirs.
+     */
     public static final List<String> OF_CLIENTS =
             List.of(READ.name(), CLIENT.name(), KNOWN_BUGS.name(), ELECTION_TIMEOUT.name());
 

@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The processes of a client program for one node. They start on demand, one at a time. As Jepsen does with a crashed
- * client, the pool replaces a process whose request was not served, so that a broken connection or a late response on it
- * cannot affect another request. Thread-safe.
+ * client, the pool replaces a process whose request was not served, so that a broken connection or a late response on
+ * it cannot affect another request. Thread-safe.
  */
 final class ProgramPool {
     private static final long POLL_MILLIS = 50;

@@ -20,8 +20,8 @@ final class ProgramProcess implements AutoCloseable {
     private static final String EXITED = "schism-client-exited ";
 
     /**
-     * Relays the requests through {@code cat}, which ends when the harness closes the pipe or dies. The process group is
-     * then killed, even if the program no longer reads its input.
+     * Relays the requests through {@code cat}, which ends when the harness closes the pipe or dies. The process group
+     * is then killed, even if the program no longer reads its input.
      */
     private static final String SCRIPT = "{ cat; kill -KILL 0; } | { \"$@\"; printf '\\n" + EXITED + "%s\\n' $?; }";
 

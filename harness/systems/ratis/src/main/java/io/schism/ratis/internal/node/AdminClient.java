@@ -27,8 +27,8 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Sends the administrative requests of lock-step through {@link RaftClient} and the wire format to the node's own server,
- * once each. Thread-safe.
+ * Sends the administrative requests of lock-step through {@link RaftClient} and the wire format to the node's own
+ * server, once each. Thread-safe.
  */
 final class AdminClient implements RaftClientRpc {
 

@@ -177,7 +177,9 @@ final class AppenderChecks {
         }
     }
 
-    /** A transfer fails at once if its target cannot lead, and after its own timeout if the target does not campaign. */
+    /**
+     * A transfer fails at once if its target cannot lead, and after its own timeout if the target does not campaign.
+     */
     static void failTransfer(Testbed testbed) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.withPriorities(testbed, 0, 1)) {
             group.node().set("read.option", "LINEARIZABLE").set("rpc.request.timeout", "1min");

@@ -38,7 +38,9 @@ final class CallbackContract {
 
     private @Nullable RaftPeerId leader;
 
-    /** Whether the same leader was announced again since the last check, which is legal only after a time without one. */
+    /**
+     * Whether the same leader was announced again since the last check, which is legal only after a time without one.
+     */
     private boolean leaderRepeated;
 
     private boolean leading;

@@ -180,14 +180,19 @@ public final class EmbeddedRatis implements EmbeddedNode {
         admin = new AdminClient(division, LibraryUsage.get(LibraryUsage.RECONFIGURE, context), stateMachine.ids());
     }
 
-    /** Returns an unconnected transport once the member has started, so that a {@link StandaloneServer} gets none of its messages. */
+    /**
+     * Returns an unconnected transport once the member has started, so that a {@link StandaloneServer} gets none of its
+     * messages.
+     */
     private SteppedGrpc transportOfNewServer() {
         return division == null
                 ? grpc
                 : new SteppedGrpc(testbed, context, new RatisDecoder(stateMachine.ids()), Duration.ZERO);
     }
 
-    /** Empties the static maps in which Ratis would retain crashed servers: its gauges, and its batched log messages. */
+    /**
+     * Empties the static maps in which Ratis would retain crashed servers: its gauges, and its batched log messages.
+     */
     private static void forgetCrashedServers() {
         MetricRegistries.global().clear();
         try {

@@ -46,7 +46,10 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps this node's Ratis server. Each request but an {@link #attempt} is submitted once, with a unique call ID. Thread-safe. */
+/**
+ * Wraps this node's Ratis server. Each request but an {@link #attempt} is submitted once, with a unique call ID.
+ * Thread-safe.
+ */
 final class LocalServer {
     static final long SNAPSHOT_TIMEOUT_MS = 6_000;
     /** Timeout for a leadership transfer, during which the leader rejects all requests. */
@@ -93,8 +96,8 @@ final class LocalServer {
     }
 
     /**
-     * Passes on the reply to a write once the log has reached a replication level. This takes a watch request, because Ratis
-     * 3.3.0 fails every write that names such a level itself; see {@code docs/found/ratis-replication-level.md}.
+     * Passes on the reply to a write once the log has reached a replication level. This takes a watch request, because
+     * Ratis 3.3.0 fails every write that names such a level itself; see {@code docs/found/ratis-replication-level.md}.
      */
     CompletableFuture<Reply> awaitReplication(Reply written, ReplicationLevel level) {
         if (level == ReplicationLevel.MAJORITY || written instanceof Reply.Failure) {
@@ -232,8 +235,8 @@ final class LocalServer {
     }
 
     /**
-     * Raises the priority of all members alike, which changes nothing but takes joint consensus. Replies with the index of
-     * the change, 0 if it was appended but is not committed soon, or -1 if another change is in progress.
+     * Raises the priority of all members alike, which changes nothing but takes joint consensus. Replies with the index
+     * of the change, 0 if it was appended but is not committed soon, or -1 if another change is in progress.
      */
     CompletableFuture<Reply> reconfigure() throws IOException {
         RaftServer.Division division = server.getDivision(RatisConfiguration.GROUP);

@@ -38,7 +38,10 @@ public final class Rehearsal {
 
     private Rehearsal() {}
 
-    /** Rehearses in the directory of the only argument, and fails if a class or method is missing. Any other failure is left to a run. */
+    /**
+     * Rehearses in the directory of the only argument, and fails if a class or method is missing. Any other failure is
+     * left to a run.
+     */
     public static void main(String[] arguments) {
         NodeLogging.install();
         Throwable failure = null;

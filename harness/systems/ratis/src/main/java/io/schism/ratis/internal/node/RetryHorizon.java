@@ -5,8 +5,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Tracks the log index up to which this server's retry cache may lack writes, because they expired or came in a snapshot
- * ({@code ratis-retry-applied-twice}). A later write that is retried here must not be applied again. Thread-safe.
+ * Tracks the log index up to which this server's retry cache may lack writes, because they expired or came in a
+ * snapshot ({@code ratis-retry-applied-twice}). A later write that is retried here must not be applied again.
+ * Thread-safe.
  */
 final class RetryHorizon {
     /** How long the retry cache keeps a write. */

@@ -49,7 +49,10 @@ record ScriptedGroup(StandaloneServer node, ScriptedFollower first, ScriptedFoll
         }
     }
 
-    /** Sends the server its next entry as a leader would, and commits nothing. The result is whether it was acknowledged. */
+    /**
+     * Sends the server its next entry as a leader would, and commits nothing. The result is whether it was
+     * acknowledged.
+     */
     CompletableFuture<Boolean> append(int bytes) throws IOException {
         RaftLog log = node.division().getRaftLog();
         List<LogEntryProto> entry = List.of(ScriptedPeer.entry(1, log.getNextIndex(), bytes));

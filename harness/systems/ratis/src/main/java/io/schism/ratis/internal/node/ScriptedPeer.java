@@ -26,7 +26,10 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** A peer that exists only in a runbook. It calls a server directly, and responds only as a {@link ScriptedFollower}. Immutable. */
+/**
+ * A peer that exists only in a runbook. It calls a server directly, and responds only as a {@link ScriptedFollower}.
+ * Immutable.
+ */
 final class ScriptedPeer {
     private static final String PREFIX = "scripted-";
 

@@ -15,7 +15,10 @@ public sealed interface Reply {
      */
     record Done(long index) implements Reply {}
 
-    /** The node's state, serialized by {@link io.schism.statemachine.KeyValueStateMachine#save}. The receiver owns the array. */
+    /**
+     * The node's state, serialized by {@link io.schism.statemachine.KeyValueStateMachine#save}. The receiver owns the
+     * array.
+     */
     @SuppressWarnings("ArrayRecordComponent") // only sent, never compared
     record StateDump(byte[] state) implements Reply {}
 

@@ -31,13 +31,15 @@ import java.util.stream.Stream;
  * Gathers the evidence from which {@link StatusRule} decides whether the failures of a search are old or new. Not
  * thread-safe.
  *
- * <p>The reference replays each failing episode, and usually has the same violations in the same steps. Any other symptom
- * becomes a {@link Suspect}, on which three experiments gather trials:
+ * <p>The reference replays each failing episode, and usually has the same violations in the same steps. Any other
+ * symptom becomes a {@link Suspect}, on which three experiments gather trials:
  *
  * <ul>
- *   <li>The reference plays the next episodes of the search too, so that a rare old failure cannot absorb a frequent new one.
+ *   <li>The reference plays the next episodes of the search too, so that a rare old failure cannot absorb a frequent
+ *       new one.
  *   <li>{@link ScheduleTrials} detect a new bug even if it is rare and shares its anomaly with an old one.
- *   <li>The known schedules and {@linkplain Mutation mutations} search the reference for a symptom that it has not shown.
+ *   <li>The known schedules and {@linkplain Mutation mutations} search the reference for a symptom that it has not
+ *       shown.
  * </ul>
  */
 public final class BuildComparison {
@@ -120,8 +122,8 @@ public final class BuildComparison {
     }
 
     /**
-     * Takes the next episode of the search, and returns a failure that has turned out to be new, which may be that of an
-     * earlier episode. Call this for every episode in order, including those that pass.
+     * Takes the next episode of the search, and returns a failure that has turned out to be new, which may be that of
+     * an earlier episode. Call this for every episode in order, including those that pass.
      *
      * @param violations those of its violations that no baseline accepts, in order
      * @param guided whether it was chosen for what the tested build did, which would bias a comparison of failure rates
@@ -171,7 +173,9 @@ public final class BuildComparison {
         mismatchListener = listener;
     }
 
-    /** Gathers evidence after the search until no failure is undecided or the budget is spent, and returns a new one. */
+    /**
+     * Gathers evidence after the search until no failure is undecided or the budget is spent, and returns a new one.
+     */
     public Optional<NewFailure> finish() throws IOException {
         for (int i = 0; i < GUARANTEED_EPISODES && !foundNew() && any(Suspect::needsEpisodes); i++) {
             compareFurtherEpisode(limits.running());
@@ -269,7 +273,9 @@ public final class BuildComparison {
         }
     }
 
-    /** A symptom in a trial that the reference has never shown is a failure of the search, in the episode of this index. */
+    /**
+     * A symptom in a trial that the reference has never shown is a failure of the search, in the episode of this index.
+     */
     private void classifyUnseen(int index, Episode trial) throws IOException {
         if (catalog.symptomsIn(trial).keySet().stream().noneMatch(this::isUnseen)) {
             return;

@@ -32,8 +32,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Labels violations with the known bugs of a system. A label alone never makes a failure old, because a new bug can leave
- * the same evidence. Not thread-safe.
+ * Labels violations with the known bugs of a system. A label alone never makes a failure old, because a new bug can
+ * leave the same evidence. Not thread-safe.
  */
 public final class Catalog {
     private static final String VERSION = "version";

@@ -48,8 +48,8 @@ final class ReferenceFailures {
     }
 
     /**
-     * Plays the known schedules that could show a symptom, each at most once. The reference keeps the bugs that are listed
-     * for its version, except those whose schedule it passes: it may be a development build with the fix.
+     * Plays the known schedules that could show a symptom, each at most once. The reference keeps the bugs that are
+     * listed for its version, except those whose schedule it passes: it may be a development build with the fix.
      */
     void playKnownSchedules(Symptom symptom, BooleanSupplier proceed) throws IOException {
         for (String bug : symptom.explained() ? List.of(symptom.bug()) : List.copyOf(unplayed.keySet())) {

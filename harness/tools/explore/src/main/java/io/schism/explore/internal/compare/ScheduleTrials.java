@@ -24,9 +24,9 @@ import java.util.function.Predicate;
  * Shrinks one failing schedule, and plays it on both builds. Not thread-safe.
  *
  * <p>The search selected the schedule because it fails on the tested build, and shrinking fits it to that build even
- * more. A harmless change can move a timeout or a message, after which the steps mean something else. To offset that bias,
- * the trials use other random numbers than the search, and count only if the reference takes every step. The reference
- * also plays the {@link Variants}, and a single failure on it voids the trials.
+ * more. A harmless change can move a timeout or a message, after which the steps mean something else. To offset that
+ * bias, the trials use other random numbers than the search, and count only if the reference takes every step. The
+ * reference also plays the {@link Variants}, and a single failure on it voids the trials.
  */
 final class ScheduleTrials {
     /** With how many seeds of the nodes' random numbers the reference must pass a schedule. */
@@ -72,7 +72,8 @@ final class ScheduleTrials {
     /**
      * Creates the trials of one schedule.
      *
-     * @param polishTime ends the shrinking of a short schedule whose trials have to wait out a stall or a broken invariant
+     * @param polishTime ends the shrinking of a short schedule whose trials have to wait out a stall or a broken
+     *     invariant
      */
     ScheduleTrials(
             EpisodePool tested,
@@ -111,7 +112,9 @@ final class ScheduleTrials {
         return differential.sample().showsRise() ? differential : plain;
     }
 
-    /** Preserves a symptom. A trial without it goes to the shortcut if it is at most half as long as the best so far. */
+    /**
+     * Preserves a symptom. A trial without it goes to the shortcut if it is at most half as long as the best so far.
+     */
     private Hit shrinkSymptom(Hit hit, Shortcut shortcut) throws IOException {
         AtomicInteger shortest = new AtomicInteger(hit.step());
         ScheduleShrinker.Goal goal = trial -> {
@@ -242,8 +245,8 @@ final class ScheduleTrials {
     }
 
     /**
-     * Returns whether the reference may have passed only because it took other steps within {@code settle} or {@code heal}.
-     * A crash or a stall is comparable nonetheless, since both go on until the cluster has recovered.
+     * Returns whether the reference may have passed only because it took other steps within {@code settle} or
+     * {@code heal}. A crash or a stall is comparable nonetheless, since both go on until the cluster has recovered.
      */
     private boolean settlesDifferently(Hit hit) throws IOException {
         return hit.failure().systemFailure().isEmpty()
@@ -255,7 +258,9 @@ final class ScheduleTrials {
                         .equals(hit.episode().counts().steps());
     }
 
-    /** Compares again, with {@code settle} and {@code heal} replaced by the steps that the tested build took in them. */
+    /**
+     * Compares again, with {@code settle} and {@code heal} replaced by the steps that the tested build took in them.
+     */
     private Result compareUnrolled(Result rolled) throws IOException {
         Hit hit = rolled.shrunk();
         ClusterShape shape = hit.episode().shape();

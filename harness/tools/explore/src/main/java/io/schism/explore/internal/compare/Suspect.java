@@ -7,7 +7,9 @@ import io.schism.results.ReferenceEvidence.Sampled;
 import io.schism.results.Status;
 import java.util.Optional;
 
-/** A symptom that the reference lacked when it replayed an episode, with the evidence gathered since. Not thread-safe. */
+/**
+ * A symptom that the reference lacked when it replayed an episode, with the evidence gathered since. Not thread-safe.
+ */
 final class Suspect {
     /** How many mutations the reference gets to show a symptom, before its absence there counts. */
     private static final int MUTATIONS_BEFORE_NEW = 48;
@@ -134,7 +136,9 @@ final class Suspect {
         return !seenOnReference() && (schedule.showsRise() || nearby.showsRise());
     }
 
-    /** Returns whether the reference has not shown the symptom, and may do so in a schedule that is yet to be shrunk. */
+    /**
+     * Returns whether the reference has not shown the symptom, and may do so in a schedule that is yet to be shrunk.
+     */
     boolean awaitsShrinking() {
         return !seenOnReference() && (shrinkable || unexamined.isPresent());
     }

@@ -15,8 +15,9 @@ record Symptom(Anomaly anomaly, String bug) {
     }
 
     /**
-     * Returns whether the symptom is a logged error, which names the method that threw it. If both builds have it, they have the same defect, whichever
-     * steps lead there. In contrast, any number of bugs can break one rule or cause a stale read.
+     * Returns whether the symptom is a logged error, which names the method that threw it. If both builds have it, they
+     * have the same defect, whichever steps lead there. In contrast, any number of bugs can break one rule or cause a
+     * stale read.
      */
     boolean identifiesDefect() {
         return anomaly.systemFailure().equals(Optional.of(SystemFailure.INTERNAL_ERROR));

@@ -39,8 +39,8 @@ final class Variants {
     }
 
     /**
-     * Replaces each {@code tick} or {@code wait} that happened to start an election with {@code timeout}, which starts it
-     * whatever election timeout the node has drawn.
+     * Replaces each {@code tick} or {@code wait} that happened to start an election with {@code timeout}, which starts
+     * it whatever election timeout the node has drawn.
      *
      * @param causes for the number of each delivery, the number of the step that sent its message
      */
@@ -76,7 +76,9 @@ final class Variants {
         return variants;
     }
 
-    /** A step that counts arrivals at a site or a file operation can catch another thread, so this varies each count. */
+    /**
+     * A step that counts arrivals at a site or a file operation can catch another thread, so this varies each count.
+     */
     static List<List<ScheduleStep>> withOtherArrivals(List<ScheduleStep> steps) {
         List<List<ScheduleStep>> variants = new ArrayList<>();
         for (int i = 0; i < steps.size(); i++) {
@@ -99,8 +101,8 @@ final class Variants {
     }
 
     /**
-     * A message that only the tested build sends can reveal a state that both have, such as a commit index. This lets the
-     * reference send its next heartbeat after a step in which it reacted differently, starting from the last.
+     * A message that only the tested build sends can reveal a state that both have, such as a commit index. This lets
+     * the reference send its next heartbeat after a step in which it reacted differently, starting from the last.
      */
     static List<List<ScheduleStep>> withLaterMessages(List<Line> tested, List<Line> reference) {
         List<List<ScheduleStep>> variants = new ArrayList<>();

@@ -35,7 +35,9 @@ public final class AcknowledgedMembers {
         return voters.contains(leader) && names.equals(cluster.members(leader)) ? voters : List.of();
     }
 
-    /** Returns whether the requests so far may have given a voter a priority. A second {@code prefer} undoes the first. */
+    /**
+     * Returns whether the requests so far may have given a voter a priority. A second {@code prefer} undoes the first.
+     */
     boolean mayHavePriorities() {
         Optional<Node> preferred = Optional.empty();
         for (Invocation call : cluster.invocations) {

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Checks that the administrative requests that have succeeded had their effect, and no other. Create it before the read or
- * write that shows a node to be current. Not thread-safe.
+ * Checks that the administrative requests that have succeeded had their effect, and no other. Create it before the read
+ * or write that shows a node to be current. Not thread-safe.
  */
 final class AdminEffects {
 

@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.stream.Stream;
 
-/** The steps that take a whole cluster back in time. No search chooses them, because they lose writes. Not thread-safe. */
+/**
+ * The steps that take a whole cluster back in time. No search chooses them, because they lose writes. Not thread-safe.
+ */
 final class BackupSteps {
     private final SteppedCluster cluster;
     private final boolean onDisks;

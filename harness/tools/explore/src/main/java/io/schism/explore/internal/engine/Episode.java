@@ -124,8 +124,8 @@ public record Episode(
     }
 
     /**
-     * Returns the model with which the stored history can be checked again. Empty if it has nothing to compare, or TTLs, which
-     * the numbers of steps cannot measure, or if only its application can check it.
+     * Returns the model with which the stored history can be checked again. Empty if it has nothing to compare, or
+     * TTLs, which the numbers of steps cannot measure, or if only its application can check it.
      */
     public Optional<String> model() {
         if (shape.kind().application()) {
@@ -166,8 +166,8 @@ public record Episode(
     }
 
     /**
-     * Returns what was not checked of an application, which a failure of its library must not hide. Differing logs end that check
-     * too, but are reported as a violation.
+     * Returns what was not checked of an application, which a failure of its library must not hide. Differing logs end
+     * that check too, but are reported as a violation.
      */
     private Optional<String> gapInApplication() {
         return applicationResult()

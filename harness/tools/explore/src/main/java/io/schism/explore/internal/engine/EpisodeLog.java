@@ -63,7 +63,9 @@ final class EpisodeLog {
     /** See {@link EpisodeCounts#repeated}. */
     int repeated;
 
-    /** Whether a leader may serve reads without confirming its leadership. Only the history can then show a wrong read. */
+    /**
+     * Whether a leader may serve reads without confirming its leadership. Only the history can then show a wrong read.
+     */
     boolean leaderLeases;
 
     private final List<String> reactions = new ArrayList<>();

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs a cluster without faults, for the steps {@code settle} and {@code heal}. In each round, every node gets one tick,
- * and all messages are delivered. Not thread-safe.
+ * Runs a cluster without faults, for the steps {@code settle} and {@code heal}. In each round, every node gets one
+ * tick, and all messages are delivered. Not thread-safe.
  */
 final class FairRounds {
 
@@ -53,7 +53,9 @@ final class FairRounds {
     private final long sentBefore;
     private int congestedRounds;
 
-    /** Whether a round without throttling has only repeated earlier messages, and has still not ended their exchange. */
+    /**
+     * Whether a round without throttling has only repeated earlier messages, and has still not ended their exchange.
+     */
     private boolean futile;
 
     /** The time at which each round began. */
@@ -193,8 +195,8 @@ final class FairRounds {
     }
 
     /**
-     * Ends the episode with a stall, which a clause such as {@code no write succeeded} describes. If a node has logged a
-     * fatal error, its crash is reported instead.
+     * Ends the episode with a stall, which a clause such as {@code no write succeeded} describes. If a node has logged
+     * a fatal error, its crash is reported instead.
      */
     void reportStall(StallKind kind, List<Node> nodes, String clause) throws IOException {
         for (SteppedNode node : stepper.running()) {

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file operation at which a node is killed or gets an I/O error. It stays armed across restarts, but for a read only
- * until the next one ends. Thread-safe.
+ * The file operation at which a node is killed or gets an I/O error. It stays armed across restarts, but for a read
+ * only until the next one ends. Thread-safe.
  */
 final class FileTrigger {
     /** The operations of the current step, as long as there is a chooser. */

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The step {@code heal}. The cluster has recovered when it has acknowledged a new write, and every member has returned that
- * write. The members then report their configurations. Not thread-safe.
+ * The step {@code heal}. The cluster has recovered when it has acknowledged a new write, and every member has returned
+ * that write. The members then report their configurations. Not thread-safe.
  */
 final class FinalHeal {
 
@@ -118,7 +118,9 @@ final class FinalHeal {
         }
     }
 
-    /** A removal that was waiting for a leader can be committed after the write, and end the member before it has read. */
+    /**
+     * A removal that was waiting for a leader can be committed after the write, and end the member before it has read.
+     */
     private void forgetRemovedMembers() throws IOException {
         Optional<SteppedNode> witness = stepper.running().stream()
                 .filter(node ->

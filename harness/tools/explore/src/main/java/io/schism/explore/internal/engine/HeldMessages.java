@@ -20,7 +20,9 @@ public final class HeldMessages {
 
     private final List<Held> waiting = new ArrayList<>();
 
-    /** The waiting and the discarded messages, by kind and link. A schedule records no discard, so its steps count both. */
+    /**
+     * The waiting and the discarded messages, by kind and link. A schedule records no discard, so its steps count both.
+     */
     private final Map<Route, List<Held>> undelivered = new HashMap<>();
 
     private final Set<List<Node>> cut = new LinkedHashSet<>();

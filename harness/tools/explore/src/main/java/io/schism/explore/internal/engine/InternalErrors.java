@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The step {@code check-logs}. A Java server catches the failed assertion that would end a Go program, logs it, and goes on
- * with half of the work done. A retry usually repairs that, so the log shows the bug long before a client does.
+ * The step {@code check-logs}. A Java server catches the failed assertion that would end a Go program, logs it, and
+ * goes on with half of the work done. A retry usually repairs that, so the log shows the bug long before a client does.
  */
 public final class InternalErrors {
     private static final int MAX_FRAMES = 20;

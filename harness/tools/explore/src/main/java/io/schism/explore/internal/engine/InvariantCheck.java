@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The step {@code check-invariants}. A wrong index or file harms a client only after further faults, and a snapshot or an
- * election usually repairs it first. Single-use.
+ * The step {@code check-invariants}. A wrong index or file harms a client only after further faults, and a snapshot or
+ * an election usually repairs it first. Single-use.
  */
 final class InvariantCheck {
     /** Outlasts the timeouts of requests, and the heartbeats that spread the last commit index. */

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The class loaders of the embedded nodes in one {@link Workspace}. Episodes normally reuse a warm loader, whose classes
- * are initialized and compiled. It is renewed periodically, because its static fields can retain dead nodes. Only {@link
- * #renew} is thread-safe.
+ * The class loaders of the embedded nodes in one {@link Workspace}. Episodes normally reuse a warm loader, whose
+ * classes are initialized and compiled. It is renewed periodically, because its static fields can retain dead nodes.
+ * Only {@link #renew} is thread-safe.
  */
 final class NodeLoaders implements AutoCloseable {
     /** Warming up a loader costs about as much as a hundred episodes. */

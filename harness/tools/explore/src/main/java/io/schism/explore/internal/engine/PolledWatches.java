@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Watches of an embedded node. They read its state machine while the node is idle, and so do not disturb it. Not thread-safe. */
+/**
+ * Watches of an embedded node. They read its state machine while the node is idle, and so do not disturb it. Not
+ * thread-safe.
+ */
 final class PolledWatches implements SteppedStore.Watches {
     private final Map<Long, Watch> open = new TreeMap<>();
 

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The step {@code settle}, which checks progress without the write, restart or change of leader that could repair a stall.
- * Under a stable leader, and in this order:
+ * The step {@code settle}, which checks progress without the write, restart or change of leader that could repair a
+ * stall. Under a stable leader, and in this order:
  *
  * <ol>
  *   <li>every member gets the leader's data and members;
@@ -29,12 +29,14 @@ import java.util.Set;
  *   <li>a follower serves a linearizable read, or else the leader does.
  * </ol>
  *
- * <p>After a restart, these reads show what was recovered. A cluster without a stable leader is counted, and left to {@link FinalHeal}.
- * Not thread-safe.
+ * <p>After a restart, these reads show what was recovered. A cluster without a stable leader is counted, and left to
+ * {@link FinalHeal}. Not thread-safe.
  */
 final class Settling {
 
-    /** A stall counts only if its leader has been in office for this many rounds, which outlasts the servers' retries. */
+    /**
+     * A stall counts only if its leader has been in office for this many rounds, which outlasts the servers' retries.
+     */
     private static final int STABLE_ROUNDS = 100;
 
     /** A leader without a quorum steps down sooner, so an election after this many rounds of a stall may be luck. */
@@ -90,8 +92,8 @@ final class Settling {
     }
 
     /**
-     * Settles without a linearizable read, and returns the {@linkplain AcknowledgedMembers#healthyVoters healthy voters}.
-     * If there are too few for the caller's check, it returns none and counts that check as waived.
+     * Settles without a linearizable read, and returns the {@linkplain AcknowledgedMembers#healthyVoters healthy
+     * voters}. If there are too few for the caller's check, it returns none and counts that check as waived.
      */
     List<SteppedNode> awaitHealthyVoters(int minimum) throws IOException {
         if (!settle(/* checksReads= */ false)) {

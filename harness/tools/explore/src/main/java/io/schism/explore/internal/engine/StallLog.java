@@ -19,8 +19,8 @@ final class StallLog {
     private StallLog() {}
 
     /**
-     * Returns the last occurrence of each of the latest exceptions, marked as before or during the heal. Exceptions that
-     * differ only in numbers count as one.
+     * Returns the last occurrence of each of the latest exceptions, marked as before or during the heal. Exceptions
+     * that differ only in numbers count as one.
      *
      * @param before what the node logged from its start until the heal
      * @param during what it logged since

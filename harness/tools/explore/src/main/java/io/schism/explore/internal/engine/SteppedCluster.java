@@ -268,7 +268,10 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         nodes().forEach(node -> node.elapsed = 0);
     }
 
-    /** Returns the reading of the shared clock in nanoseconds, which is that of the node that is furthest; 0 if there is none. */
+    /**
+     * Returns the reading of the shared clock in nanoseconds, which is that of the node that is furthest; 0 if there is
+     * none.
+     */
     long elapsed() {
         return sharesClock
                 ? nodes().stream().mapToLong(node -> node.elapsed).max().orElse(0)
@@ -276,8 +279,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     }
 
     /**
-     * Gives a node an input, unless it is down. A node that is behind the shared clock has been paused, and first jumps to the
-     * present. Until then its timers may fire in the past, which no other node can tell from a delay of its messages.
+     * Gives a node an input, unless it is down. A node that is behind the shared clock has been paused, and first jumps
+     * to the present. Until then its timers may fire in the past, which no other node can tell from a delay of its
+     * messages.
      */
     void prompt(SteppedNode node, Input input) throws IOException {
         if (elapsed() > node.elapsed) {

@@ -72,7 +72,9 @@ public final class SteppedNode {
     boolean followsLeader;
     boolean passive;
 
-    /** Whether it led until its latest tick, in which it sent nothing. It has stepped down, or its heartbeat is late. */
+    /**
+     * Whether it led until its latest tick, in which it sent nothing. It has stepped down, or its heartbeat is late.
+     */
     boolean missedOneHeartbeat;
 
     /** Whether a leadership transfer has reached it since its latest start. */

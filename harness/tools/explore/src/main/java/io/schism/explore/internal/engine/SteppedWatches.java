@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The watches of an episode. Those of the schedule share one stream per node. Each node also has an observer: a watch of
- * all keys on a stream of its own, from which the checker builds its log. Each response is a poll in the history. Not
- * thread-safe.
+ * The watches of an episode. Those of the schedule share one stream per node. Each node also has an observer: a watch
+ * of all keys on a stream of its own, from which the checker builds its log. Each response is a poll in the history.
+ * Not thread-safe.
  */
 final class SteppedWatches {
     private final SteppedStore store;

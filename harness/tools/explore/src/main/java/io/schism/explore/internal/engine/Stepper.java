@@ -23,8 +23,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Runs one episode: sets up a new cluster, and then applies the steps that a {@link Script} chooses. All calls must come
- * from one thread.
+ * Runs one episode: sets up a new cluster, and then applies the steps that a {@link Script} chooses. All calls must
+ * come from one thread.
  */
 public final class Stepper {
     /** A further request does not apply at a node that has this many without a response. */
@@ -353,7 +353,9 @@ public final class Stepper {
         }
     }
 
-    /** Returns the steps so far, with each {@code settle} and {@code heal} replaced by its steps, but not its checks. */
+    /**
+     * Returns the steps so far, with each {@code settle} and {@code heal} replaced by its steps, but not its checks.
+     */
     public List<ScheduleStep> unrolled() {
         return List.copyOf(unrolled);
     }

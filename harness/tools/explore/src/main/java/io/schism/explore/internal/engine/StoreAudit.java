@@ -50,7 +50,10 @@ final class StoreAudit {
         this.store = store;
     }
 
-    /** Reads the data and the leases of every member, and waits for its watches. Writes nothing, because a write can repair both. */
+    /**
+     * Reads the data and the leases of every member, and waits for its watches. Writes nothing, because a write can
+     * repair both.
+     */
     void inspect() throws IOException {
         store.watches.forgetEndedObservers();
         Map<SteppedNode, Call> reads = new LinkedHashMap<>();
@@ -113,7 +116,10 @@ final class StoreAudit {
         inspect();
     }
 
-    /** Waits for the short leases to expire, and revokes some others, which shows the keys that each member has attached to them. */
+    /**
+     * Waits for the short leases to expire, and revokes some others, which shows the keys that each member has attached
+     * to them.
+     */
     private void endLeases() throws IOException {
         if (!store.support().has(LeaseStore.class)) {
             return;
@@ -160,7 +166,9 @@ final class StoreAudit {
         cluster.log.unsettled += stepper.ended() ? 0 : 1;
     }
 
-    /** Requires the watches of a node to reach a revision that it has returned, and to report their progress on request. */
+    /**
+     * Requires the watches of a node to reach a revision that it has returned, and to report their progress on request.
+     */
     private void awaitWatches(SteppedNode node, long revision) throws IOException {
         Node name = node.name();
         for (Watch watch : store.watches.scheduledAt(name)) {

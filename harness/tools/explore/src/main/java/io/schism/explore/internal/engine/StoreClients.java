@@ -171,7 +171,10 @@ public final class StoreClients {
         return open.stream().filter(attempt -> attempt.node().equals(node)).count();
     }
 
-    /** Applies a step that {@linkplain StepKind#needsStore needs the store} at a running node, and returns whether it applied. */
+    /**
+     * Applies a step that {@linkplain StepKind#needsStore needs the store} at a running node, and returns whether it
+     * applied.
+     */
     boolean apply(SteppedNode node, ScheduleStep step) throws IOException {
         Node name = node.name();
         if (step.request().isEmpty()) {

@@ -49,7 +49,9 @@ public final class StoreHistory {
 
     private record Arrival(int process, Runnable handler) {}
 
-    /** Creates an empty history. The clock returns the time since the start in nanoseconds, or 0 if it is not shared. */
+    /**
+     * Creates an empty history. The clock returns the time since the start in nanoseconds, or 0 if it is not shared.
+     */
     StoreHistory(EpisodeLog log, LongSupplier clock) {
         this.log = log;
         this.clock = clock;

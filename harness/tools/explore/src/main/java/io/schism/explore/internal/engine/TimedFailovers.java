@@ -22,8 +22,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Times the failovers of real servers as a discrete-event simulation: clocks advance and messages arrive in the order of
- * virtual time, and computing takes none. A failed leader is frozen until its successor has served a write. Single use.
+ * Times the failovers of real servers as a discrete-event simulation: clocks advance and messages arrive in the order
+ * of virtual time, and computing takes none. A failed leader is frozen until its successor has served a write. Single
+ * use.
  */
 public final class TimedFailovers implements Stepper.Script {
     private static final int TIMEOUTS_TO_RECOVER = 50;

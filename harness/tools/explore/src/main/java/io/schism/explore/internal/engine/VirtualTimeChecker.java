@@ -22,9 +22,9 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * Checks the history of an episode with the {@link StoreChecker} of real time. That checker measures TTLs, so it sees the
- * readings of the shared clock in place of the numbers of steps. Each step also adds 1 ms, which tells the steps apart in
- * messages, and can only make a lease seem to have lasted longer. Immutable.
+ * Checks the history of an episode with the {@link StoreChecker} of real time. That checker measures TTLs, so it sees
+ * the readings of the shared clock in place of the numbers of steps. Each step also adds 1 ms, which tells the steps
+ * apart in messages, and can only make a lease seem to have lasted longer. Immutable.
  */
 final class VirtualTimeChecker implements Checker {
     /** A schedule may delay a revocation forever, so only the {@link StoreAudit} decides whether a lease is overdue. */
@@ -91,7 +91,10 @@ final class VirtualTimeChecker implements Checker {
                         new CheckResult.FirstViolation(evidence.get(0).time().orElseThrow()));
     }
 
-    /** Returns where a prefix of the history first proves an anomaly. A wrong response often shows only with later events. */
+    /**
+     * Returns where a prefix of the history first proves an anomaly. A wrong response often shows only with later
+     * events.
+     */
     private static int lastNeeded(Anomaly anomaly, List<Operation> operations, Budget budget) {
         int low = 0;
         int high = operations.size() - 1;

@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The blocking methods of {@code java.util.concurrent} for a {@link VirtualProcess}. Each passes the turn until the real
- * method would not block. Public only because rewritten classes call it.
+ * The blocking methods of {@code java.util.concurrent} for a {@link VirtualProcess}. Each passes the turn until the
+ * real method would not block. Public only because rewritten classes call it.
  */
 public final class BlockingCalls {
     private BlockingCalls() {}

@@ -29,7 +29,9 @@ final class BuildCode {
         this.loader = loader;
     }
 
-    /** Returns the class that contains an anonymous or local class, whose number is arbitrary; else the class itself. */
+    /**
+     * Returns the class that contains an anonymous or local class, whose number is arbitrary; else the class itself.
+     */
     static String namedClassOf(String className) {
         return className.replaceFirst("\\$\\d.*", "");
     }
@@ -113,8 +115,8 @@ final class BuildCode {
         }
 
         /**
-         * Merges the calls that close the resource of a try statement, because compilers differ in how many copies they make.
-         * The copies are on one line, apart from that which precedes {@code addSuppressed}.
+         * Merges the calls that close the resource of a try statement, because compilers differ in how many copies they
+         * make. The copies are on one line, apart from that which precedes {@code addSuppressed}.
          */
         @Override
         public void visitEnd() {

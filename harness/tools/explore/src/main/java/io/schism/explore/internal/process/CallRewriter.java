@@ -239,7 +239,10 @@ final class CallRewriter {
         }
     }
 
-    /** Calls {@link ThreadCalls#caught} at the start of each catch block. Finally blocks are left to release their locks. */
+    /**
+     * Calls {@link ThreadCalls#caught} at the start of each catch block. Finally blocks are left to release their
+     * locks.
+     */
     private static final class CatchBlocks extends MethodVisitor {
         private final Set<Label> handlers = new HashSet<>();
         private final boolean hasFrames;

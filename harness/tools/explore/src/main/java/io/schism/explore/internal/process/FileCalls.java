@@ -32,8 +32,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a {@link VirtualProcess}. Changes below its data directory go through its {@link InProcessDisk}, if it has
- * one, and open files are closed when it is killed. Public only because rewritten classes call it.
+ * The files of a {@link VirtualProcess}. Changes below its data directory go through its {@link InProcessDisk}, if it
+ * has one, and open files are closed when it is killed. Public only because rewritten classes call it.
  */
 public final class FileCalls {
     private FileCalls() {}

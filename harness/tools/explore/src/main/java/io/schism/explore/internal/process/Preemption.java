@@ -149,8 +149,9 @@ public final class Preemption {
     }
 
     /**
-     * Precedes each call within the library. Many accesses hide in getters with dozens of callers, so only the call that
-     * follows tells those places apart. Further calls before the next access are equivalent to it, and are never chosen.
+     * Precedes each call within the library. Many accesses hide in getters with dozens of callers, so only the call
+     * that follows tells those places apart. Further calls before the next access are equivalent to it, and are never
+     * chosen.
      */
     public static void beforeCall(String site) {
         before(site, 0);

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads a node's class and all that it uses anew, through a {@link CallRewriter}. The jars stay as they are. The JDK and
- * the types that a node exchanges with Schism are shared.
+ * Loads a node's class and all that it uses anew, through a {@link CallRewriter}. The jars stay as they are. The JDK
+ * and the types that a node exchanges with Schism are shared.
  *
  * <p>Monitors exclude only the strands of one process, so episodes that run in parallel must not share a loader.
  */

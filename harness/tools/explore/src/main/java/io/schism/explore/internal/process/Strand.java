@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread of a {@link VirtualProcess}. The node knows it by a {@link Thread} that is never started, and a pooled {@link
- * Carrier} runs it. Used only by whoever has the turn.
+ * A thread of a {@link VirtualProcess}. The node knows it by a {@link Thread} that is never started, and a pooled
+ * {@link Carrier} runs it. Used only by whoever has the turn.
  */
 final class Strand {
     /** A strand that reads the frozen clock this often without blocking is waiting for it to move. */

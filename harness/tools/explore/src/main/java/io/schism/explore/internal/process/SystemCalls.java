@@ -107,8 +107,9 @@ public final class SystemCalls {
     }
 
     /**
-     * Returns numbers that depend only on the clock and the calling thread's turn. A sequence would depend on earlier episodes, because a class that
-     * draws from it is initialized only once, and removing a step would change all later timeouts.
+     * Returns numbers that depend only on the clock and the calling thread's turn. A sequence would depend on earlier
+     * episodes, because a class that draws from it is initialized only once, and removing a step would change all later
+     * timeouts.
      */
     private static RandomGenerator generator() {
         return new SplittableRandom(process().now + Strand.require().draws++);

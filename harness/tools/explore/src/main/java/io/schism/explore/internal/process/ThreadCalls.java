@@ -31,7 +31,9 @@ public final class ThreadCalls {
         return strand == null ? Thread.currentThread() : strand.identity;
     }
 
-    /** A strand's own thread never runs, and has no frames. This method takes the place of the replaced one at index 0. */
+    /**
+     * A strand's own thread never runs, and has no frames. This method takes the place of the replaced one at index 0.
+     */
     @Replaces
     public static StackTraceElement[] getStackTrace(Thread thread) {
         return thread.equals(currentThread()) ? new Throwable().getStackTrace() : thread.getStackTrace();

@@ -49,8 +49,8 @@ public final class VirtualProcess implements ControlledProcess {
     private static final int MAX_TURNS = 50_000;
 
     /**
-     * After this many turns while a thread is parked or a sync is held, the strands are retrying until that ends. They then
-     * count as idle, like a single strand in a busy wait.
+     * After this many turns while a thread is parked or a sync is held, the strands are retrying until that ends. They
+     * then count as idle, like a single strand in a busy wait.
      */
     private static final int MAX_TURNS_WHILE_HELD = 2_000;
 

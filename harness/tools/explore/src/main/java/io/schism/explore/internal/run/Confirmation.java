@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Verifies that a failure is the system's own, and no effect of static fields that its nodes shared. Not thread-safe. */
+/**
+ * Verifies that a failure is the system's own, and no effect of static fields that its nodes shared. Not thread-safe.
+ */
 final class Confirmation {
     /** After this many unconfirmed failures, sharing classes between episodes costs more time than it saves. */
     private static final int MAX_UNCONFIRMED = 2;

@@ -117,7 +117,8 @@ public final class Exploration {
     /**
      * Ignores all failures but those of one guarantee. Call this before {@link #execute}.
      *
-     * @param old whether one counts even if the reference has it too, as it does anyway if the reference is the tested build
+     * @param old whether one counts even if the reference has it too, as it does anyway if the reference is the tested
+     *     build
      */
     void seek(String guarantee, boolean old) {
         sought = Optional.of(guarantee);
@@ -142,8 +143,8 @@ public final class Exploration {
     /**
      * Runs the search. A failure of the harness makes it unknown, unless it has found a violation.
      *
-     * @throws UsageException if the system rejects the options; nothing has been created then. Also if a generator of an
-     *     application throws.
+     * @throws UsageException if the system rejects the options; nothing has been created then. Also if a generator of
+     *     an application throws.
      */
     public Result execute() throws IOException {
         EpisodePool pool = new EpisodePool(target.lockStep(), target.program(), target.settings(), jobs.lockStep());
@@ -236,7 +237,10 @@ public final class Exploration {
         return selected;
     }
 
-    /** Returns the reference that the user named, or else the release that the build derives from; null if there is none. */
+    /**
+     * Returns the reference that the user named, or else the release that the build derives from; null if there is
+     * none.
+     */
     private @Nullable Reference selectReference(EpisodePool pool, Map<String, String> settings) {
         if (target.application().isPresent()) {
             if (options.reference().against().isPresent()) {

@@ -90,8 +90,8 @@ record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
     }
 
     /**
-     * Stores the first old failure and the verdict. Its episode is only an example, so neither its other anomalies nor what
-     * it left unchecked decide the search.
+     * Stores the first old failure and the verdict. Its episode is only an example, so neither its other anomalies nor
+     * what it left unchecked decide the search.
      */
     RunOutcome concludeWithOld(LockStepRun run, CheckResult search, List<String> notes) throws IOException {
         Hit hit = firstOld.orElseThrow();

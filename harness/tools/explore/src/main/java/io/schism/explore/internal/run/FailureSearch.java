@@ -37,8 +37,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * The phases of a search on an open build, in call order: search, compare, confirm, shrink, look for harm. The results so
- * far remain available if a phase throws. Not thread-safe.
+ * The phases of a search on an open build, in call order: search, compare, confirm, shrink, look for harm. The results
+ * so far remain available if a phase throws. Not thread-safe.
  */
 final class FailureSearch {
     /** If a request of an application has not succeeded in this many episodes, its generator is the likely cause. */

@@ -22,9 +22,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves, counts and compares the episodes of a search that are {@linkplain Episode#inconclusiveReason inconclusive}. They
- * leave the search unknown only if they are frequent, or if one recurs and is not old. Such an episode is no violation,
- * because the build may merely do something that lock-step cannot control. Not thread-safe.
+ * Saves, counts and compares the episodes of a search that are {@linkplain Episode#inconclusiveReason inconclusive}.
+ * They leave the search unknown only if they are frequent, or if one recurs and is not old. Such an episode is no
+ * violation, because the build may merely do something that lock-step cannot control. Not thread-safe.
  */
 public final class InconclusiveEpisodes {
 

@@ -67,7 +67,9 @@ public final class Investigation {
         }
     }
 
-    /** Stores the episode and the verdict. An old or undecided failure is reported only if the reference excuses none. */
+    /**
+     * Stores the episode and the verdict. An old or undecided failure is reported only if the reference excuses none.
+     */
     RunOutcome conclude(List<String> notes) throws IOException {
         Optional<Episode> episode = Optional.of(hit.episode());
         Function<Failure, ReferenceEvidence> others = LockStepRun.reproduced(episode, old);

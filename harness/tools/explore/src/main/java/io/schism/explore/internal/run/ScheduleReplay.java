@@ -62,7 +62,8 @@ public final class ScheduleReplay {
      * @param episode empty if the harness failed
      * @param divergence where that episode differed
      * @param story the failure that the schedule shows, or else the earliest one, unless the baseline accepts it
-     * @param bug the known bug that matches that failure; empty for a custom build, in which a new bug can look the same
+     * @param bug the known bug that matches that failure; empty for a custom build, in which a new bug can look the
+     *     same
      */
     public record Result(
             RunOutcome outcome,

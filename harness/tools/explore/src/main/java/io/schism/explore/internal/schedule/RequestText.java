@@ -75,8 +75,8 @@ public final class RequestText {
     }
 
     /**
-     * Returns the requests that a shrinker should try instead of one: a part of it alone, or without one field or element, or
-     * with an earlier revision. This works on the JSON form, so it needs no rule for each kind of request.
+     * Returns the requests that a shrinker should try instead of one: a part of it alone, or without one field or
+     * element, or with an earlier revision. This works on the JSON form, so it needs no rule for each kind of request.
      */
     public static List<StoreRequest> simplerThan(StoreRequest request) {
         Set<StoreRequest> simpler = new LinkedHashSet<>(parts(request).toList());

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One step of a schedule. A step that does not apply does nothing, and a message that no step delivers is lost, so every
- * subsequence of a schedule is a schedule. Immutable.
+ * One step of a schedule. A step that does not apply does nothing, and a message that no step delivers is lost, so
+ * every subsequence of a schedule is a schedule. Immutable.
  *
  * @param argument the kind of message to deliver or drop; for other steps the text after the nodes, if any
  * @param newer how many messages of that kind were sent on the link later and still wait. Counting from the newest

@@ -82,7 +82,10 @@ public enum StepKind {
     STEP_DOWN(1),
     /** Sends A an administrative request that must change neither the data nor the members. */
     MAINTAIN(1, "[a-z]+(-[a-z]+)*", "defragment"),
-    /** Shuts A down gracefully, and starts it again. With {@code handover}, A must lead, and transfer its leadership first. */
+    /**
+     * Shuts A down gracefully, and starts it again. With {@code handover}, A must lead, and transfer its leadership
+     * first.
+     */
     RESTART(1, "(handover)?", "handover"),
     /** Starts A for the first time, once a member has applied its addition. */
     JOIN(1),
@@ -98,7 +101,10 @@ public enum StepKind {
     SETTLE(0),
     /** Like {@link #SETTLE}, after which the voter A must serve requests. For an application, it gets this query. */
     SERVE(1, CommandText.OPTIONAL, CommandText.EXAMPLE),
-    /** Like {@link #SETTLE}, after which the leader must complete a transfer, remove a follower, or add a member and remove it again. */
+    /**
+     * Like {@link #SETTLE}, after which the leader must complete a transfer, remove a follower, or add a member and
+     * remove it again.
+     */
     ADMINISTER(0, "transfer|add-voter|add-learner|remove", "transfer"),
     /** Like {@link #SETTLE}, after which the cluster must complete a runbook, or one isolated operation of it. */
     RUNBOOK(0, "[a-z]+(-[a-z]+)*( [a-z]+(-[a-z]+)*)?", "alarms"),

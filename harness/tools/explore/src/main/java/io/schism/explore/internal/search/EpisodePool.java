@@ -135,7 +135,9 @@ public final class EpisodePool implements AutoCloseable {
         });
     }
 
-    /** Returns the {@linkplain LockStep.Servers#description description} of the build, with its current digest if known. */
+    /**
+     * Returns the {@linkplain LockStep.Servers#description description} of the build, with its current digest if known.
+     */
     public Map<String, String> describe(Map<String, String> settings) {
         Map<String, String> description = new LinkedHashMap<>(servers(settings).description());
         Optional.ofNullable(description.get("binary"))
@@ -203,7 +205,9 @@ public final class EpisodePool implements AutoCloseable {
         return disksUnsupportedReason;
     }
 
-    /** Returns why episodes with these settings cannot take some of the extra steps. Call this while the pool is open. */
+    /**
+     * Returns why episodes with these settings cannot take some of the extra steps. Call this while the pool is open.
+     */
     public Map<ExtraSteps, String> unsupportedSteps(Map<String, String> settings) {
         Map<ExtraSteps, String> reasons = new EnumMap<>(ExtraSteps.class);
         workspaces

@@ -301,7 +301,9 @@ abstract sealed class Policy permits SingleSteps, Rounds, TourPolicy, WholeOpera
                 .orElse(0);
     }
 
-    /** Reads or snapshots a state machine right after a command, before a later entry can complete or repair its effect. */
+    /**
+     * Reads or snapshots a state machine right after a command, before a later entry can complete or repair its effect.
+     */
     private void interruptApplying(Node node) throws IOException {
         if (chance(0.4)) {
             apply(StepKind.READ, node);

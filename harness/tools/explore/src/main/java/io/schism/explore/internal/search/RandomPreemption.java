@@ -21,8 +21,8 @@ import java.util.SplittableRandom;
  * Adds {@link ExtraSteps#PREEMPTION} to most episodes: parks a thread, gives its node input that may race with it, and
  * resumes it. Not thread-safe.
  *
- * <p>The probability of parking at a site falls with each visit, so the code of an election gets nearly as much attention
- * as that of a heartbeat. LiteRace samples in this way (Marino et al., PLDI 2009).
+ * <p>The probability of parking at a site falls with each visit, so the code of an election gets nearly as much
+ * attention as that of a heartbeat. LiteRace samples in this way (Marino et al., PLDI 2009).
  */
 final class RandomPreemption {
     /** After this many visits, the probability has halved. */

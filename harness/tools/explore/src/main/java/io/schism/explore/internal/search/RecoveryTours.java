@@ -35,7 +35,9 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
     /** No restart gets this far, so it only reveals the reads. */
     private static final String UNREACHED_READ = "read skip=9999";
 
-    /** Injects a crash or an I/O error at the first file operation of each kind, so that the next attempt gets further. */
+    /**
+     * Injects a crash or an I/O error at the first file operation of each kind, so that the next attempt gets further.
+     */
     private final class FaultPoints {
         private final StepKind fault;
         private final Predicate<FileSite> eligible;
@@ -117,8 +119,8 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
     }
 
     /**
-     * Fails reads while a follower recovers. Only it and the leader have the latest writes, and the others must then serve
-     * them without that leader.
+     * Fails reads while a follower recovers. Only it and the leader have the latest writes, and the others must then
+     * serve them without that leader.
      *
      * @param torn whether its log has a torn tail, so that reads also fail in the repair, which truncates the log
      */

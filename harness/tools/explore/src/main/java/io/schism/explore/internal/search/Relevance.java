@@ -33,7 +33,9 @@ final class Relevance {
                 .toList();
     }
 
-    /** Returns the candidates that match the change, best first. A word that occurs in every candidate has no weight. */
+    /**
+     * Returns the candidates that match the change, best first. A word that occurs in every candidate has no weight.
+     */
     <T> List<T> rank(List<T> candidates, Function<T, String> text) {
         if (query.isEmpty()) {
             return List.of();

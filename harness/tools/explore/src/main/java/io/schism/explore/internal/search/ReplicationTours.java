@@ -50,8 +50,8 @@ final class ReplicationTours extends TourPolicy {
     }
 
     /**
-     * Builds a log of hundreds of entries while a follower is down. Its indexes then exceed whatever else a node counts,
-     * and without frequent snapshots, catching up and replaying take several batches.
+     * Builds a log of hundreds of entries while a follower is down. Its indexes then exceed whatever else a node
+     * counts, and without frequent snapshots, catching up and replaying take several batches.
      */
     void growLog() throws IOException {
         Node lagging = follower();

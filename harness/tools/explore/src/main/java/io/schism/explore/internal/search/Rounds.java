@@ -82,8 +82,8 @@ final class Rounds extends Policy {
     }
 
     /**
-     * Lets the nodes that wait for a response retry, and hands an isolated leader many late messages. It must not take any
-     * of them for a response to what it has just sent.
+     * Lets the nodes that wait for a response retry, and hands an isolated leader many late messages. It must not take
+     * any of them for a response to what it has just sent.
      */
     private void flushBacklog(SteppedNode leader) throws IOException {
         for (SteppedNode peer : cluster.running()) {

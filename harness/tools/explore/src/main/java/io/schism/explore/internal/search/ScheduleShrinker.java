@@ -100,7 +100,10 @@ public final class ScheduleShrinker {
         return best;
     }
 
-    /** Most failures of a state machine depend only on its commands and snapshots, which take far fewer trials to shrink. */
+    /**
+     * Most failures of a state machine depend only on its commands and snapshots, which take far fewer trials to
+     * shrink.
+     */
     private void shrinkOutline() throws IOException {
         ClusterShape shape = current.on(EpisodeOutline.VOTERS, 0, false).shape();
         for (EpisodeOutline outline : EpisodeOutline.of(best)) {

@@ -29,7 +29,9 @@ public record SearchFocus(Optional<EpisodeWorkload> workload, Set<Family> reques
         steps = Set.copyOf(steps);
     }
 
-    /** Returns the mix of one workload, or of all. Throws a {@link UsageException} if lock-step has no such workload. */
+    /**
+     * Returns the mix of one workload, or of all. Throws a {@link UsageException} if lock-step has no such workload.
+     */
     public static SearchFocus of(Optional<String> workload) {
         return new SearchFocus(workload.map(EpisodeWorkload::named), Set.of(), Set.of());
     }

@@ -26,7 +26,8 @@ import java.util.Queue;
 
 /**
  * Clients whose leases and watches outlast a fault. A node keeps part of that state only in memory, and has to rebuild
- * it after a restart or a snapshot. Independent requests rarely have much of it in place at that moment. Not thread-safe.
+ * it after a restart or a snapshot. Independent requests rarely have much of it in place at that moment. Not
+ * thread-safe.
  */
 final class StandingClients {
     private static final KeyRange KEYS = KeyRange.prefix("session/");

@@ -8,7 +8,9 @@ import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.random.RandomGenerator;
 
-/** The tours that take {@link StandingClients} through each way in which a node loses or replaces its state. Single-use. */
+/**
+ * The tours that take {@link StandingClients} through each way in which a node loses or replaces its state. Single-use.
+ */
 final class StoreRecoveryTours extends RecoveryTours {
     /** The third rotation of the leases is the first that revokes one. */
     private static final int ROTATIONS = 3;
@@ -64,7 +66,9 @@ final class StoreRecoveryTours extends RecoveryTours {
         clients.rotateLeases(follower);
     }
 
-    /** Restarts a node whose log ends in one kind of entry, because a later write would repair what that entry left out. */
+    /**
+     * Restarts a node whose log ends in one kind of entry, because a later write would repair what that entry left out.
+     */
     void restartAfterEachRequest() throws IOException {
         burst();
         clients.compact(leader());

@@ -29,8 +29,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Sends store requests between the steps of a {@link Policy}, and mostly lets them complete, so that its faults meet data,
- * watches and leases. Like {@link StepWeights}, it concentrates on one family of requests. Not thread-safe.
+ * Sends store requests between the steps of a {@link Policy}, and mostly lets them complete, so that its faults meet
+ * data, watches and leases. Like {@link StepWeights}, it concentrates on one family of requests. Not thread-safe.
  */
 final class StoreTraffic {
     private static final int MAX_DELIVERIES = 16;
@@ -151,8 +151,9 @@ final class StoreTraffic {
     }
 
     /**
-     * Blocks the state machine of one node while the others serve requests, and returns whether that was possible. The node
-     * then mostly works off its backlog, together with the reads that have waited. Otherwise it stays blocked for the next fault.
+     * Blocks the state machine of one node while the others serve requests, and returns whether that was possible. The
+     * node then mostly works off its backlog, together with the reads that have waited. Otherwise it stays blocked for
+     * the next fault.
      */
     private boolean buildBacklog() throws IOException {
         Node slow = policy.anyNode(0.5, SteppedNode::leads).name();

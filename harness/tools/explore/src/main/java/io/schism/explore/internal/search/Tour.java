@@ -75,7 +75,9 @@ public final class Tour {
         this.script = script;
     }
 
-    /** Returns the tours of a system, the broad ones first and the slow ones last. It has none unless it has runbooks. */
+    /**
+     * Returns the tours of a system, the broad ones first and the slow ones last. It has none unless it has runbooks.
+     */
     static List<Tour> allOf(LockStep.Servers servers, OptionalInt chosenVoters, boolean hasDisks) {
         int voters = chosenVoters.orElse(MIN_VOTERS);
         List<Tour> tours = new ArrayList<>();

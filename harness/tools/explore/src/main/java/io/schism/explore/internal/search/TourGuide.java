@@ -32,7 +32,9 @@ public final class TourGuide implements SearchGuide {
     /** How many tours at most precede the first random episode. */
     private static final int MAX_OPENING = 32;
 
-    /** The tours of a library are cheap, and it has many settings, so they dominate for this many rounds instead of one. */
+    /**
+     * The tours of a library are cheap, and it has many settings, so they dominate for this many rounds instead of one.
+     */
     private static final int EARLY_ROUNDS = 2;
 
     /** During those rounds, one in this many episodes is random. */
@@ -169,7 +171,9 @@ public final class TourGuide implements SearchGuide {
         add(episode.shape().settings(), episode.reached().firstSteps().keySet(), origin.flatMap(Proposal::tour));
     }
 
-    /** Counts an episode with the changed lines that it ran. A line that first runs under drawn settings may need them. */
+    /**
+     * Counts an episode with the changed lines that it ran. A line that first runs under drawn settings may need them.
+     */
     void add(Map<String, String> settings, Set<Integer> lines, Optional<Tour> played) {
         boolean firstPlay = played.filter(observedTours::add).isPresent();
         boolean promising = reachedLines.addAll(lines) && !firstPlay;
@@ -231,7 +235,9 @@ public final class TourGuide implements SearchGuide {
         return new ClusterShape(setup.voters(), 0, setup.disks(), settings, kind);
     }
 
-    /** Prefers the values that this tour has not had, especially if none has had them or they are named like the change. */
+    /**
+     * Prefers the values that this tour has not had, especially if none has had them or they are named like the change.
+     */
     private Map<String, String> leastTried(Progress next, Supplier<ClusterShape> draws) {
         List<Map<String, String>> candidates = Stream.generate(draws)
                 .limit(CANDIDATES)

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 
 /**
  * The tours that run each function of a release. They are listed by additional line coverage (Rothermel et al.,
- * "Prioritizing Test Cases for Regression Testing", IEEE TSE 2001). The index only orders tours, so an outdated one costs
- * time but hides no failure. Immutable.
+ * "Prioritizing Test Cases for Regression Testing", IEEE TSE 2001). The index only orders tours, so an outdated one
+ * costs time but hides no failure. Immutable.
  *
  * <p>{@code scripts/index-tours} writes the resource {@code META-INF/schism/tours/SYSTEM.txt}. A line with a file is
  * followed by an indented line for each function, with its tours. A final {@value #MORE} stands for further ones.

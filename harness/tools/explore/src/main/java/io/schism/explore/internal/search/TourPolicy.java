@@ -168,7 +168,9 @@ abstract sealed class TourPolicy extends Policy
         return Optional.empty();
     }
 
-    /** Lets time pass for the leader, which may reject membership changes until its connections are some seconds old. */
+    /**
+     * Lets time pass for the leader, which may reject membership changes until its connections are some seconds old.
+     */
     final void ageConnections() throws IOException {
         for (int i = 0; i < TICKS_TO_TRUST_PEERS && isHealthy(); i++) {
             apply(cluster.longestTick(), leader());
@@ -230,7 +232,9 @@ abstract sealed class TourPolicy extends Policy
         }
     }
 
-    /** Delivers messages. A leader may respond to each heartbeat response with a heartbeat, so this drops such an echo. */
+    /**
+     * Delivers messages. A leader may respond to each heartbeat response with a heartbeat, so this drops such an echo.
+     */
     final void flow() throws IOException {
         deliverPromptly(held -> true);
         if (!network.deliverable().isEmpty()) {

@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Acts like an operator: lets each operation complete before the next, while at most one node lags, and restarts nodes in
- * between. The other policies interrupt so much that their clusters rarely get a long log, a series of membership changes,
- * or the files that recovery has to cope with.
+ * Acts like an operator: lets each operation complete before the next, while at most one node lags, and restarts nodes
+ * in between. The other policies interrupt so much that their clusters rarely get a long log, a series of membership
+ * changes, or the files that recovery has to cope with.
  */
 sealed class WholeOperations extends Policy permits ApplicationOperations {
     private static final int MAX_DELIVERIES = 40;
@@ -90,7 +90,9 @@ sealed class WholeOperations extends Policy permits ApplicationOperations {
         flow();
     }
 
-    /** A tick lets a node write its state, and a snapshot keeps it from replaying the log that would repair that state. */
+    /**
+     * A tick lets a node write its state, and a snapshot keeps it from replaying the log that would repair that state.
+     */
     final void restart() throws IOException {
         StepKind kind = anyOf(RESTARTS);
         for (SteppedNode node : chance(0.25) ? cluster.running() : List.of(anyOf(cluster.runningOrAll()))) {

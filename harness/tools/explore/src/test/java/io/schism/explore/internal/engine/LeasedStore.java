@@ -37,7 +37,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A single node whose store has leases, watches and a retry cache. The setting {@code flaw} seeds a bug in one of them. */
+/**
+ * A single node whose store has leases, watches and a retry cache. The setting {@code flaw} seeds a bug in one of them.
+ */
 public final class LeasedStore extends ToyStore {
     @Override
     public Servers lockStep(SystemOptions options) {

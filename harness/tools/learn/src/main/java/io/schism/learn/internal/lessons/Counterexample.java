@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 
-/** Describes a stale read of a run in real time as translatable phrases, and any other violation in the checker's words. */
+/**
+ * Describes a stale read of a run in real time as translatable phrases, and any other violation in the checker's words.
+ */
 final class Counterexample {
     private final RunRecord run;
 

@@ -61,8 +61,8 @@ public sealed interface Experiment {
         }
 
         /**
-         * Runs it until it has the expected outcome or the attempts run out, and returns the last result. An unexpectedly invalid
-         * run is never retried, because that could hide a violation.
+         * Runs it until it has the expected outcome or the attempts run out, and returns the last result. An
+         * unexpectedly invalid run is never retried, because that could hide a violation.
          */
         LessonResult observe(IntFunction<LessonResult> attempt) {
             TrialSeries<LessonResult> series = new TrialSeries<>(

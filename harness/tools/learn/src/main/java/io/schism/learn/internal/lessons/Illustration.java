@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the viewer shows of an experiment in real time: its roles and faults, and of its calls only those that the lesson
- * speaks of. The others are counted. Immutable.
+ * What the viewer shows of an experiment in real time: its roles and faults, and of its calls only those that the
+ * lesson speaks of. The others are counted. Immutable.
  *
  * @param software the servers that ran; empty for a hand-written history
  */

@@ -19,8 +19,8 @@ public final class Inspection {
     private Inspection() {}
 
     /**
-     * Inspects a run. The outcome is {@link ExperimentOutcome#INCONCLUSIVE} if the verdict is unknown, or if it is valid but a
-     * fault was not verified or the required event did not occur.
+     * Inspects a run. The outcome is {@link ExperimentOutcome#INCONCLUSIVE} if the verdict is unknown, or if it is
+     * valid but a fault was not verified or the required event did not occur.
      */
     public static LessonResult of(ClusterRun experiment, RunOutcome run) {
         RunRecord record = run.record();

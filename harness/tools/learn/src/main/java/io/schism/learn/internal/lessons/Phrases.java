@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
 
 /**
  * The translated messages of the lessons (questions, choices and explanations) in one language, loaded from
- * {@code general.LANGUAGE.txt} and the {@linkplain LessonFile lesson}. Each entry of the former is a {@code [key]} line followed by the
- * message, with blank lines between paragraphs. {@code {0}} is the placeholder for the first argument. Immutable.
+ * {@code general.LANGUAGE.txt} and the {@linkplain LessonFile lesson}. Each entry of the former is a {@code [key]} line
+ * followed by the message, with blank lines between paragraphs. {@code {0}} is the placeholder for the first argument.
+ * Immutable.
  */
 public final class Phrases {
     /** The ISO codes of the supported languages. The first is the default. */

@@ -78,7 +78,9 @@ public final class LiveServer implements AutoCloseable {
         return server.address().resolve(prefix);
     }
 
-    /** Serves a page under a name, which is empty for the first. A name that ends in {@code .schedule} is plain text. */
+    /**
+     * Serves a page under a name, which is empty for the first. A name that ends in {@code .schedule} is plain text.
+     */
     public void page(String name, Supplier<String> content) {
         resources.put(
                 name,

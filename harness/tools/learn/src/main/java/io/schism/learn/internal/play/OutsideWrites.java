@@ -23,10 +23,10 @@ import java.util.function.Function;
  * Keeps the check honest while other clients can write to the cluster. Thread-safe.
  *
  * <p>Schism stores each value with a tag that depends on the run and the value, so a value from another
- * client is recognized even if it is the same number. A read of such a value is recorded as failed, which leaves it out of the check. That is sound: a
- * linearizable history stays linearizable without a write and the reads that saw it. A read that finds the user's key
- * missing after Schism wrote it is left out too, because another client may have deleted it. The keys of the
- * background load are not advertised, so a missing one counts as a violation.
+ * client is recognized even if it is the same number. A read of such a value is recorded as failed, which leaves it out
+ * of the check. That is sound: a linearizable history stays linearizable without a write and the reads that saw it. A
+ * read that finds the user's key missing after Schism wrote it is left out too, because another client may have deleted
+ * it. The keys of the background load are not advertised, so a missing one counts as a violation.
  *
  * <p>As a checker, this class makes the verdict unknown if any read was left out: a corrupt value or a lost key would
  * look the same.

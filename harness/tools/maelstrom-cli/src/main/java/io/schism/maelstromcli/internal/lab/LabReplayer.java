@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs a case of the Raft lab again. Its program, and the settings that hold its arguments and mapping, come from the user. */
+/**
+ * Runs a case of the Raft lab again. Its program, and the settings that hold its arguments and mapping, come from the
+ * user.
+ */
 public final class LabReplayer implements Replayer {
     @Override
     public Optional<Recording> read(Path path, Options options) throws IOException {

@@ -17,8 +17,8 @@ record SearchPlan(int nodes, long seed, List<SearchStep> steps) {
     private static final int ROUNDS = 6;
 
     /**
-     * Draws a plan. Each round changes the network, prompts one node, and hands it earlier messages, so that they meet a
-     * node whose role or log has just changed.
+     * Draws a plan. Each round changes the network, prompts one node, and hands it earlier messages, so that they meet
+     * a node whose role or log has just changed.
      */
     static SearchPlan draw(long seed, boolean restarts) {
         RandomGenerator random = new SplittableRandom(seed);

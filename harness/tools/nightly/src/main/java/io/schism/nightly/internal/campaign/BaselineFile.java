@@ -123,7 +123,8 @@ public final class BaselineFile {
     }
 
     /**
-     * Rejects an entry that misspells a bug, a system, a fault, a cause or a matcher, or has a bound that would be ignored.
+     * Rejects an entry that misspells a bug, a system, a fault, a cause or a matcher, or has a bound that would be
+     * ignored.
      *
      * @throws UsageException in that case
      */
@@ -169,8 +170,8 @@ public final class BaselineFile {
     }
 
     /**
-     * Adds entries to a file, which is created if necessary. An entry with the same id is replaced, and all other lines,
-     * including comments, are kept.
+     * Adds entries to a file, which is created if necessary. An entry with the same id is replaced, and all other
+     * lines, including comments, are kept.
      *
      * @throws UsageException if the file is invalid; it is then unchanged
      */
@@ -235,7 +236,10 @@ public final class BaselineFile {
         return new Baseline(JsonLines.read(campaign.resolve(COPY), KnownBug.class));
     }
 
-    /** Writes a baseline into a campaign's directory, and returns the options that pass it to a run; none if it is empty. */
+    /**
+     * Writes a baseline into a campaign's directory, and returns the options that pass it to a run; none if it is
+     * empty.
+     */
     static List<String> export(Baseline baseline, CampaignDirectory campaign) {
         if (baseline.entries().isEmpty()) {
             return List.of();

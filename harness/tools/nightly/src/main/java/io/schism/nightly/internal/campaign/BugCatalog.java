@@ -63,7 +63,10 @@ public final class BugCatalog {
         return all.stream().filter(bug -> !bug.matches().isEmpty()).toList();
     }
 
-    /** Returns the ids of those bugs of one system that explain a failure of a stored run {@linkplain BugLookup#onlyInRelease only in a release}. */
+    /**
+     * Returns the ids of those bugs of one system that explain a failure of a stored run
+     * {@linkplain BugLookup#onlyInRelease only in a release}.
+     */
     Set<String> onlyInRelease(List<KnownBug> bugs, Failure failure, RunDirectory run) {
         Optional<CheckResult> result = run.readVerdict();
         Optional<Evidence> evidence = result.flatMap(failure::evidenceIn);

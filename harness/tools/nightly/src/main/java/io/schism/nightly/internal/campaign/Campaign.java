@@ -75,8 +75,8 @@ public final class Campaign {
     private int oversizedRuns;
 
     /**
-     * Creates a campaign, or resumes the one in {@code campaignDirectory}. If that campaign had another matrix or build,
-     * the new one gets a sibling directory.
+     * Creates a campaign, or resumes the one in {@code campaignDirectory}. If that campaign had another matrix or
+     * build, the new one gets a sibling directory.
      *
      * @param schism the command that starts Schism, without a subcommand
      * @param campaignDirectory the directory of the first campaign with this name
@@ -473,7 +473,10 @@ public final class Campaign {
         scheduler.stop();
     }
 
-    /** Sets whether runs stop at their first violation that the baseline does not accept, which is the default. Call this before {@link #run}. */
+    /**
+     * Sets whether runs stop at their first violation that the baseline does not accept, which is the default. Call
+     * this before {@link #run}.
+     */
     public void failFast(boolean enabled) {
 
         process.failFast(enabled);

@@ -232,7 +232,9 @@ record CampaignTarget(
                 && (allowsTargetedFaults() || !frequentSnapshots(plugins).isEmpty());
     }
 
-    /** Returns the settings under which an isolated node soon needs a snapshot, apart from those that the target has. */
+    /**
+     * Returns the settings under which an isolated node soon needs a snapshot, apart from those that the target has.
+     */
     Map<String, String> frequentSnapshots(Plugins plugins) {
         Map<String, String> settings = new TreeMap<>();
         options.find(TestKey.SYSTEM)
@@ -244,8 +246,8 @@ record CampaignTarget(
     }
 
     /**
-     * Returns the settings that enable the system's internal assertions; empty if the target already has one of them, or
-     * if a Compose file configures its nodes.
+     * Returns the settings that enable the system's internal assertions; empty if the target already has one of them,
+     * or if a Compose file configures its nodes.
      */
     Map<String, String> selfChecks(Plugins plugins) {
         Map<String, String> settings = options.find(TestKey.SYSTEM)

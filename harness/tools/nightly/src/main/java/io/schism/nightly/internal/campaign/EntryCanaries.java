@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Plays the reproducer of each entry that accepts a failure, once per target. If it passes, the build no longer has that
- * bug, so the entry lapses: what it accepted is another bug. Only {@link #stop} is thread-safe.
+ * Plays the reproducer of each entry that accepts a failure, once per target. If it passes, the build no longer has
+ * that bug, so the entry lapses: what it accepted is another bug. Only {@link #stop} is thread-safe.
  */
 final class EntryCanaries {
     /** A rate from another machine can be too optimistic, so even the most reliable reproducer must pass this often. */

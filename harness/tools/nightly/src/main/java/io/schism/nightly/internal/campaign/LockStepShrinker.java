@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Searches in lock-step for the failure of a real-time run, because a schedule replays exactly and a plan does not. Call
- * {@link #run} once. {@link #stop} is thread-safe.
+ * Searches in lock-step for the failure of a real-time run, because a schedule replays exactly and a plan does not.
+ * Call {@link #run} once. {@link #stop} is thread-safe.
  */
 public final class LockStepShrinker {
     private static final int RECENT_FAULTS = 4;
@@ -36,7 +36,10 @@ public final class LockStepShrinker {
     private volatile Runnable stopSearch = () -> {};
     private volatile boolean stopped;
 
-    /** Prepares a search for an invalid run whose directory the user trusts. {@code progress} receives one-line messages. */
+    /**
+     * Prepares a search for an invalid run whose directory the user trusts. {@code progress} receives one-line
+     * messages.
+     */
     public LockStepShrinker(Plugins plugins, RunDirectory run, Consumer<String> progress) {
         this.plugins = plugins;
         this.run = run;

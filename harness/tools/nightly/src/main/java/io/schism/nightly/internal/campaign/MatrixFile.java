@@ -31,8 +31,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A {@code nightly.yaml}. Besides its own keys, it takes {@linkplain MatrixOptions#TEST_KEYS those of a test}: at the top for all
- * targets, or in one target. Immutable.
+ * A {@code nightly.yaml}. Besides its own keys, it takes {@linkplain MatrixOptions#TEST_KEYS those of a test}: at the
+ * top for all targets, or in one target. Immutable.
  *
  * <pre>{@code
  * targets:

@@ -23,7 +23,10 @@ public record MatrixOptions(
         Optional<String> targetName,
         Optional<String> against,
         Map<String, String> sentBuilds) {
-    /** The keys of a test that a matrix can set. A campaign chooses the workload, the faults, the seed and the files of each run. */
+    /**
+     * The keys of a test that a matrix can set. A campaign chooses the workload, the faults, the seed and the files of
+     * each run.
+     */
     public static final List<TestKey<?>> TEST_KEYS = TestKey.all().stream()
             .filter(key -> key.isOption() && key.section() != TestKey.Section.FAULTS)
             // The other keys of a comparison have no meaning in real time.

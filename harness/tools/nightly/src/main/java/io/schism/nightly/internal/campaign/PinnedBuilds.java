@@ -124,8 +124,8 @@ record PinnedBuilds(
     /**
      * What executing a program shows.
      *
-     * @param executable the file that starts the build; empty if the system has a digest of the whole build. Equal digests
-     *     of two such files prove nothing, because each copy of a launcher can start the code beside it.
+     * @param executable the file that starts the build; empty if the system has a digest of the whole build. Equal
+     *     digests of two such files prove nothing, because each copy of a launcher can start the code beside it.
      */
     private record ProbedBuild(Build build, Optional<Path> executable) {
         static ProbedBuild of(DatabaseProvider system, Optional<String> program, Map<String, String> settings) {

@@ -256,7 +256,8 @@ record PlannedRun(
     }
 
     /**
-     * Returns the file with which a sweep of crash points continues the earlier ones on its target; none for other runs.
+     * Returns the file with which a sweep of crash points continues the earlier ones on its target; none for other
+     * runs.
      *
      * @param campaign the campaign's directory; the file is next to it, so that all campaigns share it
      */

@@ -345,8 +345,8 @@ final class RecordedIncident {
     }
 
     /**
-     * Returns the entry that starts a fault when it really started or, if it closely followed an election that an earlier
-     * fault had forced, as long after that election.
+     * Returns the entry that starts a fault when it really started or, if it closely followed an election that an
+     * earlier fault had forced, as long after that election.
      */
     private PlannedFault afterSameEvent(InjectedFault fault, List<InjectedFault> kept, LongUnaryOperator retime) {
         PlannedFault entry = fault.byRole();

@@ -68,8 +68,8 @@ final class ReferenceBuild {
     }
 
     /**
-     * Returns whether a failure of a replay is the sought one. A known bug with the same anomaly does not stand in for it,
-     * unless that bug is recognized in only one of the two builds.
+     * Returns whether a failure of a replay is the sought one. A known bug with the same anomaly does not stand in for
+     * it, unless that bug is recognized in only one of the two builds.
      */
     boolean isSame(Sought sought, Failure found) {
         if (Fingerprint.of(target.name(), found).equals(sought.id)) {
@@ -93,8 +93,8 @@ final class ReferenceBuild {
     }
 
     /**
-     * Returns whether the reference is known to have a failure at all. That does not make the failure old: its own trials
-     * must still show that it has not become frequent.
+     * Returns whether the reference is known to have a failure at all. That does not make the failure old: its own
+     * trials must still show that it has not become frequent.
      *
      * @param runs the runs of the campaign so far
      */

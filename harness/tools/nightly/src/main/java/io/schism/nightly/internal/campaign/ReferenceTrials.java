@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Gathers the evidence on the undecided failures of one real-time run, by playing its faults alternately on the tested build
- * and on the reference. Each replay counts for all of these failures. Not thread-safe.
+ * Gathers the evidence on the undecided failures of one real-time run, by playing its faults alternately on the tested
+ * build and on the reference. Each replay counts for all of these failures. Not thread-safe.
  */
 final class ReferenceTrials {
     /** How often an excerpt is tried before the trials fall back to the whole run. */
@@ -124,7 +124,10 @@ final class ReferenceTrials {
                 Json.readFile(options.runs().resolve(Choice.FILE), Choice.class).map(this::reproducer);
     }
 
-    /** Adds a failure of a stored run, for which all further replays count. It keeps its trials from before an interruption. */
+    /**
+     * Adds a failure of a stored run, for which all further replays count. It keeps its trials from before an
+     * interruption.
+     */
     void add(Decision decision, RunDirectory source) {
         ReferenceEvidence.Sampled soFar = plan.isPresent()
                         && decision.failure().comparison() instanceof ReferenceEvidence.Sampled stored
@@ -144,7 +147,9 @@ final class ReferenceTrials {
         return run.isSameAttempt(other);
     }
 
-    /** Returns the record of the run with the evidence so far, including what other replays of the reference have shown. */
+    /**
+     * Returns the record of the run with the evidence so far, including what other replays of the reference have shown.
+     */
     CampaignRun applyTo(CampaignRun recorded) {
         List<CampaignRun> runs = context.runs();
         for (Suspect open : undecided()) {
@@ -215,7 +220,9 @@ final class ReferenceTrials {
                 && (suspect.repeated() || !evidence.seenOnReference());
     }
 
-    /** Selects a short excerpt if it shows every failure. A probe is no trial, because selecting by it biases the rate. */
+    /**
+     * Selects a short excerpt if it shows every failure. A probe is no trial, because selecting by it biases the rate.
+     */
     private void probeExcerpt() {
         ReplayedRun replay = playOnBuild(reproducer(new Choice(true)));
         Choice choice = new Choice(suspects.stream().allMatch(suspect -> shows(replay, suspect)));

@@ -85,8 +85,8 @@ public final class Regressions {
     }
 
     /**
-     * Returns a replay with the comparisons that its file implies. The bug of the file counts even if the reference has it
-     * or a baseline accepts it, because the file says that it was fixed.
+     * Returns a replay with the comparisons that its file implies. The bug of the file counts even if the reference has
+     * it or a baseline accepts it, because the file says that it was fixed.
      *
      * @param run the replay, with the comparisons that any other run with these failures would get
      * @param played the test that the replay has stored

@@ -290,7 +290,9 @@ final class RunExecutor {
                         disk.remove(campaignDirectory.path().resolve(path).resolve(CampaignRun.DATA)));
     }
 
-    /** Returns whether a rejected search works without its reference, which must then keep the campaign from passing. */
+    /**
+     * Returns whether a rejected search works without its reference, which must then keep the campaign from passing.
+     */
     private boolean rejectsOnlyReference(CampaignJob job, PlannedRun planned) {
         if (CampaignTarget.named(planned.target(), targets)
                 .filter(target -> target.builds().hasReference() && !target.unchanged())

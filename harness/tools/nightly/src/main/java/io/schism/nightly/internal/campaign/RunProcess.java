@@ -152,8 +152,8 @@ public final class RunProcess implements Runner {
     }
 
     /**
-     * Runs a test. If an earlier parent process started the same run and was then killed, returns the outcome of that run
-     * instead. Call {@link #recorded} once the outcome is stored.
+     * Runs a test. If an earlier parent process started the same run and was then killed, returns the outcome of that
+     * run instead. Call {@link #recorded} once the outcome is stored.
      *
      * @param arguments the subcommand, and its arguments that are not part of the test
      * @param requested the test, which the child receives as a file; a replay has its own file, and receives options

@@ -257,8 +257,8 @@ public final class RunShrinker {
     }
 
     /**
-     * Returns whether a fault overlapped the main suspect, and either hit a failing node or deposed the leader. A failing
-     * node may only have observed what a change of leader did elsewhere.
+     * Returns whether a fault overlapped the main suspect, and either hit a failing node or deposed the leader. A
+     * failing node may only have observed what a change of leader did elsewhere.
      */
     private static boolean mayContribute(InjectedFault fault, InjectedFault suspect, List<String> failingNodes) {
         return fault.period().overlaps(suspect.period().from(), suspect.period().to())
@@ -399,7 +399,10 @@ public final class RunShrinker {
         var unused = write(selection); // in case this process is killed
     }
 
-    /** Returns whether the faults of a selection have never landed as recorded. More trials of it would waste the budget. */
+    /**
+     * Returns whether the faults of a selection have never landed as recorded. More trials of it would waste the
+     * budget.
+     */
     private boolean diverged(Selection selection) {
         TrialSeries<Trial> played = seriesOf(incident.part(selection));
         return played.tally().conclusive() == 0

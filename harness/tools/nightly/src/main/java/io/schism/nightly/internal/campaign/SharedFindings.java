@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * The real-time failures that the other shards of a campaign have shown to be new, so that each id is compared and
- * shrunk once. Old failures are not shared, because another bug can have the same id. Every call rereads the file, which
- * the caller of the shards replaces. Thread-safe.
+ * shrunk once. Old failures are not shared, because another bug can have the same id. Every call rereads the file,
+ * which the caller of the shards replaces. Thread-safe.
  */
 record SharedFindings(CampaignDirectory shard, Gate gate) {
     /** Holds runs of the other shards. They never count among the runs of this one. */

@@ -18,7 +18,9 @@ final class Steering {
     /** The runs that a target has before it is steered. Most conditions occur in them anyway. */
     private static final int UNSTEERED_RUNS = 3;
 
-    /** The runs with a fault after which steering gives it up, so that a hopeless condition cannot use up the budget. */
+    /**
+     * The runs with a fault after which steering gives it up, so that a hopeless condition cannot use up the budget.
+     */
     private static final int MAX_ATTEMPTS = 4;
 
     private final Matrix matrix;
@@ -76,7 +78,9 @@ final class Steering {
                 && Collections.frequency(faults, PlannedRun.SNAPSHOT_FAULTS) < MAX_ATTEMPTS;
     }
 
-    /** Returns faults that provoke conditions that these runs have not met: the least tried, then the most significant. */
+    /**
+     * Returns faults that provoke conditions that these runs have not met: the least tried, then the most significant.
+     */
     private List<String> provokingFaults(CampaignTarget target, List<CampaignRun> runs, Random random) {
         return matrix.requirements().unmetConditions(runs).stream()
                 .map(Coverage::provokedBy)

@@ -173,8 +173,8 @@ final class Triage {
     }
 
     /**
-     * Returns the trials that make further ones unnecessary. An old failure covers only the retry of its own run, because
-     * an id names little more than a guarantee, which another bug can violate under other faults.
+     * Returns the trials that make further ones unnecessary. An old failure covers only the retry of its own run,
+     * because an id names little more than a guarantee, which another bug can violate under other faults.
      */
     private Optional<ReferenceEvidence> earlierComparison(CampaignRun run, String id, Gate gate) {
         return campaignDirectory.runs().stream()
@@ -241,8 +241,8 @@ final class Triage {
     }
 
     /**
-     * Repeats an inconclusive, {@linkplain #isComparable comparable} run on the reference. Records and returns whether it is
-     * inconclusive there for the same reasons.
+     * Repeats an inconclusive, {@linkplain #isComparable comparable} run on the reference. Records and returns whether
+     * it is inconclusive there for the same reasons.
      */
     boolean isInconclusiveOnReference(CampaignRun run, Gate gate) {
         CampaignTarget target = CampaignTarget.named(run.target(), targets).orElseThrow();

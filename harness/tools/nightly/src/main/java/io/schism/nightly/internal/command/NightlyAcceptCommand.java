@@ -113,7 +113,10 @@ final class NightlyAcceptCommand extends Subcommand {
         return ExitCode.VALID.number();
     }
 
-    /** Returns the entry for the options. It keeps the rest of an earlier entry, such as its definition and its reproducer. */
+    /**
+     * Returns the entry for the options. It keeps the rest of an earlier entry, such as its definition and its
+     * reproducer.
+     */
     private KnownBug entry(Baseline present, String id, String description) {
         try {
             return present.find(id)

@@ -97,8 +97,8 @@ final class JobStatus {
     }
 
     /**
-     * The node controller marks the pods of such a node as not ready, while the kubelet's last report on their containers
-     * remains. Reading the node itself would need a ClusterRole.
+     * The node controller marks the pods of such a node as not ready, while the kubelet's last report on their
+     * containers remains. Reading the node itself would need a ClusterRole.
      */
     private static boolean isOnSilentNode(JsonNode pod) {
         return condition(pod, "Ready", "False")

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The caller's end of the connections to one pod; see {@link PodProtocol} for the messages. Starts the shard in the pod, from
- * where its previous pod left off, and copies its results. Use it for one connection at a time.
+ * The caller's end of the connections to one pod; see {@link PodProtocol} for the messages. Starts the shard in the
+ * pod, from where its previous pod left off, and copies its results. Use it for one connection at a time.
  */
 final class ShardClient {
     private static final Duration POLL_PERIOD = Duration.ofSeconds(1);

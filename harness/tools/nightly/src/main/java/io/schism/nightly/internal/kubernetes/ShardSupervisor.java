@@ -20,7 +20,9 @@ final class ShardSupervisor {
     /** The longest time by which the Job controller delays the replacement of a pod. */
     private static final Duration MAX_JOB_BACKOFF = Duration.ofMinutes(10);
 
-    /** How long a pod that is terminating or on a silent node may send nothing. One that still works is polled often. */
+    /**
+     * How long a pod that is terminating or on a silent node may send nothing. One that still works is polled often.
+     */
     private static final Duration LOST_POD_TIMEOUT = Duration.ofSeconds(30);
 
     private final RemoteShards shards;

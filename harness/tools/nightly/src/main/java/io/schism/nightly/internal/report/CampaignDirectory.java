@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 
 /**
  * The directory of one campaign (the series of runs made by the {@code nightly} command), such as
- * {@code RUNS/campaigns/2026-12-17/}. It holds {@code campaign.jsonl} (one line per run), the runs and the reports. All paths
- * in it are relative, so it can be moved or archived. Only one process may use it at a time.
+ * {@code RUNS/campaigns/2026-12-17/}. It holds {@code campaign.jsonl} (one line per run), the runs and the reports. All
+ * paths in it are relative, so it can be moved or archived. Only one process may use it at a time.
  */
 public final class CampaignDirectory {
     private static final String CAMPAIGNS_DIRECTORY = "campaigns";

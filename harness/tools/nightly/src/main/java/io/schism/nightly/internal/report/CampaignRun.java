@@ -111,7 +111,9 @@ public record CampaignRun(
     /** The command that searches in lock-step. It also stands for the workload of such a run. */
     public static final String EXPLORE = "explore";
 
-    /** The command that plays a regression file. With the name of the file, it stands for the workload of such a run. */
+    /**
+     * The command that plays a regression file. With the name of the file, it stands for the workload of such a run.
+     */
     public static final String REPLAY = "replay";
 
     public CampaignRun {
@@ -195,8 +197,8 @@ public record CampaignRun(
     }
 
     /**
-     * Returns whether the reference shares what left this run inconclusive: an old failure ended the run, or the same test
-     * was inconclusive there too.
+     * Returns whether the reference shares what left this run inconclusive: an old failure ended the run, or the same
+     * test was inconclusive there too.
      */
     public boolean inconclusiveOnReference() {
         return failures().stream()
@@ -262,7 +264,9 @@ public record CampaignRun(
         return purpose instanceof Purpose.Regression;
     }
 
-    /** Returns the file in which {@code schism shrink} stores the reproducer of a failure, relative to a run directory. */
+    /**
+     * Returns the file in which {@code schism shrink} stores the reproducer of a failure, relative to a run directory.
+     */
     public static String shrunkFile(String id) {
         return "shrunk/reproducer-" + id.replaceAll("[^\\w-]", "-") + ".yaml";
     }
@@ -284,7 +288,9 @@ public record CampaignRun(
         return CampaignMetrics.accepted(this).contains(id);
     }
 
-    /** Returns whether this is a canary with a consistency anomaly. A crash or a stall says nothing about the checkers. */
+    /**
+     * Returns whether this is a canary with a consistency anomaly. A crash or a stall says nothing about the checkers.
+     */
     public boolean detectedCanary() {
         return canary()
                 && verdict() == Verdict.INVALID

@@ -103,7 +103,9 @@ public record EarlierCampaigns(List<Campaign> campaigns, List<String> warnings) 
         }
     }
 
-    /** Returns the failures that were unresolved before these runs, and that these runs have repeated without finding. */
+    /**
+     * Returns the failures that were unresolved before these runs, and that these runs have repeated without finding.
+     */
     List<Fixed> fixedBy(List<CampaignRun> later, Gate gate) {
         List<Fixed> fixed = new ArrayList<>();
         unresolved(runs(), gate).forEach((key, failed) -> {
@@ -124,8 +126,8 @@ public record EarlierCampaigns(List<Campaign> campaigns, List<String> warnings) 
     }
 
     /**
-     * Names the first build that had a failure since it was last fixed, and the last one before it that passed a workload
-     * in which the failure has occurred. Empty if the builds are unknown.
+     * Names the first build that had a failure since it was last fixed, and the last one before it that passed a
+     * workload in which the failure has occurred. Empty if the builds are unknown.
      *
      * @param later the runs of the current campaign
      */

@@ -51,7 +51,10 @@ record FailureKind(
 
     private static final String PICTURE = "picture.svg";
 
-    /** Puts violations before exceeded limits, unexplained before known bugs, new before old, earlier before later in a run, and accepted last. */
+    /**
+     * Puts violations before exceeded limits, unexplained before known bugs, new before old, earlier before later in a
+     * run, and accepted last.
+     */
     private static final Comparator<FailureKind> URGENCY = Comparator.comparing(FailureKind::accepted)
             .thenComparing(FailureKind::undecided)
             .thenComparing(kind -> kind.failure().exceedsLimit())

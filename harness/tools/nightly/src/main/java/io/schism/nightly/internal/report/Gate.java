@@ -55,8 +55,8 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
     }
 
     /**
-     * Returns whether an attempt is worth repeating: it is inconclusive, has no new failure, and the system did not cut it
-     * short by crashing or stalling. The failures of the attempt count whatever its retry finds.
+     * Returns whether an attempt is worth repeating: it is inconclusive, has no new failure, and the system did not cut
+     * it short by crashing or stalling. The failures of the attempt count whatever its retry finds.
      */
     public boolean retries(CampaignRun run) {
         return assess(run).inconclusive()

@@ -17,7 +17,8 @@ public sealed interface Purpose {
     /**
      * Replays a regression file on one target.
      *
-     * @param sha256 the digest of the file, so that a resumed campaign plays an edited file again; empty for a directory
+     * @param sha256 the digest of the file, so that a resumed campaign plays an edited file again; empty for a
+     *     directory
      */
     record Regression(String target, String file, String sha256) implements Purpose {}
 

@@ -10,7 +10,10 @@ import java.util.List;
  * seconds. The fifth isolates the leader n2, and a read on n2 is stale during the sixth, which kills n3.
  */
 final class ScriptedRuns {
-    /** Injects the plan, with n1 as the leader. {@code %s} is a shell command that may change {@code $anomaly} and so on. */
+    /**
+     * Injects the plan, with n1 as the leader. {@code %s} is a shell command that may change {@code $anomaly} and so
+     * on.
+     */
     private static final String SCRIPT = """
             for runs; do :; done
             test=$(tr '\\n' ' ' < "$2")

@@ -30,8 +30,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Runs a whole {@link Campaign} on two builds whose runs are simulated in this process. A run stores real files, and takes
- * a minute on a fake clock, unless {@link #duration} says otherwise.
+ * Runs a whole {@link Campaign} on two builds whose runs are simulated in this process. A run stores real files, and
+ * takes a minute on a fake clock, unless {@link #duration} says otherwise.
  */
 final class SimulatedCampaign {
     static final String TARGET = "etcd 3.7.5 custom, local";

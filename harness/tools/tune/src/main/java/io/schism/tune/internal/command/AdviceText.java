@@ -322,7 +322,9 @@ final class AdviceText {
         return tables;
     }
 
-    /** Returns the user's own choices, or else three settings: the current one, the proposed one, and their neighbors. */
+    /**
+     * Returns the user's own choices, or else three settings: the current one, the proposed one, and their neighbors.
+     */
     Table tradeOffs(boolean changes) {
         List<Advice.Option> all = compared;
         int current = option(advice.current()).map(all::indexOf).orElse(0);

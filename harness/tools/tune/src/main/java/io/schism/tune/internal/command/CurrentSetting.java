@@ -20,7 +20,8 @@ import java.util.Optional;
  */
 record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean assumed, String source) {
     /**
-     * Takes the setting from {@code --current}, the logs, a configuration file among them, or the defaults, in that order.
+     * Takes the setting from {@code --current}, the logs, a configuration file among them, or the defaults, in that
+     * order.
      *
      * @param selected the deployment that the user named
      */
@@ -76,7 +77,9 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
                 : this;
     }
 
-    /** Returns the settings in the configuration files that came with the logs; none if one is ambiguous or malformed. */
+    /**
+     * Returns the settings in the configuration files that came with the logs; none if one is ambiguous or malformed.
+     */
     private static List<CurrentSetting> bundled(
             Observations observed, TimeoutModel model, Optional<DeploymentProfile> known) {
         List<CurrentSetting> found = new ArrayList<>();

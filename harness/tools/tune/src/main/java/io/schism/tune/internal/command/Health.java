@@ -37,8 +37,8 @@ record Health(String status, String summary, List<Problem> problems) {
     /**
      * All findings of one kind.
      *
-     * @param tolerable whether it was intended, or is brief and occurs less than once a week; slow requests, in one minute
-     *     of ten
+     * @param tolerable whether it was intended, or is brief and occurs less than once a week; slow requests, in one
+     *     minute of ten
      * @param inconclusive whether it rules out a healthy cluster without proving a problem
      * @param members the members to blame, the worst first
      * @param subjects each member or message with its measurements, of which the message may omit some

@@ -112,7 +112,9 @@ final class TuneReport {
         AtomicFile.write(directory.resolve(TuneCommand.RESULT), json());
     }
 
-    /** Returns the decision, or else the verdict. An assumed setting is never changed: the advice is for a new cluster. */
+    /**
+     * Returns the decision, or else the verdict. An assumed setting is never changed: the advice is for a new cluster.
+     */
     private String label() {
         if (changes() && provenance.current().assumed()) {
             return "USE";

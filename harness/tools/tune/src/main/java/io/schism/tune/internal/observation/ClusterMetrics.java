@@ -72,8 +72,8 @@ public record ClusterMetrics(List<Member> members, MetricNames names) {
     }
 
     /**
-     * Reads files, pipes or directories. One page of a process covers the time since it started. Several pages, or range
-     * queries, cover the time from the first sample to the last, across restarts.
+     * Reads files, pipes or directories. One page of a process covers the time since it started. Several pages, or
+     * range queries, cover the time from the first sample to the last, across restarts.
      *
      * @throws IOException if a file cannot be read, or the metrics are empty, of another system or of several clusters;
      *     the message is one line with a hint

@@ -127,7 +127,9 @@ final class Elections {
                 .findFirst();
     }
 
-    /** Returns whether the leader restarted or its connections were closed, and it never noticed that it was deposed. */
+    /**
+     * Returns whether the leader restarted or its connections were closed, and it never noticed that it was deposed.
+     */
     private boolean exited(String id, Instant since, Entry<Leader> election) {
         String leader = name(id);
         Instant time = election.time();

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 
 /**
  * The members whose data ends without a leader, and what the data of the others says about the quorum. A member cannot
- * distinguish its own isolation from an outage, and recovering the quorum of a working cluster can lose data. Immutable.
+ * distinguish its own isolation from an outage, and recovering the quorum of a working cluster can lose data.
+ * Immutable.
  */
 public record LeaderlessMembers(List<String> names, QuorumState quorum) {
     /** Whether the cluster can commit writes. */

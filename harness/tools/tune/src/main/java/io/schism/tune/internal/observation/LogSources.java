@@ -264,7 +264,10 @@ final class LogSources {
         }
     }
 
-    /** Most files in a support bundle come from other programs. Such a file is only skimmed, until a system recognizes a line. */
+    /**
+     * Most files in a support bundle come from other programs. Such a file is only skimmed, until a system recognizes a
+     * line.
+     */
     private boolean mayBeOwn(String line) {
         return foreignLines < MAX_FOREIGN_LINES
                 || HINTS.stream().anyMatch(line::contains)

@@ -18,7 +18,9 @@ public record Observations(Optional<ClusterLogs> logs, Optional<ClusterMetrics> 
         this(logs, metrics, Optional.empty());
     }
 
-    /** Counts the members whose log is missing or cut, although they neither joined nor left. Assumes at least three. */
+    /**
+     * Counts the members whose log is missing or cut, although they neither joined nor left. Assumes at least three.
+     */
     public long membersWithGaps() {
         Duration most = span().multipliedBy(9).dividedBy(10);
         List<String> changed = logs.stream()

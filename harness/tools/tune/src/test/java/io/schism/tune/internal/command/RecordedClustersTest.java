@@ -149,7 +149,9 @@ class RecordedClustersTest {
                 .isEqualTo(problems);
     }
 
-    /** Wraps, duplicates and shuffles the lines, and then merges them into one file or splits them into rotated ones. */
+    /**
+     * Wraps, duplicates and shuffles the lines, and then merges them into one file or splits them into rotated ones.
+     */
     @ParameterizedTest
     @EnumSource
     @Tag("slow")

@@ -66,7 +66,8 @@ public final class TimeoutArguments {
     /**
      * The timeouts that a text sets, if any, and the deployment whose spelling it uses.
      *
-     * @param recognized whether the text evidently configures this system, so that the defaults apply if it sets nothing
+     * @param recognized whether the text evidently configures this system, so that the defaults apply if it sets
+     *     nothing
      */
     public record Configured(DeploymentProfile deployment, Optional<Timeouts> timeouts, boolean recognized) {
         Configured(DeploymentProfile deployment, Optional<Timeouts> timeouts) {
@@ -90,8 +91,8 @@ public final class TimeoutArguments {
     }
 
     /**
-     * Reads a configuration with the keys of the known deployment, or else of those that it or its path names. The keys of
-     * the plain system are the fallback.
+     * Reads a configuration with the keys of the known deployment, or else of those that it or its path names. The keys
+     * of the plain system are the fallback.
      *
      * @throws UsageException if a value is malformed, or the text has different settings for several deployments
      */
