@@ -133,7 +133,8 @@ final class Suspect {
 
     /** Returns whether the symptom is new unless a search of the reference finds it. */
     boolean awaitsReference() {
-        return !seenOnReference() && (schedule.showsRise() || nearby.showsRise());
+        boolean inexactRise = inexactSchedule.showsRise() && mutations < MUTATIONS_BEFORE_NEW;
+        return !seenOnReference() && (schedule.showsRise() || nearby.showsRise() || inexactRise);
     }
 
     /**
