@@ -59,10 +59,10 @@ public final class TourGuide implements SearchGuide {
     private static final int ALSO_WITH_DEFAULTS = 2;
 
     /** The positions of the tour of races. It has several, because each time it tries only a few. */
-    private static final List<Integer> RACES = List.of(6, 18, 30);
+    private static final List<Integer> RACES = List.of(12, 30);
 
     /** Its positions for a change that alters synchronization. */
-    private static final List<Integer> LIKELY_RACES = List.of(1, 3, 6, 9, 13, 18, 24, 30);
+    private static final List<Integer> LIKELY_RACES = List.of(3, 9, 16, 24, 32);
 
     private static final int CANDIDATES = 16;
 
@@ -154,9 +154,7 @@ public final class TourGuide implements SearchGuide {
         if (parksThreads && !changed.isEmpty()) {
             Tour races = Tour.ofRaces(chosenVoters, changed);
             for (int position : altersSynchronization ? LIKELY_RACES : RACES) {
-                if (position < tours.size()) {
-                    tours.add(position, new Progress(races, false));
-                }
+                tours.add(Math.min(position, tours.size()), new Progress(races, false));
             }
         }
     }
