@@ -73,10 +73,10 @@ final class AdministrationChecks {
 
     /** Ratis' asynchronous methods block while they wait for the lock of the server. */
     private static CompletableFuture<RaftClientReply> inBackground(Expectations.Submission request) {
-        var submitted = CompletableFuture.supplyAsync(
-                () -> DirectClient.withoutThrowing(request), task -> new Thread(task).start());
+        CompletableFuture<RaftClientReply> reply = CompletableFuture.completedFuture(request)
+                .thenComposeAsync(DirectClient::withoutThrowing, task -> new Thread(task).start());
         settle();
-        return submitted.thenCompose(reply -> reply);
+        return reply;
     }
 
     /** The target of a transfer never campaigns. A reconfiguration changes the priority of the other follower. */

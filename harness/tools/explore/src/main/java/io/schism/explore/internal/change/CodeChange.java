@@ -40,9 +40,7 @@ public sealed interface CodeChange permits JavaChange, GoChange, CodeChange.Unme
     List<SourceFunction> functions();
 
     /** Returns whether it adds, removes or reorders uses of monitors, volatile fields or concurrent classes. */
-    default boolean altersSynchronization() {
-        return false;
-    }
+    boolean altersSynchronization();
 
     /** Returns the result of a search, given the ids of the lines that ran in it. */
     ChangeCoverage coverage(Set<Integer> reached);
@@ -56,6 +54,11 @@ public sealed interface CodeChange permits JavaChange, GoChange, CodeChange.Unme
         @Override
         public int size() {
             return 0;
+        }
+
+        @Override
+        public boolean altersSynchronization() {
+            return false;
         }
 
         @Override

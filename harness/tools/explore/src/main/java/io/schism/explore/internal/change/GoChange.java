@@ -97,6 +97,12 @@ public final class GoChange implements CodeChange {
         return lines.size();
     }
 
+    /** Always false, because goroutines cannot be parked. */
+    @Override
+    public boolean altersSynchronization() {
+        return false;
+    }
+
     @Override
     public ChangeCoverage coverage(Set<Integer> reached) {
         if (!sampled) {
