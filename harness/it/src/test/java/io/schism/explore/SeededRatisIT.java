@@ -96,7 +96,7 @@ class SeededRatisIT {
         "impl/ServerState, reloadStateMachine, , restore, append-after-installed-chunks",
         "impl/VoteContext, decideVote, true, restore, append-after-notified-snapshots",
         "impl/RaftConfigurationImpl, containsInOldConf, false, election, start-in-both-confs",
-        "impl/PendingStepDown$PendingRequest, timeout, , administration, time-out-pending-requests",
+        "impl/PendingStepDown$PendingRequest, timeout, , administration, expire-pending-requests",
         "../grpc/server/GrpcLogAppender$StreamObservers, stop, , appender, stall-until-stream-is-ready",
         "impl/LeaderStateImpl, isRunning, true, failures, shut-down-threads",
         "raftlog/segmented/SegmentedRaftLogInputStream, close, , storage, format-and-lock",

@@ -39,7 +39,7 @@ final class AdministrationChecks {
         }
     }
 
-    static void timeOutPendingRequests(Testbed testbed) throws IOException {
+    static void expirePendingRequests(Testbed testbed) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             elect(group);
             for (Kind kind : Kind.values()) {

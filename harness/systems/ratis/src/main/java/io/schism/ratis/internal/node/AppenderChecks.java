@@ -297,7 +297,7 @@ final class AppenderChecks {
         }
     }
 
-    /** A stream that waits for flow control must delay neither its replacement nor the end of the term. */
+    /** An appender that is blocked by flow control must still reconnect, and must let its leader step down. */
     static void stallUntilStreamIsReady(Testbed testbed) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().set("log.appender.retry.policy", QUICK_RETRIES);

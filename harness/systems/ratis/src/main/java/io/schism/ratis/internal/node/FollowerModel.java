@@ -219,7 +219,7 @@ final class FollowerModel {
         installed = committed;
     }
 
-    /** Restarts a follower whose state machine has stored the leader's snapshot. It may then get another one. */
+    /** Restarts the follower with a snapshot beyond its log, as after a download by its state machine. */
     private void restartFromDownload() throws IOException {
         node.stateMachine().writeSnapshot(advanceLeader());
         boolean open = stop();
@@ -244,7 +244,7 @@ final class FollowerModel {
             try {
                 var unused = leader.sendChunk(node.server(), term, abandoned, stale.setRequestId("abandoned"));
             } catch (IOException rejected) {
-                // Only the current transfer must succeed.
+                // The follower may reject a late chunk of the abandoned transfer.
             }
         }
         requireChunk(++lastCallId, ProtocolChecks.chunk(last, 1, "b"));

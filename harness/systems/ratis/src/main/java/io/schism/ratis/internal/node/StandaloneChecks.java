@@ -12,7 +12,7 @@ public final class StandaloneChecks {
                     "administration",
                     List.of(
                             new Operation("overlap-pending-requests", AdministrationChecks::overlapPendingRequests),
-                            new Operation("time-out-pending-requests", AdministrationChecks::timeOutPendingRequests))),
+                            new Operation("expire-pending-requests", AdministrationChecks::expirePendingRequests))),
             Map.entry(
                     "appender",
                     List.of(

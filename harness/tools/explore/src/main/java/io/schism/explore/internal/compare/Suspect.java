@@ -43,7 +43,7 @@ final class Suspect {
 
     /**
      * Those trials instead, if the reference lacks a place at which the example parks a thread. It may have the race in
-     * another window, so they count only once the whole budget has not revealed that.
+     * another window, so they count only when the search ends or is stopped.
      */
     private Sample inexactSchedule;
 

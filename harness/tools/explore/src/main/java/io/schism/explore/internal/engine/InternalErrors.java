@@ -80,7 +80,7 @@ public final class InternalErrors {
                 .filter(type -> !type.equals("IllegalStateException"));
     }
 
-    /** Returns whether {@link #check} would fail, and the log of that node has surged since the last call. */
+    /** Returns whether a node has logged an internal error, and {@link #FLOOD_BYTES} or more since the last call. */
     boolean floodsLog() throws IOException {
         for (SteppedNode node : cluster.nodes()) {
             long size = cluster.outputSize(node);

@@ -272,10 +272,7 @@ public final class Stepper {
         return line;
     }
 
-    /**
-     * From now on, adds {@code check-logs} after a step in which a node with an internal error has flooded its log,
-     * which ends the episode. A node that retries a failing call makes every further step slow.
-     */
+    /** From now on, ends the episode with {@code check-logs} once a node with an internal error floods its log. */
     public void watchLogs() {
         watchesLogs = true;
     }
