@@ -54,6 +54,14 @@ public final class SteppedProcess implements AutoCloseable {
     /** How far the clocks of a busy process may get ahead of {@link #advanceTo}. They keep that lead. */
     private static final Duration MAX_LEAD = TIME_SLICE.multipliedBy(8);
 
+    /** A process that has exceeded its CPU limit gets this many jumps of its clocks, in case it polls for a timeout. */
+    private static final int JUMPS = 20;
+
+    private static final Duration JUMP = Duration.ofSeconds(30);
+
+    /** The CPU time after a jump. It is far more than the expired timers take. */
+    private static final Duration CPU_PER_JUMP = Duration.ofMillis(50);
+
     private static final long FIRST_POLL_NANOS = 50_000;
     private static final long MAX_POLL_NANOS = 1_000_000;
     private static final Shell SHELL = Shell.ofThisMachine();
@@ -65,6 +73,7 @@ public final class SteppedProcess implements AutoCloseable {
     private long nanos;
     private long leadNanos;
     private boolean clockMoved;
+    private long cpuLimitNanos = Long.MAX_VALUE;
     private boolean pinDraws = true;
     private Map<Long, Long> variables = Map.of();
     private OptionalInt exitStatus = OptionalInt.empty();
@@ -156,12 +165,35 @@ public final class SteppedProcess implements AutoCloseable {
      * up to 88 ms in total.
      *
      * @param heldSyncs returns how many of its syncs are being held, and so do not count as work
-     * @throws IOException if it is still busy after 30 s, or its clocks cannot be frozen
+     * @throws BusyLoopException if it exceeds its {@linkplain #limitCpuTime CPU limit}, and never becomes idle
+     * @throws IOException if it is still busy after 30 s, becomes idle only beyond its CPU limit, or its clocks cannot
+     *     be frozen
      */
     public void awaitIdle(IntSupplier heldSyncs) throws IOException {
-        long start = System.nanoTime();
+        long deadline = System.nanoTime() + IDLE_TIMEOUT.toNanos();
+        if (awaitIdle(heldSyncs, cpuLimitNanos, deadline)) {
+            return;
+        } else if (heldSyncs.getAsInt() > 0) {
+            throw new IOException("it exceeded its CPU limit while a sync was held");
+        }
+        String limit =
+                "it exceeded its limit of " + Duration.ofNanos(cpuLimitNanos).toSeconds() + " CPU seconds";
+        for (int jump = 0; jump < JUMPS; jump++) {
+            moveAhead(JUMP);
+            threads.interruptPolls();
+            if (awaitIdle(heldSyncs, CPU_PER_JUMP.toNanos(), deadline)) {
+                throw new IOException(limit + " for one input, but stopped once its clock was advanced");
+            }
+        }
+        throw new BusyLoopException(limit + " for one input, and did not stop while its clock advanced by "
+                + JUMP.multipliedBy(JUMPS).toMinutes() + " minutes");
+    }
+
+    /** Returns true once the process is idle or has ended, and false once it has used more CPU time than this. */
+    private boolean awaitIdle(IntSupplier heldSyncs, long cpuNanos, long deadline) throws IOException {
         long pause = FIRST_POLL_NANOS;
-        long sliceEnd = tracer.cpuNanos() + BUSY_TIME.toNanos();
+        long cpuStart = tracer.cpuNanos();
+        long sliceEnd = cpuStart + BUSY_TIME.toNanos();
         if (clockMoved && threads.unchanged()) {
             threads.interruptPolls();
             clockMoved = false;
@@ -171,16 +203,18 @@ public final class SteppedProcess implements AutoCloseable {
             // Look for a stop last, because a stopped thread seems to be in its last system call.
             if (!handle(tracer.poll(false))) {
                 if (idle && !clockMoved) {
-                    return;
+                    return true;
                 } else if (idle) {
                     // Only now is it certain which threads poll, and that none is about to with the old reading.
                     threads.interruptPolls();
                     clockMoved = false;
+                } else if (pause == MAX_POLL_NANOS && tracer.cpuNanos() - cpuStart > cpuNanos) {
+                    return false;
                 } else if (pause == MAX_POLL_NANOS && tracer.cpuNanos() > sliceEnd) {
                     endTimeSlice();
                     sliceEnd = tracer.cpuNanos() + TIME_SLICE.toNanos();
                 }
-                if (System.nanoTime() - start > IDLE_TIMEOUT.toNanos()) {
+                if (System.nanoTime() - deadline > 0) {
                     throw new IOException("it was not idle after " + IDLE_TIMEOUT.toSeconds() + " s"
                             + threads.describeBusy()
                                     .map(thread -> ": " + thread)
@@ -190,15 +224,49 @@ public final class SteppedProcess implements AutoCloseable {
                 pause = Math.min(pause + pause / 2, MAX_POLL_NANOS);
             }
         }
+        return true;
     }
 
     /** Lets the runtime preempt a retry loop, which would otherwise starve the very thread that it waits for. */
     private void endTimeSlice() throws IOException {
-        if (clock != null && leadNanos < MAX_LEAD.toNanos()) {
-            leadNanos += TIME_SLICE.toNanos();
+        if (leadNanos < MAX_LEAD.toNanos()) {
+            moveAhead(TIME_SLICE);
+        }
+    }
+
+    /** Advances the clocks of a busy process, and wakes the threads that watch them. */
+    private void moveAhead(Duration time) throws IOException {
+        if (clock != null) {
+            leadNanos += time.toNanos();
             clock.set(nanos + leadNanos);
             clockMoved = true;
             threads.interruptSleeps();
+        }
+    }
+
+    /**
+     * Limits the CPU time of each later {@link #awaitIdle}. Beyond it, the clocks advance by ten minutes during one
+     * more CPU second, which distinguishes an endless loop from one that polls the frozen clock. Either fails the call.
+     */
+    public void limitCpuTime(Duration limit) {
+        cpuLimitNanos = limit.toNanos();
+    }
+
+    /** Returns the CPU time that the process has used since its start. It must not have ended. */
+    public Duration cpuTime() {
+        return Duration.ofNanos(tracer.cpuNanos());
+    }
+
+    /**
+     * Sends {@code SIGQUIT}, on which Go prints the stacks of its goroutines and exits. Returns when the process has
+     * ended, is idle, or has computed for another second.
+     *
+     * @throws IOException if none of this happens within 30 s
+     */
+    public void quit() throws IOException {
+        if (exitStatus.isEmpty()) {
+            tracer.quit();
+            var unused = awaitIdle(() -> 0, BUSY_TIME.toNanos(), System.nanoTime() + IDLE_TIMEOUT.toNanos());
         }
     }
 

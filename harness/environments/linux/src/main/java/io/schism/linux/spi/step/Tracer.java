@@ -20,6 +20,7 @@ import jnr.ffi.annotations.Out;
  * it never outlives the harness. All calls must come from the thread that created the instance.
  */
 public final class Tracer {
+    private static final int SIGQUIT = 3;
     private static final int SIGKILL = 9;
     private static final int SIGTERM = 15;
     private static final int SIGURG = 23;
@@ -172,6 +173,11 @@ public final class Tracer {
     /** Sends {@code SIGTERM}. */
     void terminate() {
         var unused = LIBC.kill(pid, SIGTERM);
+    }
+
+    /** Sends {@code SIGQUIT}. */
+    void quit() {
+        var unused = LIBC.kill(pid, SIGQUIT);
     }
 
     /** Ends a thread's blocking system call with {@code SIGURG}, which programs ignore or use for that purpose. */

@@ -1,6 +1,7 @@
 package io.schism.linux.spi.step;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.schism.api.environment.LaunchSpec;
 import io.schism.linux.spi.EchoServer;
@@ -113,6 +114,45 @@ class SteppedProcessIT {
     }
 
     @Test
+    void reportsALoopThatTimeDoesNotEnd(@TempDir Path directory) throws IOException {
+        try (SteppedProcess process = pollingTheClock(Duration.ofDays(1), directory)) {
+            assertThatIOException().isThrownBy(() -> process.awaitIdle(() -> 0)).isInstanceOf(BusyLoopException.class);
+        }
+    }
+
+    @Test
+    void pollingTheClockIsNoBusyLoop(@TempDir Path directory) throws IOException {
+        try (SteppedProcess process = pollingTheClock(Duration.ofMinutes(1), directory)) {
+            assertThatIOException()
+                    .isThrownBy(() -> process.awaitIdle(() -> 0))
+                    .isNotInstanceOf(BusyLoopException.class)
+                    .withMessageContaining("stopped once its clock was advanced");
+        }
+    }
+
+    @Test
+    void aLoopBesideAHeldSyncMayBeWaitingForIt(@TempDir Path directory) throws IOException {
+        try (SteppedProcess process = pollingTheClock(Duration.ofDays(1), directory)) {
+            assertThatIOException()
+                    .isThrownBy(() -> process.awaitIdle(() -> 1))
+                    .isNotInstanceOf(BusyLoopException.class)
+                    .withMessageContaining("while a sync was held");
+        }
+    }
+
+    /** Starts a process with a CPU limit, which computes until its clock has advanced by the given time. */
+    private static SteppedProcess pollingTheClock(Duration time, Path directory) throws IOException {
+        SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
+        SteppedProcess process = SteppedProcess.start(
+                java(Spinner.class, directory.resolve("done")),
+                directory,
+                directory.resolve("log"),
+                CLOCK_NANOS - time.toNanos());
+        process.limitCpuTime(Duration.ofSeconds(1));
+        return process;
+    }
+
+    @Test
     void onlyItsMonotonicClockGainsWithEachReading(@TempDir Path directory) throws IOException {
         SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
         Path report = directory.resolve("report");
@@ -145,7 +185,7 @@ class SteppedProcessIT {
         }
     }
 
-    /** Computes until its clock has left its first reading, and then creates a file. */
+    /** Computes until its clock has passed {@link #CLOCK_NANOS}, and then creates a file. */
     static final class Spinner {
         public static void main(String[] arguments) throws IOException {
             while (System.currentTimeMillis() <= Duration.ofNanos(CLOCK_NANOS).toMillis()) {

@@ -1,9 +1,11 @@
 package io.schism.explore.internal.engine;
 
+import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
+import io.schism.results.Incident;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -31,9 +33,12 @@ final class ClusterSetup {
     boolean run() throws IOException {
         ClusterShape shape = stepper.shape();
         for (Node voter : ClusterShape.nodes(shape.voters())) {
-            var unused = cluster.start(cluster.add(voter));
+            SteppedNode node = cluster.add(voter);
+            if (!stepper.ended()) {
+                var unused = cluster.start(node);
+            }
         }
-        if (checked && cluster.failures.stream().anyMatch(exit -> InternalErrors.showsBug(exit.log()))) {
+        if (checked && cluster.failures.stream().anyMatch(ClusterSetup::showsBug)) {
             return false;
         } else if (stepper.ended()) {
             // Wrong settings are more likely than a bug, so the exit does not count against the system.
@@ -79,6 +84,11 @@ final class ClusterSetup {
             }
         }
         return formed;
+    }
+
+    /** Returns whether a failed start is a busy loop or a programming error, which no wrong setting excuses. */
+    private static boolean showsBug(Incident.Failed start) {
+        return start.kind() == SystemFailure.NO_PROGRESS || InternalErrors.showsBug(start.log());
     }
 
     /** A cluster without heartbeats passes {@code heal}, because each election lets it commit something. */

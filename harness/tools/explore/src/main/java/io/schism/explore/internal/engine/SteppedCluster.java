@@ -17,6 +17,7 @@ import io.schism.explore.internal.process.RewritingLoader;
 import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.linux.spi.disk.PowerCut;
+import io.schism.linux.spi.step.BusyLoopException;
 import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.Node;
@@ -43,8 +44,6 @@ import java.util.function.Consumer;
  */
 final class SteppedCluster implements LockStep.Host, AutoCloseable {
     static final int KILLED = 128 + 9;
-    /** Far more syncs and requests to its peers than a node makes in response to one input. */
-    private static final int MAX_WAITS_PER_INPUT = 10_000;
 
     /** A restart takes time, because servers derive their request IDs from the time at which they start. */
     private static final Duration RESTART_TIME = Duration.ofSeconds(1);
@@ -70,6 +69,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     SetupOptions setup = SetupOptions.DEFAULT;
 
+    private final BusyLoops busyLoops = new BusyLoops(this);
     private final Workspace workspace;
     private final ClassLoading loading;
     private final boolean onDisks;
@@ -168,6 +168,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         fileFaults.endStart(node);
         if (node.running()) {
             node.gate.enable();
+            busyLoops.calibrate(node);
         }
         return true;
     }
@@ -182,6 +183,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
         SteppedProcess process = SteppedProcess.start(program, directory(), workspace.log(name), node.clock);
         process.replaceVariables(variables);
+        busyLoops.watch(process);
         if (!setup.replayable()) {
             process.keepRandomTimeouts();
         }
@@ -368,15 +370,22 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     }
 
     void settle(SteppedNode node) throws IOException {
-        ControlledProcess process = node.process;
-        if (process == null) {
-            return;
+        try {
+            if (node.process != null) {
+                awaitReaction(node, node.process);
+            }
+        } catch (BusyLoopException loop) {
+            busyLoops.record(node, loop);
+            recordOutput();
         }
+    }
+
+    private void awaitReaction(SteppedNode node, ControlledProcess process) throws IOException {
         reacting = node.name();
         int waits = 0;
         while (true) {
             do {
-                awaitIdle(node, process, ++waits);
+                BusyLoops.awaitIdle(node, process, ++waits);
             } while (driver.poll());
             fileFaults.observe(node);
             threads.observe(node);
@@ -402,17 +411,6 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         } else if (process.exitStatus().isPresent()) {
             kill(node);
             NodeExits.record(this, node, process.exitStatus().getAsInt());
-        }
-    }
-
-    private static void awaitIdle(SteppedNode node, ControlledProcess process, int waits) throws IOException {
-        if (waits > MAX_WAITS_PER_INPUT) {
-            throw new IOException("cannot step " + node.name() + ": it kept syncing or sending after a single input");
-        }
-        try {
-            process.awaitIdle();
-        } catch (IOException e) {
-            throw new IOException("cannot step " + node.name() + ": " + e.getMessage(), e);
         }
     }
 
