@@ -37,7 +37,9 @@ public final class FaultTimeline {
         /** A destructive fault was only partially injected, so the state of the cluster is undefined. */
         PARTIALLY_INJECTED("half-done"),
         /** The harness failed, and may have damaged the cluster. */
-        HARNESS_FAILED("harness-failed");
+        HARNESS_FAILED("harness-failed"),
+        /** No fault: the node {@code leader} has reported that it leads the Raft term {@code term}. */
+        LEADER_OBSERVED("leader-observed");
 
         private final String id;
 

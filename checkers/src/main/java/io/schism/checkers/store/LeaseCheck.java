@@ -225,11 +225,8 @@ final class LeaseCheck {
         if (sent < 0) {
             return; // Without timestamps no expiry is checked, and the result shows both guarantees as not tested.
         }
-        timing.observeTerm(response.leader(), sent, completion.time());
+        timing.observe(response.leader(), grant, sent, completion.time());
         terms.observe(call, response);
-        if (grant) {
-            timing.observeCommit(sent, completion.time());
-        }
         lease.lastActivity = Math.max(lease.lastActivity, completion.time());
         Extension extension = new Extension(call, sent + TimeUnit.SECONDS.toNanos(response.seconds()), response);
         if (lease.grant == null) {
@@ -329,7 +326,7 @@ final class LeaseCheck {
                 .filter(extension -> covers(extension, delivery.time()))
                 .toList();
         if (keepAlives.isEmpty() && !covers(lease.grant, delivery.time())) {
-            earlyExpiry.checkUnless(timing.mayEndEarly(lease.grant.sent(), lease.lastActivity, delivery.time()));
+            earlyExpiry.checkUnless(timing.mayEndEarly(lease.grant, lease.lastActivity, delivery.time()));
             lateExpiry.checked();
             return null;
         }
@@ -383,7 +380,7 @@ final class LeaseCheck {
     }
 
     private Optional<Exemption> exemption(Expiry expiry, Extension binding) {
-        return timing.mayEndEarly(expiry.grant.sent(), binding.sent(), expiry.observedAt())
+        return timing.mayEndEarly(expiry.grant, binding.sent(), expiry.observedAt())
                 .or(() -> retriedRevoke(expiry));
     }
 

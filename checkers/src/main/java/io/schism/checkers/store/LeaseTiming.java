@@ -4,6 +4,8 @@ import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
+import io.schism.checkers.store.LeaseCheck.Extension;
+import io.schism.checkers.store.StoreRequest.Grant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Decides when faults and elections allow a lease to end early or late. Faults and terms are recorded after they
@@ -40,7 +43,7 @@ final class LeaseTiming {
             new ExemptionRule("unconfirmed-keep-alive", "a stale leader may have acknowledged the keep-alive");
 
     private static final ExemptionRule CLOCK_SKEW =
-            new ExemptionRule("clock-skew", "a clock was skewed during the TTL");
+            new ExemptionRule("clock-skew", "the clock of a possible leader was skewed during the TTL");
     private static final ExemptionRule NEW_LEADER =
             new ExemptionRule("ttl-restarted", "a new leader restarted the TTL");
     private static final ExemptionRule FAULT =
@@ -64,6 +67,7 @@ final class LeaseTiming {
     private static final long PROMPT_INTERVAL = Duration.ofMillis(1_500).toNanos();
 
     private final FaultTimeline faults;
+    private final TermLeaders leaders;
 
     /** The terms, by the time of their first response. */
     private final NavigableMap<Long, Term> terms = new TreeMap<>();
@@ -82,13 +86,23 @@ final class LeaseTiming {
      */
     private record Term(long number, long notBefore, long currentAt) {}
 
-    /** Creates the rules for the faults of a timeline, which may still grow. */
-    LeaseTiming(FaultTimeline faults) {
+    /** Creates the rules for the faults and leaders of a history, which may still grow. */
+    LeaseTiming(FaultTimeline faults, TermLeaders leaders) {
         this.faults = faults;
+        this.leaders = leaders;
+    }
+
+    /** Records an acknowledged grant or keep-alive, in the order of completion. */
+    void observe(long term, boolean grant, long sent, long received) {
+        observeTerm(term, sent, received);
+        leaders.observe(term, grant, sent, received);
+        if (grant) {
+            observeCommit(sent, received);
+        }
     }
 
     /** Records a response that reports the leader's term. Ignores terms below 1. */
-    void observeTerm(long term, long sent, long received) {
+    private void observeTerm(long term, long sent, long received) {
         Term latest = terms.isEmpty() ? new Term(0, 0, 0) : terms.lastEntry().getValue();
         if (term > latest.number) {
             terms.put(received, new Term(term, latest.currentAt, sent));
@@ -98,7 +112,7 @@ final class LeaseTiming {
     }
 
     /** Records an acknowledged request that needed a quorum, in the order of completion. */
-    void observeCommit(long sent, long received) {
+    private void observeCommit(long sent, long received) {
         if (received - sent <= PROMPT_LATENCY) {
             boolean continues = !promptPeriods.isEmpty() && received - promptPeriods.lastKey() <= PROMPT_INTERVAL;
             long start = continues ? promptPeriods.pollLastEntry().getValue() : sent;
@@ -112,15 +126,17 @@ final class LeaseTiming {
     }
 
     /**
-     * Returns why a lease may have ended early: a clock fault began, lasted or was healed while its TTL ran. The
-     * history does not show whose clock measured the TTL, so a fault on any node counts.
+     * Returns why a lease may have ended early: a clock fault began, lasted or was healed while its TTL ran. Every
+     * leader since the grant counts, because a former one may have proposed the revocation or a checkpoint of the TTL.
      *
-     * @param granted when the grant was sent
+     * @param first the first acknowledged grant or keep-alive. If it is a keep-alive, the lease's age is unknown.
      * @param renewed when the grant or keep-alive that guarantees the TTL was sent
      * @param observed when a client saw that the lease had ended
      */
-    Optional<Exemption> mayEndEarly(long granted, long renewed, long observed) {
-        return clockSkew(Math.max(granted, renewed - REVOCATION_DELAY), observed);
+    Optional<Exemption> mayEndEarly(Extension first, long renewed, long observed) {
+        long granted = first.call().request() instanceof Grant ? first.sent() : Long.MIN_VALUE;
+        long from = Math.max(first.sent(), renewed - REVOCATION_DELAY);
+        return faults.exemption(CLOCK_SKEW, skewsLeader(granted, observed), from, observed);
     }
 
     /**
@@ -132,7 +148,7 @@ final class LeaseTiming {
      */
     Optional<Exemption> mayOutlive(long end, long ttl, long slack, long observed) {
         // An expiry time that was read from a skewed clock stays wrong after the clock is reset.
-        Optional<Exemption> skew = clockSkew(end - ttl, end);
+        Optional<Exemption> skew = faults.exemption(CLOCK_SKEW, skewsLeader(end - ttl, observed), end - ttl, end);
         if (skew.isPresent() || promptTime(end, ttl, observed) > slack) {
             return skew;
         }
@@ -180,10 +196,18 @@ final class LeaseTiming {
             }
             total += Math.min(to, period.getKey()) - Math.max(from, period.getValue());
         }
-        return total - faults.nanosDuring(FaultPeriod::skewsClocks, from - ttl, to);
+        return total - faults.nanosDuring(skewsLeader(end - ttl, time), from - ttl, to);
     }
 
-    private Optional<Exemption> clockSkew(long from, long to) {
-        return faults.exemption(CLOCK_SKEW, FaultPeriod::skewsClocks, from, to);
+    /**
+     * Matches the clock faults on any node that may have led between two times. Only a leader measures TTLs: followers
+     * forward keep-alives, and a new leader restarts each TTL by its own clock.
+     */
+    private Predicate<FaultPeriod> skewsLeader(long from, long to) {
+        return fault -> fault.skewsClocks()
+                && (fault.targets().isEmpty()
+                        || leaders.between(from, to)
+                                .map(nodes -> nodes.stream().anyMatch(fault::affects))
+                                .orElse(true));
     }
 }

@@ -66,6 +66,7 @@ final class Pass {
     private final ResponseCheck responses;
     private final CompactionCheck compactions;
     private final FaultTimeline faults = new FaultTimeline();
+    private final TermLeaders leaders = new TermLeaders();
     private final PowerFailures powerFailures = new PowerFailures();
 
     /** The call that had returned the highest revision when the nemesis last recorded a power failure. */
@@ -118,7 +119,7 @@ final class Pass {
         this.violations = new Violations(StoreChecker.NAME, budget);
         this.log = new ChangeLog(violations);
         this.writes = new Writes(window);
-        LeaseTiming timing = new LeaseTiming(faults);
+        LeaseTiming timing = new LeaseTiming(faults, leaders);
         this.leases = new LeaseCheck(log, faults, timing, leaseSlack, violations);
         this.revokedLeases = new RevokedLeases(leases, violations);
         this.overdueLeases = new OverdueLeases(log, leases, timing, violations);
@@ -135,6 +136,7 @@ final class Pass {
         now = Math.max(now, operation.time());
         // These need no budget, so that exhausting it loses nothing that has been found.
         faults.accept(operation);
+        leaders.accept(operation);
         decideUntil(now - LeaseTiming.RECORDING_DELAY.toNanos());
         if (budgetError != null) {
             return;

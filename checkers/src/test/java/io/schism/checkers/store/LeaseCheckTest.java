@@ -13,6 +13,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,6 +61,74 @@ class LeaseCheckTest {
     void clockFaultExcusesOnlyATtlThatItOverlaps(String family, long from, long to, String expected) {
         assertThat(outcome(leased("") + deleted(1_500) + otherGrant(20_000, 3, 0) + fault(family, from, to)))
                 .isEqualTo(expected);
+    }
+
+    /** Returns the lines that name the leaders of the terms from 1 on. A dash is a term without a known leader. */
+    private static String leaders(String nodes) {
+        StringBuilder lines = new StringBuilder();
+        List<String> byTerm = List.of(nodes.split(" "));
+        for (int term = 1; term <= byTerm.size(); term++) {
+            if (!byTerm.get(term - 1).equals("-")) {
+                lines.append("""
+                        nemesis info leader {"phase":"leader-observed","term":%d,"leader":"%s"} @21000
+                        """.formatted(term, byTerm.get(term - 1)));
+            }
+        }
+        return lines.toString();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "n1, 1, 1, lease-expired-early",
+        "n1 n3, 1, 2, lease-expired-early",
+        "n2 n1, 2, 2, lease-expired-early", // n2 was replaced before the grant
+        "n1 n2, 1, 1, lease-expired-early", // n2 was elected after the expiry
+        "n2, 1, 1, excused by clock-skew",
+        "n2 n1, 1, 2, excused by clock-skew",
+        "n1 n2, 1, 2, excused by clock-skew",
+        "n1 n2 n1, 1, 3, excused by clock-skew",
+        "n1 - n1, 1, 3, excused by clock-skew",
+        "-, 1, 1, excused by clock-skew",
+        "n1, 0, 1, excused by clock-skew", // no term is known before the grant
+        "n1, 1, 0, excused by clock-skew" // nor after the expiry
+    })
+    void clockFaultExcusesAnEarlyExpiryOnlyOnAPossibleLeader(String nodes, long before, long after, String expected) {
+        String lines = otherGrant(500, 1, before) + leased("") + deleted(1_500) + otherGrant(20_000, 3, after);
+
+        assertThat(outcome(lines + fault("clock", 1_100, 1_400) + leaders(nodes)))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void keepAliveOfAStaleLeaderDoesNotRuleOutASkewedSuccessor() {
+        String lines = otherGrant(500, 1, 1) + leased(",'leader':1") + deleted(1_500) + renewed(1_600, ",'leader':1");
+
+        assertThat(outcome(lines + fault("clock", 1_100, 1_400) + leaders("n1")))
+                .isEqualTo("excused by clock-skew");
+    }
+
+    @Test
+    void leadersAreUnknownAfterARestore() {
+        String lines = otherGrant(500, 1, 1) + leased("") + deleted(1_500) + otherGrant(20_000, 3, 1);
+
+        assertThat(outcome(lines + fault("restore", 600, 700) + fault("clock", 1_100, 1_400) + leaders("n1")))
+                .isEqualTo("excused by clock-skew");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "n1, 1500, lease-never-expired",
+        "n1, 40000, lease-never-expired",
+        "n2, 1500, excused by clock-skew",
+        "-, 1500, excused by clock-skew"
+    })
+    void clockFaultExcusesALateExpiryOnlyOnAPossibleLeader(String leader, long healed, String expected) {
+        StringBuilder lines = new StringBuilder(otherGrant(500, 1, 1) + fault("clock", 600, healed) + leaders(leader));
+        for (long time = 2_000; time < 30_000; time += 1_000) {
+            lines.append(otherGrant(time, 2, 1));
+        }
+
+        assertThat(outcome(leased(",'leader':1") + lines)).isEqualTo(expected);
     }
 
     @ParameterizedTest

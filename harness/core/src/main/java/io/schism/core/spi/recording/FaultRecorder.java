@@ -2,6 +2,7 @@ package io.schism.core.spi.recording;
 
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.FaultChanged;
+import io.schism.api.event.RunEvent.ReplicaObserved;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.FaultTimeline.Phase;
@@ -25,13 +26,15 @@ import java.util.stream.Stream;
 
 /**
  * Writes faults to {@code faults.jsonl} and, if they matter to checkers, to the history. Stalls, repairs and failures
- * of the harness are recorded like faults, but only in the history. Thread-safe.
+ * of the harness are recorded like faults, but only in the history. Clock faults are accompanied by the
+ * {@linkplain LeaderRecorder leaders}. Thread-safe.
  */
 public final class FaultRecorder implements AutoCloseable {
     private final EventStream events;
     private final RunInfo info;
     private final Recorder recorder;
     private final JsonLines faults;
+    private final LeaderRecorder leaders;
     private final AtomicLong unplannedEvents = new AtomicLong();
     private final LongSummaryStatistics stalls = new LongSummaryStatistics();
 
@@ -40,6 +43,8 @@ public final class FaultRecorder implements AutoCloseable {
         this.info = info;
         this.recorder = recorder;
         this.faults = new JsonLines(file);
+        this.leaders = new LeaderRecorder(recorder);
+        events.subscribeDirect(ReplicaObserved.class, event -> leaders.observed(event.observation()));
         events.subscribeDirect(FaultChanged.class, event -> faults.append(event.fault()));
         events.subscribeDirect(FaultChanged.class, event -> addToHistory(event.fault()));
         events.subscribeDirect(HarnessFailed.class, this::recordFailure);
@@ -60,7 +65,11 @@ public final class FaultRecorder implements AutoCloseable {
             long since = Math.max(0, event.time() - begun.latency().toNanos());
             List<List<String>> cut = begun.cut().stream().map(Link::ends).toList();
             record(fault, Phase.BEGUN, new Injection(event.planned().variant(), since, names(begun.down()), cut));
+            if (fault.family().equals(Family.CLOCK.id())) {
+                leaders.clockSkewed(fault.id());
+            }
         } else if (event.what() instanceof Healed) {
+            leaders.healed(fault.id());
             record(fault, Phase.HEALED);
         } else if (event.what() instanceof Aborted aborted) {
             recordAttempt(event, aborted);

@@ -2,10 +2,12 @@ package io.schism.core.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.event.RunEvent.ReplicaObserved;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.replica.Observation;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Node;
@@ -61,6 +63,36 @@ class FaultRecorderTest {
         assertThat(checked.overlaps(0, 2_000_000)).isTrue();
         assertThat(recorded.overlaps(0, 4_999_999)).isFalse();
         assertThat(record.faults()).isEqualTo(directory.readFaults());
+    }
+
+    @Test
+    void recordsEachLeaderOnceWhileAClockIsSkewed() {
+        PlannedFault clock = new PlannedFault(1, Duration.ZERO, Duration.ZERO, "clock", "bump", 9, Map.of());
+        Begun begun = new Begun(Duration.ZERO, Duration.ZERO, new Before(Map.of(), null, null), Impact.on(N2));
+        History history;
+        try (ScriptedRun run = new ScriptedRun(RunStore.at(runs).create(ScriptedRun.INFO), () -> 0)) {
+            run.events.publish(status("n1", true, true, 1));
+            run.fault(new FaultEvent(clock, 0, "clock", N2, begun));
+            run.events.publish(status("n1", true, true, 1));
+            run.events.publish(status("n1", false, true, 2));
+            run.events.publish(status("n2", true, false, 2));
+            run.events.publish(status("n3", true, true, 2));
+            run.fault(new FaultEvent(clock, 0, "clock", N2, new Healed(Duration.ZERO, 1)));
+            run.events.publish(status("n1", true, true, 3));
+            history = run.recorder().history();
+        }
+
+        assertThat(history.operations())
+                .filteredOn(operation -> operation.f().equals("leader"))
+                .extracting(Operation::value)
+                .containsExactly(
+                        Map.of("phase", "leader-observed", "term", 1L, "leader", "n1"),
+                        Map.of("phase", "leader-observed", "term", 2L, "leader", "n3"));
+    }
+
+    private static ReplicaObserved status(String node, boolean coherent, boolean leads, long term) {
+        Observation.Timing timing = new Observation.Timing(0, 0, false);
+        return new ReplicaObserved(new Observation.Status(node, timing, coherent, leads, term, null, null, 0, 0));
     }
 
     @Test
