@@ -384,10 +384,10 @@ final class LeaseCheck {
                 .or(() -> retriedRevoke(expiry));
     }
 
-    /** Proxies and client libraries repeat a revoke whose connection broke, although it may have been applied. */
+    /** A proxy repeats a revoke if its member is unreachable or has lost the leader, although it may be applied. */
     private Optional<Exemption> retriedRevoke(Expiry expiry) {
         return expiry.revokes.stream()
-                .filter(revoke -> revoke.completion().errorKind() == ErrorKind.NOT_FOUND)
+                .filter(revoke -> revoke.completion().errorKind() == ErrorKind.NOT_FOUND && !revoke.direct())
                 .flatMap(revoke -> faults
                         .exemption(
                                 RETRIED_REVOKE,

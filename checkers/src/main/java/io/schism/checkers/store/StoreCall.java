@@ -20,6 +20,7 @@ final class StoreCall {
     private @Nullable StoreCall knownFrom;
     private @Nullable Operation completion;
     private boolean indeterminate;
+    private boolean direct;
     private long revision;
 
     /**
@@ -67,6 +68,7 @@ final class StoreCall {
         completion = operation.withKeyAndValue(null, null);
         revision = returnedRevision;
         indeterminate = operation.type() == Operation.Type.INFO;
+        direct = operation.value() instanceof Map<?, ?> value && Boolean.TRUE.equals(value.get(StoreChecker.DIRECT));
     }
 
     /** Treats the request as indeterminate, because its response is malformed or overdue. */
@@ -115,6 +117,11 @@ final class StoreCall {
 
     boolean indeterminate() {
         return indeterminate;
+    }
+
+    /** Returns whether the completion has the flag {@link StoreChecker#DIRECT}. */
+    boolean direct() {
+        return direct;
     }
 
     long revision() {

@@ -91,6 +91,12 @@ public final class StoreChecker implements IncrementalChecker {
      */
     public static final String COMPACT_REVISION = "compacted";
 
+    /**
+     * The name of an optional flag in the value of a revoke that failed as not found. It is true if the request went
+     * straight to a member, so that no proxy can have repeated it.
+     */
+    public static final String DIRECT = "direct";
+
     /** How long progress notifications may stay below a revision that their node returns to reads. */
     public static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);
 

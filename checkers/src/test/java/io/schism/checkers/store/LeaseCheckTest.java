@@ -154,6 +154,18 @@ class LeaseCheckTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, lease-expired-early", "false, excused by retried-revoke"})
+    void revokeThatWentStraightToAMemberWasNotRepeated(boolean direct, String expected) {
+        String revoke = """
+                1 invoke revoke {"lease":7} @1100
+                1 fail revoke {"lease":7,"direct":%b} @1200
+                """.formatted(direct);
+
+        assertThat(outcome(leased("") + revoke + deleted(1_500) + fault("kill", 1_050, 1_150)))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
     @CsvSource({"10000, excused by former-leader-revokes", "40000, lease-expired-early"})
     void formerLeaderExcusesAnExpiryOnlySoonAfterTheElection(long time, String expected) {
         String keepAlives = renewed(2_000, ",'term':2") + renewed(time - 100, ",'term':2");

@@ -96,6 +96,11 @@ public interface RevisionedStore {
     /** Executes any supported request except {@link StoreRequest.Changes}, without retries. */
     StoreResponse execute(StoreRequest request);
 
+    /** Returns whether requests are known to go straight to a member, without a proxy that may repeat them. */
+    default boolean direct() {
+        return false;
+    }
+
     /** Returns whether the store supports {@link StoreRequest.Append}. */
     default boolean supportsAppend() {
         return false;

@@ -9,6 +9,7 @@ import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Revoke;
 import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.TxnResult;
@@ -113,6 +114,11 @@ final class StoreClient implements Client {
         } catch (StoreException e) {
             if (e.kind() == StoreException.Kind.UNSUPPORTED && isStreamWithOptions(request)) {
                 return Outcome.fail("streams do not support these options");
+            }
+            if (e.kind() == StoreException.Kind.NOT_FOUND && request instanceof Revoke && store.direct()) {
+                Map<String, Object> value = new LinkedHashMap<>(request.json());
+                value.put(StoreChecker.DIRECT, true);
+                return Outcome.of(e, false).withValue(value);
             }
             throw e;
         }

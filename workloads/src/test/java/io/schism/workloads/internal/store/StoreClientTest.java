@@ -1,6 +1,7 @@
 package io.schism.workloads.internal.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
 import io.schism.checkers.history.Operation;
@@ -9,11 +10,15 @@ import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreChecker;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreRequest.Revoke;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.checkers.store.WatchOptions;
 import io.schism.workloads.client.FilteredWatchStore;
+import io.schism.workloads.client.Outcome;
+import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.Session;
+import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.WatchableStore;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -62,6 +67,36 @@ class StoreClientTest {
     @Test
     void recordsALateEventThatContradictsAnEarlierOne() {
         assertThat(poll(put("k1", "a"), put("k1", "b"))).containsExactly(put("k1", "a"), put("k1", "b"));
+    }
+
+    @Test
+    void marksAFailedRevokeOnlyIfItWentStraightToAMember() {
+        Revoke revoke = new Revoke(7);
+        Operation invocation = new Operation(0, 0, 0, Operation.Type.INVOKE, revoke.f(), null, revoke.json(), null);
+
+        try (StoreClient direct = new StoreClient(new NoLeases(true), RequestMix.EVERYTHING);
+                StoreClient proxied = new StoreClient(new NoLeases(false), RequestMix.EVERYTHING)) {
+            Outcome outcome = direct.invoke(invocation);
+
+            assertThat(outcome.type()).isEqualTo(Operation.Type.FAIL);
+            assertThat(outcome.value()).asInstanceOf(MAP).containsEntry(StoreChecker.DIRECT, true);
+            assertThatThrownBy(() -> proxied.invoke(invocation)).isInstanceOf(StoreException.class);
+        }
+    }
+
+    private record NoLeases(boolean direct) implements Session, RevisionedStore {
+        @Override
+        public <T> Optional<T> capability(Class<T> type) {
+            return Optional.of(this).filter(type::isInstance).map(type::cast);
+        }
+
+        @Override
+        public StoreResponse execute(StoreRequest request) {
+            throw new StoreException(StoreException.Kind.NOT_FOUND, "no such lease", null);
+        }
+
+        @Override
+        public void close() {}
     }
 
     private static Entry put(String key, String value) {

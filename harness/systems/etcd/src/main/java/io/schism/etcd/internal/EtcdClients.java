@@ -126,7 +126,7 @@ final class EtcdClients {
         PinnedChannel channel = channel(address, deadline);
         boolean serializable = settings.get(EtcdSettings.READ) == Read.SERIALIZABLE;
         EtcdLeases leases = new EtcdLeases(channel);
-        EtcdStore store = new EtcdStore(channel, leases, serializable, checkedIssues);
+        EtcdStore store = new EtcdStore(channel, leases, serializable, checkedIssues, proxies.isEmpty());
         RevisionedKeyValue keys = new RevisionedKeyValue(store);
         List<Object> abilities = new ArrayList<>(List.of(
                 keys,

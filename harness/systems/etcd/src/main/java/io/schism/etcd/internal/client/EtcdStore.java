@@ -84,19 +84,37 @@ public final class EtcdStore implements MultiVersionStore, FilteredWatchStore, L
     private final EtcdLocks locks;
     private final StoreRpcs rpcs;
     private final Set<EtcdIssue> checkedIssues;
+    private final boolean direct;
+
+    /** Creates a store whose endpoint may be a proxy. */
+    public EtcdStore(PinnedChannel channel, EtcdLeases leases, boolean serializable, Set<EtcdIssue> checkedIssues) {
+        this(channel, leases, serializable, checkedIssues, false);
+    }
 
     /**
      * Creates a store.
      *
      * @param serializable whether to send every read as serializable, even if the workload expects a linearizable one
      * @param checkedIssues the known bugs to check for
+     * @param direct whether the endpoint is known to be a member
      */
-    public EtcdStore(PinnedChannel channel, EtcdLeases leases, boolean serializable, Set<EtcdIssue> checkedIssues) {
+    public EtcdStore(
+            PinnedChannel channel,
+            EtcdLeases leases,
+            boolean serializable,
+            Set<EtcdIssue> checkedIssues,
+            boolean direct) {
         this.channel = channel;
         this.leases = leases;
         this.locks = new EtcdLocks(channel, checkedIssues.contains(EtcdIssue.LOCK_WITHOUT_KEY));
         this.rpcs = new StoreRpcs(serializable, checkedIssues);
         this.checkedIssues = checkedIssues;
+        this.direct = direct;
+    }
+
+    @Override
+    public boolean direct() {
+        return direct;
     }
 
     @Override
