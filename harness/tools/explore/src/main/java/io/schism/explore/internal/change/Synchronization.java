@@ -1,11 +1,11 @@
 package io.schism.explore.internal.change;
 
+import io.schism.explore.internal.process.SynchronizingCalls;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
@@ -17,12 +17,12 @@ import org.objectweb.asm.tree.MethodNode;
 /**
  * How a top-level class and the classes in it use monitors, their volatile fields and {@code java.util.concurrent}.
  *
+ * <p>These operations differ from the sites at which a thread can be parked. They include constructors and static calls
+ * such as {@code supplyAsync}, but no plain maps, queues or threads, which many harmless changes use.
+ *
  * @param methods the sequence of such operations in each method that has any; sorted, so that a method may be renamed
  */
 record Synchronization(List<String> methods) {
-    private static final Pattern CALLS = Pattern.compile(
-            "java/util/concurrent/(?!TimeUnit|ThreadLocalRandom|\\w*Exception).*|.*\\.(wait|notify|notifyAll)");
-
     static Synchronization of(Collection<ClassNode> nest) {
         Set<String> volatiles = new HashSet<>();
         for (ClassNode type : nest) {
@@ -52,7 +52,7 @@ record Synchronization(List<String> methods) {
                     && volatiles.contains(field.owner + "." + field.name)) {
                 operations.add("volatile:" + field.getOpcode());
             } else if (instruction instanceof MethodInsnNode call
-                    && CALLS.matcher(call.owner + "." + call.name).matches()) {
+                    && SynchronizingCalls.includes(call.owner, call.name)) {
                 operations.add(call.name);
             }
         }

@@ -2,7 +2,6 @@ package io.schism.explore.internal.process;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -19,11 +18,12 @@ import org.objectweb.asm.Type;
  */
 final class SiteMarker {
     private static final String PREEMPTION = Type.getInternalName(Preemption.class);
-    private static final Pattern SHARED_TYPES = Pattern.compile(
-            "java/util/concurrent/(?!TimeUnit|ThreadLocalRandom|\\w*Exception).*|java/util/\\w*(Map|Queue|Deque)|java/lang/Thread");
+
+    /** The types that threads may share, besides those of {@link SynchronizingCalls}. */
+    private static final Pattern SHARED_TYPES = Pattern.compile("java/util/\\w*(Map|Queue|Deque)|java/lang/Thread");
+
     private static final Pattern READS = Pattern.compile(
             "get(?!And).*|is.*|contains.*|peek.*|(first|last|floor|ceiling).*|size|values|keySet|entrySet|forEach|stream|iterator|readLock|writeLock");
-    private static final Set<String> MONITOR_METHODS = Set.of("wait", "notify", "notifyAll");
 
     private final String simpleName;
     private final Predicate<String> preempted;
@@ -87,7 +87,8 @@ final class SiteMarker {
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             boolean hasReceiver = opcode == Opcodes.INVOKEVIRTUAL || opcode == Opcodes.INVOKEINTERFACE;
-            if (hasReceiver && (SHARED_TYPES.matcher(owner).matches() || MONITOR_METHODS.contains(name))) {
+            boolean onSharedType = SHARED_TYPES.matcher(owner).matches();
+            if (hasReceiver && (onSharedType || SynchronizingCalls.includes(owner, name))) {
                 site(READS.matcher(name).matches() ? "beforeRead" : "beforeWrite", name);
             } else if (preempted.test(owner) && !name.equals("<init>") && !name.startsWith("access$")) {
                 site("beforeCall", name);
