@@ -238,7 +238,7 @@ public final class BuildComparison {
             Suspect suspect = suspects.computeIfAbsent(
                     mismatch.getKey(), symptom -> new Suspect(symptom, hit, ++ordinals, onReference));
             suspect.addMismatch(index, hit);
-            boolean comparable = reference.synchronizesDifferently() ? outcome.tookSteps(hit) : outcome.followed(hit);
+            boolean comparable = Fidelity.requiredOf(reference, outcome, hit).isMetBy(outcome, hit);
             if (comparable && suspect.hasScheduleToCompare() && !foundNew()) {
                 mismatchListener.accept(hit);
                 compareSchedule(suspect, outcome, limits.perShrink(), trial -> revealsNewFailure(suspect, trial));

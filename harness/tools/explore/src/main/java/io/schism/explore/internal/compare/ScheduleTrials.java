@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 
 /**
  * Shrinks one failing schedule, and plays it on both builds. Not thread-safe.
@@ -175,17 +174,17 @@ final class ScheduleTrials {
         if (showsKnownBugLater(hit)) {
             return reproduced(hit);
         }
-        boolean exact = original.followed(hit) || !original.tookSteps(hit) || !reference.synchronizesDifferently();
-        Predicate<Reference.ReferenceReplay> counts = replay -> exact ? replay.followed(hit) : replay.tookSteps(hit);
+        Fidelity fidelity = Fidelity.requiredOf(reference, original, hit);
+        boolean exact = fidelity == Fidelity.SAME_PARKS;
         Sample sample = Sample.empty(ordinal);
-        for (int seed = 1; isWorthPlaying(seed, sample, counts.test(original)); seed++) {
+        for (int seed = 1; isWorthPlaying(seed, sample, fidelity.isMetBy(original, hit)); seed++) {
             if (!running.getAsBoolean()) {
                 return abandoned(hit);
             }
             Reference.ReferenceReplay outcome = reference.play(hit.episode(), ReplayScript.lenient(steps, seed));
             if (outcome.has(anomaly)) {
                 return reproduced(hit);
-            } else if (counts.test(outcome) && !sample.showsRise()) {
+            } else if (fidelity.isMetBy(outcome, hit) && !sample.showsRise()) {
                 Optional<Episode> trial = tested.run(shape, ReplayScript.exact(steps, seed), () -> true);
                 boolean failed = trial.flatMap(hit::in).isPresent();
                 if (failed || trial.filter(Episode::conclusive).isPresent()) {
