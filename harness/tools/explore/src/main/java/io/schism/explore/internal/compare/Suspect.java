@@ -42,10 +42,10 @@ final class Suspect {
     private Sample schedule;
 
     /**
-     * Those trials instead, if the reference lacks a place at which the example parks a thread. It may have the race in
+     * Whether the reference parked its threads at the same places in those trials. If not, it may have the race in
      * another window, so they count only when the search ends or is stopped.
      */
-    private Sample inexactSchedule;
+    private boolean exact = true;
 
     /** The mutations of the example whose prefix the reference could follow. */
     private Sample nearby;
@@ -58,7 +58,6 @@ final class Suspect {
         group = new FailureGroup(symptom.bug(), example, Sampled.PENDING);
         episodes = Sample.empty(ordinal);
         schedule = episodes;
-        inexactSchedule = episodes;
         nearby = episodes;
     }
 
@@ -70,14 +69,22 @@ final class Suspect {
     ReferenceEvidence comparison(boolean last) {
         boolean seen = seenOnReference();
         boolean absent = !seen && (last || mutations >= MUTATIONS_BEFORE_NEW);
-        if (schedule.showsRise() && (absent || !symptom.identifiesDefect())) {
+        if (showsExactRise() && (absent || !symptom.identifiesDefect())) {
             return schedule.toComparison(false);
         } else if (nearby.showsRise() && absent) {
             return nearby.toComparison(false);
-        } else if (inexactSchedule.showsRise() && last && !seen && mutations >= MUTATIONS_BEFORE_NEW) {
-            return inexactSchedule.toComparison(false);
+        } else if (showsInexactRise() && last && !seen && mutations >= MUTATIONS_BEFORE_NEW) {
+            return schedule.toComparison(false);
         }
         return (seen && !episodes.showsRise() ? withoutRise.orElse(episodes) : episodes).toComparison(seen);
+    }
+
+    private boolean showsExactRise() {
+        return exact && schedule.showsRise();
+    }
+
+    private boolean showsInexactRise() {
+        return !exact && schedule.showsRise();
     }
 
     Status status(boolean last) {
@@ -100,13 +107,11 @@ final class Suspect {
         shrinkable = result.shrunk().step() < example.step();
         if (result.reproduced()) {
             onReference.add(symptom);
-        } else if (result.sample().showsRise()
-                || (result.shrunk().step() <= example.step() && !inexactSchedule.showsRise())) {
+        } else if (result.sample().showsRise() || (result.shrunk().step() <= example.step() && !showsInexactRise())) {
             example = result.shrunk();
             originalSteps = unexamined.map(hit -> hit.episode().lines().size()).orElse(originalSteps);
-            Sample none = Sample.empty(ordinal());
-            schedule = result.exact() ? result.sample() : none;
-            inexactSchedule = result.exact() ? none : result.sample();
+            schedule = result.sample();
+            exact = result.exact();
         }
         unexamined = Optional.empty();
         examinations++;
@@ -133,8 +138,8 @@ final class Suspect {
 
     /** Returns whether the symptom is new unless a search of the reference finds it. */
     boolean awaitsReference() {
-        boolean inexactRise = inexactSchedule.showsRise() && mutations < MUTATIONS_BEFORE_NEW;
-        return !seenOnReference() && (schedule.showsRise() || nearby.showsRise() || inexactRise);
+        boolean inexactRise = showsInexactRise() && mutations < MUTATIONS_BEFORE_NEW;
+        return !seenOnReference() && (showsExactRise() || nearby.showsRise() || inexactRise);
     }
 
     /**
@@ -146,7 +151,7 @@ final class Suspect {
 
     /** Returns whether comparing the latest schedule could show that it is a new bug. */
     boolean hasScheduleToCompare() {
-        return unexamined.isPresent() && !schedule.showsRise() && !(symptom.identifiesDefect() && seenOnReference());
+        return unexamined.isPresent() && !showsExactRise() && !(symptom.identifiesDefect() && seenOnReference());
     }
 
     /** Returns whether the search of the reference should go on with shrinking rather than with a mutation. */
