@@ -1,5 +1,6 @@
 package io.schism.results;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.Objects;
@@ -81,8 +82,16 @@ public sealed interface ReferenceEvidence {
      * @param seenOnReference whether evidence outside these trials shows that the reference has the failure
      * @param ordinal the position of this comparison among those of its campaign or search, counted from 1. Later ones
      *     need more evidence to be new, which bounds the probability of any false alarm among them.
+     * @param parksDiffered whether the trials parked a thread of the tested build at a place that the reference did not
+     *     reach. The reference may then have the same race in a window that was not found.
      */
-    record Sampled(Trials build, Trials reference, boolean seenOnReference, int ordinal) implements ReferenceEvidence {
+    record Sampled(
+            Trials build,
+            Trials reference,
+            boolean seenOnReference,
+            int ordinal,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean parksDiffered)
+            implements ReferenceEvidence {
         /** A comparison that has not begun. */
         public static final Sampled PENDING = new Sampled(Trials.NONE, Trials.NONE, false, 1);
 
@@ -99,6 +108,11 @@ public sealed interface ReferenceEvidence {
             }
         }
 
+        /** Creates the evidence of trials whose parks, if any, were the same. */
+        public Sampled(Trials build, Trials reference, boolean seenOnReference, int ordinal) {
+            this(build, reference, seenOnReference, ordinal, false);
+        }
+
         /** Returns the number of conclusive trials on both builds. */
         public long played() {
             return build.played() + reference.played();
@@ -110,7 +124,8 @@ public sealed interface ReferenceEvidence {
                 return "neither build has had a conclusive trial";
             }
             return "this build had it in " + build.describe() + " trials, and the reference in " + reference.describe()
-                    + (seenOnReference && reference.failed() == 0 ? ", although it is known to have it" : "");
+                    + (seenOnReference && reference.failed() == 0 ? ", although it is known to have it" : "")
+                    + (parksDiffered ? ", although its threads could not be parked at the same places" : "");
         }
     }
 

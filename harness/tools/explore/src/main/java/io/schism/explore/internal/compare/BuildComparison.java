@@ -195,7 +195,7 @@ public final class BuildComparison {
                 compareDriftingSchedule(suspect);
             }
         }
-        return takeNew(true);
+        return takeNew(!isStopped());
     }
 
     private void classify(int index, Episode episode, List<Occurrence> violations) throws IOException {
@@ -404,6 +404,10 @@ public final class BuildComparison {
         return limits.evidence().getAsBoolean() && !foundNew();
     }
 
+    private boolean isStopped() {
+        return !limits.running().getAsBoolean();
+    }
+
     private boolean foundNew() {
         return ofApplication.isPresent() || any(suspect -> suspect.status(false) == Status.NEW);
     }
@@ -437,10 +441,11 @@ public final class BuildComparison {
 
     /** Returns the old and the undecided failures so far. */
     public Summary summary() {
-        List<FailureGroup> sampled = groupsWith(Status.OLD);
+        boolean last = !isStopped();
+        List<FailureGroup> sampled = groupsWith(Status.OLD, last);
         List<FailureGroup> old =
                 Stream.concat(reproduced.values().stream(), sampled.stream()).toList();
-        List<FailureGroup> undecided = groupsWith(Status.UNDECIDED);
+        List<FailureGroup> undecided = groupsWith(Status.UNDECIDED, last);
         BitSet undecidedEpisodes = FailureGroup.episodesOf(undecided);
         BitSet oldEpisodes = FailureGroup.episodesOf(old);
         oldEpisodes.andNot(undecidedEpisodes);
@@ -454,10 +459,10 @@ public final class BuildComparison {
                 undecidedEpisodes.cardinality());
     }
 
-    private List<FailureGroup> groupsWith(Status status) {
+    private List<FailureGroup> groupsWith(Status status, boolean last) {
         return suspects.values().stream()
-                .filter(suspect -> suspect.status(true) == status)
-                .map(Suspect::toGroup)
+                .filter(suspect -> suspect.status(last) == status)
+                .map(suspect -> suspect.toGroup(last))
                 .toList();
     }
 }

@@ -204,7 +204,24 @@ final class ScheduleTrials {
                 return reproduced(hit);
             }
         }
-        return new Result(hit, false, sample, exact);
+        Result result = new Result(hit, false, sample, exact);
+        return !exact && sample.showsRise() ? playOtherWindows(result, passing) : result;
+    }
+
+    /** Returns the result unless the reference has the anomaly when it parks a thread elsewhere. */
+    private Result playOtherWindows(Result result, Episode passing) throws IOException {
+        Hit hit = result.shrunk();
+        Anomaly anomaly = hit.failure().anomaly();
+        for (Stepper.Script window : OtherWindows.of(hit, reference, passing)) {
+            Optional<Episode> played = reference.run(hit.episode(), window, running);
+            if (played.isEmpty()) {
+                return abandoned(hit);
+            }
+            if (played.get().violations().stream().map(Occurrence::anomaly).anyMatch(anomaly::equals)) {
+                return reproduced(hit);
+            }
+        }
+        return result;
     }
 
     /**

@@ -43,7 +43,7 @@ final class Suspect {
 
     /**
      * Whether the reference parked its threads at the same places in those trials. If not, it may have the race in
-     * another window, so they count only when the search ends or is stopped.
+     * another window, so they count only once the budget is spent.
      */
     private boolean exact = true;
 
@@ -64,7 +64,8 @@ final class Suspect {
     /**
      * Returns the evidence that decides the status.
      *
-     * @param last whether the budget is spent, so that the reference cannot be searched further
+     * @param last whether the search has finished, so that the reference cannot be searched further; false if it was
+     *     stopped, because the rest of its budget might have shown the symptom there
      */
     ReferenceEvidence comparison(boolean last) {
         boolean seen = seenOnReference();
@@ -74,7 +75,7 @@ final class Suspect {
         } else if (nearby.showsRise() && absent) {
             return nearby.toComparison(false);
         } else if (showsInexactRise() && last && !seen && mutations >= MUTATIONS_BEFORE_NEW) {
-            return schedule.toComparison(false);
+            return new Sampled(schedule.build(), schedule.reference(), false, ordinal(), true);
         }
         return (seen && !episodes.showsRise() ? withoutRise.orElse(episodes) : episodes).toComparison(seen);
     }
@@ -165,8 +166,8 @@ final class Suspect {
     }
 
     /** Returns its episodes, with the final evidence. */
-    FailureGroup toGroup() {
-        return group.with(status(true) == Status.OLD ? group.example() : example, comparison(true));
+    FailureGroup toGroup(boolean last) {
+        return group.with(status(last) == Status.OLD ? group.example() : example, comparison(last));
     }
 
     Symptom symptom() {

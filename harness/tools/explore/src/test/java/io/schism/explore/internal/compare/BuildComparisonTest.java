@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.schism.explore.RacyStore;
 import io.schism.explore.ToyStore;
 import io.schism.explore.internal.compare.BuildComparison.NewFailure;
 import io.schism.explore.internal.compare.BuildComparison.Summary;
@@ -31,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -364,49 +362,6 @@ class BuildComparisonTest {
                 .containsExactly("read n1");
         assertThat(classify("stale_fragile", "fragile", steps).orElseThrow().steps())
                 .hasSize(4);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"true, true", "false, false"})
-    void aRaceInAWindowThatTheReferenceLacksIsNewOnlyAfterAChangeOfSynchronization(boolean altered, boolean isNew)
-            throws IOException {
-        List<ScheduleStep> race = Stream.of(
-                        "park n1 RacyStore$Racer.readEarly:readLock", "write n1", "write n1", "unpark n1", "heal")
-                .map(ScheduleStep::parse)
-                .toList();
-        try (EpisodePool tested = new EpisodePool(racyStore("window"), Optional.empty(), 1);
-                Reference reference = new Reference(racyStore("none"), Optional.empty(), Map.of(), Map.of())) {
-            tested.open(Optional.empty());
-            reference.open(1);
-            if (altered) {
-                reference.expectOtherSynchronization();
-            }
-            ScriptedSource source = new ScriptedSource();
-            Deadline budget = new Deadline(() -> source.played.get() < 5 * BUDGET_EPISODES);
-            BuildComparison comparison = new BuildComparison(
-                    tested,
-                    reference,
-                    new Catalog(racyStore("window"), tested, reference),
-                    source,
-                    new BuildComparison.Limits(new Deadline(() -> true), budget, budget, Duration.ofHours(1)),
-                    Episode::violations);
-            Episode episode = tested.runFresh(SHAPE, Stepper.Script.of(race));
-
-            assertThat(comparison.add(episode, episode.violations(), false))
-                    .as("the reference has not been searched yet")
-                    .isEmpty();
-            assertThat(comparison.finish().isPresent()).isEqualTo(isNew);
-            assertThat(comparison.summary().old()).isEmpty();
-        }
-    }
-
-    private static RacyStore racyStore(String flaw) {
-        return new RacyStore() {
-            @Override
-            protected Map<String, String> settings() {
-                return Map.of("flaw", flaw);
-            }
-        };
     }
 
     @Test

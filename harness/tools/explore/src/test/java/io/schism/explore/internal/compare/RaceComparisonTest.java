@@ -1,0 +1,134 @@
+package io.schism.explore.internal.compare;
+
+import static io.schism.explore.internal.compare.ToyBuilds.SHAPE;
+import static io.schism.explore.internal.compare.ToyBuilds.script;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.explore.RacyStore;
+import io.schism.explore.internal.compare.BuildComparison.NewFailure;
+import io.schism.explore.internal.compare.BuildComparison.Summary;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.search.Deadline;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.EpisodeSource;
+import io.schism.results.ReferenceEvidence;
+import io.schism.results.spi.store.Json;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Compares a build that has a race with references that never reach the place at which its thread is parked. */
+class RaceComparisonTest {
+    private static final String SITE = "RacyStore$Racer.readEarly:readLock";
+    private static final List<ScheduleStep> RACE = Stream.of(
+                    "park n1 " + SITE, "write n1", "write n1", "unpark n1 " + SITE, "heal")
+            .map(ScheduleStep::parse)
+            .toList();
+
+    /** Exceeds the mutations that the reference must play before a race can be new. */
+    private static final int EPISODES = 100;
+
+    private final AtomicInteger played = new AtomicInteger();
+    private boolean altersSynchronization = true;
+
+    /** Whether the run is stopped after {@link #EPISODES}, rather than out of time. */
+    private boolean stops;
+
+    private record Outcome(Optional<NewFailure> found, Summary summary) {}
+
+    /** Episodes without a race, which also measure the budget. */
+    private final class QuietSource implements EpisodeSource {
+        @Override
+        public Optional<Episode> play(EpisodePool build, long index, BooleanSupplier proceed) throws IOException {
+            played.incrementAndGet();
+            return build.run(SHAPE, script("write read"), proceed);
+        }
+
+        @Override
+        public Stepper.Script continuation(long seed) {
+            played.incrementAndGet();
+            return script("check-logs");
+        }
+    }
+
+    @Test
+    void aRaceThatTheReferenceLacksIsNewOnceTheBudgetIsSpent() throws IOException {
+        ReferenceEvidence evidence = compareWith("none").found().orElseThrow().comparison();
+
+        assertThat(evidence.describe()).contains("could not be parked at the same places");
+        assertThat(Json.line(evidence)).contains("\"parksDiffered\":true");
+        assertThat(Json.read(Json.line(evidence), ReferenceEvidence.class)).contains(evidence);
+        assertThat(Json.line(ReferenceEvidence.Sampled.PENDING)).doesNotContain("parksDiffered");
+    }
+
+    @Test
+    void aRaceIsUndecidedWithoutAChangeOfSynchronization() throws IOException {
+        altersSynchronization = false;
+
+        Outcome outcome = compareWith("none");
+
+        assertThat(outcome.found()).isEmpty();
+        assertThat(outcome.summary().undecidedEpisodes()).isOne();
+    }
+
+    @Test
+    void aRaceIsUndecidedIfTheSearchIsStopped() throws IOException {
+        stops = true;
+
+        Outcome outcome = compareWith("none");
+
+        assertThat(outcome.found()).isEmpty();
+        assertThat(outcome.summary().undecidedEpisodes()).isOne();
+    }
+
+    @Test
+    void aRaceThatTheReferenceHasInAnotherWindowIsOld() throws IOException {
+        Outcome outcome = compareWith("race");
+
+        assertThat(outcome.found()).isEmpty();
+        assertThat(outcome.summary().oldEpisodes()).isOne();
+    }
+
+    private Outcome compareWith(String referenceFlaw) throws IOException {
+        try (EpisodePool tested = new EpisodePool(store("window"), Optional.empty(), 1);
+                Reference reference = new Reference(store(referenceFlaw), Optional.empty(), Map.of(), Map.of())) {
+            tested.open(Optional.empty());
+            reference.open(1);
+            if (altersSynchronization) {
+                reference.expectOtherSynchronization();
+            }
+            Deadline budget = new Deadline(() -> played.get() < EPISODES);
+            Deadline running = stops ? budget : new Deadline(() -> true);
+            BuildComparison comparison = new BuildComparison(
+                    tested,
+                    reference,
+                    new Catalog(store("window"), tested, reference),
+                    new QuietSource(),
+                    new BuildComparison.Limits(running, budget, budget, Duration.ofHours(1)),
+                    Episode::violations);
+            Episode episode = tested.runFresh(SHAPE, Stepper.Script.of(RACE));
+
+            assertThat(comparison.add(episode, episode.violations(), false))
+                    .as("the budget is not spent yet")
+                    .isEmpty();
+            return new Outcome(comparison.finish(), comparison.summary());
+        }
+    }
+
+    private static RacyStore store(String flaw) {
+        return new RacyStore() {
+            @Override
+            protected Map<String, String> settings() {
+                return Map.of("flaw", flaw);
+            }
+        };
+    }
+}
