@@ -224,6 +224,10 @@ final class ExploreOutput {
                     Formats.count(totals.waived(), "check")
                             + " of administration, failover or invariants, because the leader changed or the cluster was free to refuse");
         }
+        if (totals.flooded() > 0) {
+            missed.add("the rest of " + Formats.count(totals.flooded(), "episode")
+                    + " in which a node with an internal error flooded its log");
+        }
         if (totals.ioErrors() > 0) {
             missed.add("exits and stalls after " + Formats.count(totals.ioErrors(), "I/O error")
                     + ", until that node restarted");

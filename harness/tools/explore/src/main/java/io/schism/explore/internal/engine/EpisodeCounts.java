@@ -16,6 +16,7 @@ import java.util.Map;
  *     and its next message, by IDs such as {@code read-after-restart}
  * @param served how many requests succeeded that a step such as {@link StepKind#SERVE} required
  * @param repeated how many tasks of runbooks and checks of invariants did not pass at their first attempt
+ * @param flooded whether it ended early, because a node with an internal error flooded its log
  */
 public record EpisodeCounts(
         Map<StepKind, Long> steps,
@@ -25,4 +26,5 @@ public record EpisodeCounts(
         int waived,
         Map<String, Long> firstRequests,
         int served,
-        int repeated) {}
+        int repeated,
+        boolean flooded) {}

@@ -63,6 +63,9 @@ final class EpisodeLog {
     /** See {@link EpisodeCounts#repeated}. */
     int repeated;
 
+    /** See {@link EpisodeCounts#flooded}. */
+    boolean flooded;
+
     /**
      * Whether a leader may serve reads without confirming its leadership. Only the history can then show a wrong read.
      */

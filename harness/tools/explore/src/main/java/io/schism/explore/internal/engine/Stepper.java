@@ -267,6 +267,7 @@ public final class Stepper {
         Optional<Line> line = applied ? Optional.of(cluster.log.endStep(step)) : Optional.empty();
         cluster.transitions.notifyListener();
         if (watchesLogs && !ended() && cluster.internalErrors.floodsLog()) {
+            cluster.log.flooded = true;
             apply(ScheduleStep.of(StepKind.CHECK_LOGS));
         }
         return line;

@@ -357,6 +357,7 @@ public final class Exploration {
                         totals.shutdowns(),
                         totals.unsettled(),
                         totals.waived(),
+                        totals.flooded(),
                         inconclusive,
                         totals.cases(),
                         accepted));
@@ -372,6 +373,7 @@ public final class Exploration {
             long shutdowns,
             long unsettled,
             long waived,
+            long flooded,
             InconclusiveEpisodes.Summary inconclusive,
             Map<String, Long> cases,
 

@@ -25,6 +25,7 @@ public final class SearchTotals {
     private final Map<String, Long> firstRequests = new TreeMap<>();
     private long served;
     private long repeated;
+    private long flooded;
     private RequestOutcomes requestOutcomes = RequestOutcomes.NONE;
     private long installs;
     private long episodes;
@@ -61,6 +62,7 @@ public final class SearchTotals {
         waived += counts.waived();
         served += counts.served();
         repeated += counts.repeated();
+        flooded += counts.flooded() ? 1 : 0;
         counts.firstRequests().forEach((id, count) -> firstRequests.merge(id, count, Long::sum));
         operations += episode.history().invocations();
         if (episode.shape().kind().application()) {
@@ -169,6 +171,11 @@ public final class SearchTotals {
     /** Returns the sum of {@link EpisodeCounts#repeated}. */
     public synchronized long repeated() {
         return repeated;
+    }
+
+    /** Returns the number of episodes that a {@linkplain EpisodeCounts#flooded flooded} log ended early. */
+    public synchronized long flooded() {
+        return flooded;
     }
 
     /** Returns the sum of {@link EpisodeCounts#served}. */

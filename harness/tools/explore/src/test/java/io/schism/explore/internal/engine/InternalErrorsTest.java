@@ -6,6 +6,7 @@ import io.schism.explore.ToyStore;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.SearchTotals;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,9 @@ class InternalErrorsTest {
 
             assertThat(episode.steps()).map(ScheduleStep::toString).containsExactly("write n1", secondStep);
             assertThat(episode.failures()).hasSize(failures);
+            SearchTotals totals = new SearchTotals();
+            totals.add(episode);
+            assertThat(totals.flooded()).isEqualTo(failures);
         }
     }
 
