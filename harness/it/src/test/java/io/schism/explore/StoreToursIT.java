@@ -2,6 +2,7 @@ package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.system.LockStep;
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.explore.internal.engine.Episode;
@@ -10,11 +11,12 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Plays single tours on etcd 3.7. Its unsafe settings are the seeded bugs. */
+/** Plays single tours on etcd 3.7. The seeded bugs are its unsafe settings, and those of {@link SeededEtcd}. */
 @Timeout(600)
 class StoreToursIT {
     @BeforeEach
@@ -32,6 +34,7 @@ class StoreToursIT {
         "crash-maintenance, crash-at n1 rename .*db",
         "fail-reads, power .*fails to read",
         "queue-behind-commits, sync n1 +-> the request hash succeeds; write",
+        "crash-install, crash-at n. rename .*snap.db",
         "crash-join, crash-at n4 rename .*wal",
         "fail-join, fail-at n4 rename .*wal",
         "promote, .*the promotion of n4 succeeds",
@@ -54,8 +57,32 @@ class StoreToursIT {
         assertThat(play(tour, Map.of(setting, value)).failures()).isNotEmpty();
     }
 
+    /** Only a leader that has neither timed out nor heard of its successor has to ask a quorum whether it leads. */
+    @Test
+    void aStalledLeaderExposesARevocationThatIsNotFenced() throws IOException {
+        Episode episode = play(SeededEtcd.revokingAfterAFailedLeadershipCheck(), "hold-leases", Map.of());
+
+        assertThat(episode.failures())
+                .extracting(failure -> failure.anomaly().id())
+                .contains("lease-expired-early");
+    }
+
+    /** The first snapshot has all events that the watches have missed. */
+    @Test
+    void aSecondSnapshotExposesAWatchThatIsNotCanceled() throws IOException {
+        Episode episode = play(SeededEtcd.keepingOvertakenWatches(), "store-snapshots", Map.of());
+
+        assertThat(episode.failures())
+                .extracting(failure -> failure.anomaly().id())
+                .contains("watch-stuck");
+    }
+
     private static Episode play(String tour, Map<String, String> settings) throws IOException {
-        try (EpisodePool pool = new EpisodePool(new EtcdProvider(), Optional.of("3.7"), settings, 1)) {
+        return play(new EtcdProvider(), tour, settings);
+    }
+
+    private static Episode play(LockStep etcd, String tour, Map<String, String> settings) throws IOException {
+        try (EpisodePool pool = new EpisodePool(etcd, Optional.of("3.7"), settings, 1)) {
             return OpeningTour.play(pool, tour);
         }
     }
