@@ -61,6 +61,8 @@ step_install() {
 step_lint() {
   local status=0
   scripts/lint || status=1
+  # step_verify checks the format of all other modules.
+  mvn spotless:check -B -q -Pit -pl harness/it || status=1
   has actionlint || install_from_conda actionlint actionlint
   PATH=$PATH:$conda/actionlint/bin
   if has actionlint; then
