@@ -10,14 +10,16 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Verifies that the relative links in Markdown files, and the pages that the code names, exist. */
+/** Verifies that the targets of Markdown links, the pages that the code names, and the tests of tolerances exist. */
 class DocumentationLinksTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Set<String> SKIPPED_DIRECTORIES = Set.of("target", "runs", "node_modules");
@@ -25,6 +27,7 @@ class DocumentationLinksTest {
     private static final Pattern CODE_SPAN = Pattern.compile("`[^`\n]*`");
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.*)$");
+    private static final Pattern TEST_NAME = Pattern.compile("`(\\w+(?:Test|IT)(?:#\\w+)?)`");
 
     /** The lookbehind follows the literal, so that the matcher can skip ahead to each {@code docs/}. */
     private static final Pattern PAGE_PATH = Pattern.compile("docs/(?<![\\w/]docs/)[\\w/-]+\\.md(#[\\w-]+)?");
@@ -57,6 +60,26 @@ class DocumentationLinksTest {
     }
 
     @Test
+    void everyTestOfAToleranceExists() throws IOException {
+        List<String> named = TEST_NAME
+                .matcher(Files.readString(ROOT.resolve("docs/tolerances.md")))
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+
+        assertThat(named).isNotEmpty();
+        assertThat(missingTests(named)).isEmpty();
+    }
+
+    @Test
+    void reportsMissingTests() throws IOException {
+        String self = getClass().getSimpleName();
+
+        assertThat(missingTests(List.of(self, self + "#reportsMissing", self + "#gone", "GoneTest")))
+                .containsExactly(self + "#gone", "GoneTest");
+    }
+
+    @Test
     void reportsMissingFilesAndAnchors(@TempDir Path directory) throws IOException {
         Path page = Files.writeString(directory.resolve("page.md"), """
                 # Use `--env ssh`, then wait
@@ -68,6 +91,24 @@ class DocumentationLinksTest {
                 """);
 
         assertThat(brokenLinks(page)).containsExactly("gone.md", "page.md#comment");
+    }
+
+    /** Returns the names, each a class with an optional {@code #} and the start of a method, that match no test. */
+    private static List<String> missingTests(List<String> names) throws IOException {
+        Map<String, List<Path>> byName = files(ROOT).stream()
+                .collect(Collectors.groupingBy(file -> file.getFileName().toString()));
+        List<String> missing = new ArrayList<>();
+        for (String name : names) {
+            String[] parts = name.split("#", 2);
+            boolean found = false;
+            for (Path file : byName.getOrDefault(parts[0] + ".java", List.of())) {
+                found |= parts.length == 1 || Files.readString(file).contains("void " + parts[1]);
+            }
+            if (!found) {
+                missing.add(name);
+            }
+        }
+        return missing;
     }
 
     private static List<String> brokenLinks(Path page) throws IOException {
