@@ -70,6 +70,9 @@ final class EtcdClients {
     /** What the {@link #probe} found the server to lack. */
     private volatile Set<OptionalApi> missing = Set.of();
 
+    /** Whether the {@link #probe} found that no proxy can be in front of a member. A user's node may be one. */
+    private volatile boolean direct;
+
     /** Confines the workload if the user's cluster already has data. */
     private volatile Optional<Sandbox> sandbox = Optional.empty();
 
@@ -126,7 +129,7 @@ final class EtcdClients {
         PinnedChannel channel = channel(address, deadline);
         boolean serializable = settings.get(EtcdSettings.READ) == Read.SERIALIZABLE;
         EtcdLeases leases = new EtcdLeases(channel);
-        EtcdStore store = new EtcdStore(channel, leases, serializable, checkedIssues, proxies.isEmpty());
+        EtcdStore store = new EtcdStore(channel, leases, serializable, checkedIssues, direct);
         RevisionedKeyValue keys = new RevisionedKeyValue(store);
         List<Object> abilities = new ArrayList<>(List.of(
                 keys,
@@ -185,9 +188,10 @@ final class EtcdClients {
     }
 
     /** Finds out what the server lacks, and returns the guarantees that the workload will not test. */
-    List<Guarantee> probe(ClientContext context, boolean mayHaveData) {
+    List<Guarantee> probe(ClientContext context, boolean configuredByUser) {
+        direct = proxies.isEmpty() && !configuredByUser;
         try (PinnedChannel channel = channel(clientAddress(context), context.timeout())) {
-            if (mayHaveData) {
+            if (configuredByUser) {
                 confineIfUsed(context.workload().orElse(""), EtcdMembers.revision(channel));
             }
             missing = OptionalApi.missing(
