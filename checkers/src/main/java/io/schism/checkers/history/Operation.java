@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param index the 0-based index in the history in which it was recorded
  * @param time nanoseconds since the start of the run on one monotonic clock, or -1 if not recorded
- * @param process the logical process; {@link #NEMESIS} for faults
+ * @param process the logical process; {@link #NEMESIS} for faults and other events of the harness
  * @param type the invocation marker or the outcome
  * @param f the operation name: {@code read}, {@code write}, {@code cas}, {@code txn}, …
  * @param key the independent key, or null in a single-key history

@@ -143,7 +143,9 @@ public final class Recorder implements HistoryArchive, AutoCloseable {
         }
     }
 
-    /** Records a nemesis event: {@code f} is the fault, and {@code value} holds its ID, phase, name and targets. */
+    /**
+     * Records a nemesis event. For a fault, {@code f} names it, and {@code value} holds its ID, phase, name and targets.
+     */
     public Operation recordNemesis(String f, @Nullable Object value) {
         return record(Operation.NEMESIS, Operation.Type.INFO, f, null, value, null);
     }
