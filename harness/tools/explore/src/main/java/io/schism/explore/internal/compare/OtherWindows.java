@@ -6,12 +6,12 @@ import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -30,6 +30,9 @@ final class OtherWindows {
     /** The index of the {@code park} step. */
     private final int trap;
 
+    /** The index of the step in which the thread parked. */
+    private final int parking;
+
     private OtherWindows(List<ScheduleStep> steps, Episode.Park park) {
         this.steps = steps;
         this.park = park;
@@ -37,19 +40,32 @@ final class OtherWindows {
                 .filter(index -> namesSite(steps.get(index), StepKind.PARK))
                 .max()
                 .orElseThrow();
+        // The search inserts a step for each park that it has chosen, which can displace the recorded one.
+        parking = IntStream.range(park.step() - 1, steps.size())
+                .filter(index -> !steps.get(index).kind().setsTrap())
+                .findFirst()
+                .orElseThrow();
     }
 
-    /** Returns the variations for each park that a replay did not repeat. Plays the reference to list its sites. */
-    static List<Stepper.Script> of(Hit hit, Reference reference, Episode replay) throws IOException {
+    /**
+     * Returns the variations for each park that a replay did not repeat. Plays the reference to list its sites.
+     *
+     * @return empty if such a thread parked in an {@code unpark} step, whose sites cannot be listed
+     */
+    static Optional<List<Stepper.Script>> of(Hit hit, Reference reference, Episode replay) throws IOException {
         List<Stepper.Script> scripts = new ArrayList<>();
         for (Episode.Park park : hit.episode().parks()) {
             boolean repeated = replay.parks().stream()
                     .anyMatch(other -> other.stop().arrival().equals(park.stop().arrival()));
             if (park.step() <= hit.step() && !repeated) {
-                scripts.addAll(new OtherWindows(hit.episode().steps(), park).scripts(hit.episode(), reference));
+                OtherWindows windows = new OtherWindows(hit.episode().steps(), park);
+                if (windows.steps.get(windows.parking).kind() == StepKind.UNPARK) {
+                    return Optional.empty();
+                }
+                scripts.addAll(windows.scripts(hit.episode(), reference));
             }
         }
-        return scripts;
+        return Optional.of(scripts);
     }
 
     private List<Stepper.Script> scripts(Episode original, Reference reference) throws IOException {
@@ -75,7 +91,7 @@ final class OtherWindows {
     }
 
     private Stepper.Script parkingAt(String site) {
-        List<ScheduleStep> rest = steps.subList(park.step(), steps.size()).stream()
+        List<ScheduleStep> rest = steps.subList(parking + 1, steps.size()).stream()
                 .map(step -> namesSite(step, StepKind.UNPARK) ? step.with(site) : step)
                 .toList();
         return script(site::equals, rest);
@@ -83,18 +99,20 @@ final class OtherWindows {
 
     /** Uses a chooser, because the site of a {@code park} step would be translated as one of the tested build. */
     private Stepper.Script script(Predicate<String> parksAt, List<ScheduleStep> rest) {
-        List<ScheduleStep> before = new ArrayList<>(steps.subList(0, park.step() - 1));
-        Node parking = before.remove(trap).nodes().get(0);
+        List<ScheduleStep> before = new ArrayList<>(steps.subList(0, parking));
+        before.remove(trap);
         return Stepper.Script.withSetup(SetupOptions.of(steps), cluster -> {
             Stepper.Script.of(before).play(cluster);
-            cluster.parkWhere(node -> (site, weight) -> node.name().equals(parking) && parksAt.test(site));
-            cluster.apply(steps.get(park.step() - 1));
+            cluster.parkWhere(node -> (site, weight) -> node.name().equals(park.node()) && parksAt.test(site));
+            cluster.apply(steps.get(parking));
             cluster.parkWhere(node -> (site, weight) -> false);
             ReplayScript.lenient(rest, 0).play(cluster);
         });
     }
 
     private boolean namesSite(ScheduleStep step, StepKind kind) {
-        return step.kind() == kind && step.subject().equals(park.stop().name());
+        return step.kind() == kind
+                && step.nodes().contains(park.node())
+                && step.subject().equals(park.stop().name());
     }
 }

@@ -208,16 +208,19 @@ final class ScheduleTrials {
         return !exact && sample.showsRise() ? playOtherWindows(result, passing) : result;
     }
 
-    /** Returns the result unless the reference has the anomaly when it parks a thread elsewhere. */
+    /** Returns the result only if the reference lacks the symptom when it parks a thread elsewhere. */
     private Result playOtherWindows(Result result, Episode passing) throws IOException {
         Hit hit = result.shrunk();
-        Anomaly anomaly = hit.failure().anomaly();
-        for (Stepper.Script window : OtherWindows.of(hit, reference, passing)) {
+        Optional<List<Stepper.Script>> windows = OtherWindows.of(hit, reference, passing);
+        if (windows.isEmpty()) {
+            return abandoned(hit);
+        }
+        for (Stepper.Script window : windows.get()) {
             Optional<Episode> played = reference.run(hit.episode(), window, running);
             if (played.isEmpty()) {
                 return abandoned(hit);
             }
-            if (played.get().violations().stream().map(Occurrence::anomaly).anyMatch(anomaly::equals)) {
+            if (catalog.symptomsIn(played.get()).containsKey(catalog.symptomOf(hit))) {
                 return reproduced(hit);
             }
         }
@@ -251,7 +254,7 @@ final class ScheduleTrials {
         return seed <= MAX_SEEDS && sample.build().failed() > 0 && !sample.showsRise() && !sample.rulesOutRise();
     }
 
-    /** Discards the trials of a stopped run, because a variant that the reference has not played could void them. */
+    /** Discards incomplete trials, because a variant that the reference has not played could void them. */
     private Result abandoned(Hit hit) {
         return new Result(hit, false, Sample.empty(ordinal));
     }

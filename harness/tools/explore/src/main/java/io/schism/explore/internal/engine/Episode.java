@@ -80,8 +80,8 @@ public record Episode(
     /** An event in the given step, as a clause such as {@code n2 became the leader of term 3}. */
     public record Milestone(int step, String clause) {}
 
-    /** A thread that has parked in the given step. */
-    public record Park(int step, Preemption.Stop stop) {}
+    /** A thread of a node that has parked in the given step. */
+    public record Park(int step, Node node, Preemption.Stop stop) {}
 
     /**
      * A step that could not be completed. The cause may lie in the system, in the harness or in the machine.

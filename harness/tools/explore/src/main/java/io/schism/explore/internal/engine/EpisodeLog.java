@@ -154,8 +154,8 @@ final class EpisodeLog {
     }
 
     /** Records that a thread has stopped at a site. */
-    void parked(Preemption.Stop stop) {
-        parks.add(new Episode.Park(step, stop));
+    void parked(Node node, Preemption.Stop stop) {
+        parks.add(new Episode.Park(step, node, stop));
     }
 
     /** Records the delivery of a message. */

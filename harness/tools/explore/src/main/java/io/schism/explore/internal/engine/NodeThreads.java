@@ -114,7 +114,7 @@ final class NodeThreads {
             }
             Optional<Preemption.Stop> recorded =
                     translation == null ? Optional.of(stop) : translation.originalOf(node.name(), stop);
-            recorded.ifPresent(cluster.log::parked);
+            recorded.ifPresent(original -> cluster.log.parked(node.name(), original));
             // The recording has no line number, so that it holds for another build.
             cluster.log.reacted("parks at " + stop.name(), NodeActivity.Aspect.SCHEDULING, Map.of());
             cluster.log.milestone("a thread of " + node.name() + " was parked at "
