@@ -182,7 +182,8 @@ public final class SteppedProcess implements AutoCloseable {
             moveAhead(JUMP);
             threads.interruptPolls();
             if (awaitIdle(heldSyncs, CPU_PER_JUMP.toNanos(), deadline)) {
-                throw new IOException(limit + " for one input, but stopped once its clock was advanced");
+                String reaction = exitStatus.isPresent() ? "exited" : "stopped";
+                throw new IOException(limit + " for one input, but " + reaction + " once its clock was advanced");
             }
         }
         throw new BusyLoopException(limit + " for one input, and did not stop while its clock advanced by "
@@ -246,7 +247,8 @@ public final class SteppedProcess implements AutoCloseable {
 
     /**
      * Limits the CPU time of each later {@link #awaitIdle}. Beyond it, the clocks advance by ten minutes during one
-     * more CPU second, which distinguishes an endless loop from one that polls the frozen clock. Either fails the call.
+     * more CPU second, which distinguishes an endless loop from one that polls the frozen clock. The call then throws a
+     * {@link BusyLoopException} for the former, and a plain {@link IOException} for the latter.
      */
     public void limitCpuTime(Duration limit) {
         cpuLimitNanos = limit.toNanos();

@@ -21,12 +21,12 @@ import java.util.regex.Pattern;
  * @see SteppedProcess#limitCpuTime
  */
 final class BusyLoops {
-    /** No reaction of etcd takes much longer than its start. */
+    /** The CPU limit as a multiple of the first start, which is among the most expensive reactions of a node. */
     private static final int STARTS_PER_INPUT = 20;
 
     private static final Duration MIN_LIMIT = Duration.ofSeconds(3);
 
-    /** About a hundred times what etcd needs. */
+    /** The CPU limit until a start has been measured. It is generous, since the machine's speed is not known yet. */
     private static final Duration FIRST_START_LIMIT = Duration.ofSeconds(10);
 
     /** Far more syncs and requests to its peers than a node makes in response to one input. */
@@ -61,7 +61,7 @@ final class BusyLoops {
      * Waits until a node is idle.
      *
      * @param waits how often it has been awaited since its input, including this call
-     * @throws BusyLoopException if it must be passed to {@link #record}
+     * @throws BusyLoopException if the node never stops computing; see {@link #record}
      */
     static void awaitIdle(SteppedNode node, ControlledProcess process, int waits) throws IOException {
         if (waits > MAX_WAITS_PER_INPUT) {
@@ -70,8 +70,7 @@ final class BusyLoops {
         try {
             process.awaitIdle();
         } catch (IOException e) {
-            // A node may stall after an I/O error.
-            throw e instanceof BusyLoopException && !node.impaired ? e : cannotStep(node, e);
+            throw e instanceof BusyLoopException ? e : cannotStep(node, e);
         }
     }
 
@@ -79,9 +78,15 @@ final class BusyLoops {
         return new IOException("cannot step " + node.name() + ": " + cause.getMessage(), cause);
     }
 
-    /** Kills a node and records its failure, with the stack of its busy goroutine if it prints one. */
+    /**
+     * Kills a node and records its failure, with the stack of its busy goroutine if it prints one.
+     *
+     * @throws IOException if the node has had an I/O error, after which it may stall
+     */
     void record(SteppedNode node, BusyLoopException loop) throws IOException {
-        cluster.fileFaults.observe(node);
+        if (node.impaired) {
+            throw cannotStep(node, loop);
+        }
         long offset = cluster.outputSize(node);
         if (node.process instanceof ControlledProcess.Native program) {
             program.process().quit();

@@ -375,8 +375,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                 awaitReaction(node, node.process);
             }
         } catch (BusyLoopException loop) {
-            busyLoops.record(node, loop);
+            fileFaults.observe(node);
             recordOutput();
+            busyLoops.record(node, loop);
         }
     }
 
