@@ -39,11 +39,21 @@ final class SnapshotGuard {
         if (last != null && last.equals(flushed)) {
             return;
         }
+        // The flush index of an emptied log says nothing about the log worker's progress.
+        boolean emptied = flushed != null && last == null;
         flushed = last;
         long deadline = System.nanoTime() + FLUSH_TIMEOUT.toNanos();
-        while (log.getFlushIndex() < log.getNextIndex() - 1 && System.nanoTime() - deadline < 0) {
+        while ((log.getFlushIndex() < log.getNextIndex() - 1
+                        || (emptied && !openSegments(directory).isEmpty()))
+                && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
+    }
+
+    private static List<Path> openSegments(RaftStorageDirectory directory) throws IOException {
+        return entries(directory.getCurrentDir().toPath()).stream()
+                .filter(file -> file.getFileName().toString().startsWith("log_inprogress_"))
+                .toList();
     }
 
     static void afterInstall(RaftStorageDirectory directory) throws IOException {
@@ -51,10 +61,8 @@ final class SnapshotGuard {
     }
 
     static void recover(RaftStorageDirectory directory) throws IOException {
-        for (Path file : entries(directory.getCurrentDir().toPath())) {
-            if (file.getFileName().toString().startsWith("log_inprogress_")) {
-                sync(file);
-            }
+        for (Path file : openSegments(directory)) {
+            sync(file);
         }
         Path current = directory.getStateMachineDir().toPath();
         try (DirectoryStream<Path> previous =

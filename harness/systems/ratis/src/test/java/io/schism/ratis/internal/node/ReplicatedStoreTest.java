@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -157,6 +158,36 @@ class ReplicatedStoreTest {
             flushIndexes.add(20L);
             guard.beforeInstall(storage.getStorageDir(), log);
             assertThat(flushIndexes).containsExactly(20L);
+        }
+    }
+
+    @Test
+    void guardAwaitsTheFilesOfAnEmptiedLog(@TempDir Path directory) throws IOException {
+        Deque<TermIndex> lastEntries = new ArrayDeque<>(List.of(TermIndex.valueOf(1, 23)));
+        AtomicInteger polls = new AtomicInteger();
+        Path segment = directory.resolve("current/log_inprogress_1");
+        RaftLog log = (RaftLog) Proxy.newProxyInstance(
+                RaftLog.class.getClassLoader(),
+                new Class<?>[] {RaftLog.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "getFlushIndex" -> {
+                        if (polls.incrementAndGet() == 4) {
+                            Files.delete(segment);
+                        }
+                        yield 23L;
+                    }
+                    case "getNextIndex" -> 24L;
+                    default -> lastEntries.poll();
+                });
+        try (RaftStorage storage = storageIn(directory)) {
+            Files.createDirectories(segment.getParent());
+            Files.createFile(segment);
+            SnapshotGuard guard = new SnapshotGuard();
+            guard.beforeInstall(storage.getStorageDir(), log);
+            assertThat(segment).exists();
+
+            guard.beforeInstall(storage.getStorageDir(), log);
+            assertThat(segment).doesNotExist();
         }
     }
 
