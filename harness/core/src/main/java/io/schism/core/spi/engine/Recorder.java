@@ -143,9 +143,7 @@ public final class Recorder implements HistoryArchive, AutoCloseable {
         }
     }
 
-    /**
-     * Records a nemesis event. For a fault, {@code f} names it, and {@code value} holds its ID, phase, name and targets.
-     */
+    /** Records a nemesis event. If {@code f} is a fault, {@code value} holds its ID, phase, name and targets. */
     public Operation recordNemesis(String f, @Nullable Object value) {
         return record(Operation.NEMESIS, Operation.Type.INFO, f, null, value, null);
     }
