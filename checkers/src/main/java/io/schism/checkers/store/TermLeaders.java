@@ -20,7 +20,7 @@ final class TermLeaders {
     /** The nodes that claimed each term. There are several only if election safety is violated. */
     private final Map<Long, Set<String>> leaders = new HashMap<>();
 
-    /** Maps the time of each response that raised the term to that term. */
+    /** The highest term that any response has reported, keyed by the time at which it was first reported. */
     private final NavigableMap<Long, Long> reached = new TreeMap<>();
 
     /** Maps a term to the latest time at which no later term had committed anything. */

@@ -97,7 +97,10 @@ final class OtherWindows {
         return script(site::equals, rest);
     }
 
-    /** Uses a chooser, because the site of a {@code park} step would be translated as one of the tested build. */
+    /**
+     * Returns a script that parks a thread at a site of the reference, and then plays the remaining steps. It cannot
+     * use a {@code park} step, because the reference translates those from the sites of the tested build.
+     */
     private Stepper.Script script(Predicate<String> parksAt, List<ScheduleStep> rest) {
         List<ScheduleStep> before = new ArrayList<>(steps.subList(0, parking));
         before.remove(trap);

@@ -43,7 +43,7 @@ final class BusyLoops {
         this.cluster = cluster;
     }
 
-    /** Applies the limit to a new process. */
+    /** Sets the CPU limit of a process, beyond which it is examined for a busy loop. */
     void watch(SteppedProcess process) {
         process.limitCpuTime(limit.orElse(FIRST_START_LIMIT));
     }
