@@ -143,14 +143,25 @@ public record Episode(
 
     /** Returns whether a thread has parked at each place at which one did in the first steps of another episode. */
     public boolean parkedLike(Episode original, int lastStep) {
+        return parksMissedOf(original, lastStep).isEmpty();
+    }
+
+    /** Returns the parks in the first steps of another episode that it has not repeated. Each of its own repeats one. */
+    public List<Park> parksMissedOf(Episode original, int lastStep) {
         List<Preemption.Arrival> unmatched = new ArrayList<>();
         parks.forEach(park -> unmatched.add(park.stop().arrival()));
+        List<Park> missed = new ArrayList<>();
         for (Park park : original.parks) {
             if (park.step() <= lastStep && !unmatched.remove(park.stop().arrival())) {
-                return false;
+                missed.add(park);
             }
         }
-        return true;
+        return missed;
+    }
+
+    /** Returns the number of the step in which a thread has parked. Inserted {@code park} steps can displace it. */
+    public int stepOf(Park park) {
+        return EpisodeLog.stepAfterTraps(park.step(), lines);
     }
 
     /** Returns whether it has skipped no kind of progress check more often than another episode. */

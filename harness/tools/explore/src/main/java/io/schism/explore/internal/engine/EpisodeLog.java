@@ -112,7 +112,12 @@ final class EpisodeLog {
 
     /** Returns the step of an event. If its time is that of a trap, that step was {@linkplain #insert inserted}. */
     static int stepOf(long time, List<Line> lines) {
-        int number = Episode.stepAt(time);
+        return stepAfterTraps(Episode.stepAt(time), lines);
+    }
+
+    /** Returns the number of the first step from a given one on that sets no trap. */
+    static int stepAfterTraps(int first, List<Line> lines) {
+        int number = first;
         while (number > 0
                 && number <= lines.size()
                 && lines.get(number - 1).step().kind().setsTrap()) {
