@@ -93,6 +93,15 @@ public interface LockStep extends VariedSettings {
             return Optional.empty();
         }
 
+        /**
+         * Returns the prefixes of the import paths of the Go packages in which goroutines can be parked, such as
+         * {@code example.org/kv/}. The servers must then run with {@code GOMAXPROCS=1} and without garbage collection.
+         * None by default.
+         */
+        default List<String> preemptedPackages() {
+            return List.of();
+        }
+
         /** Returns the driver of a new cluster. */
         Driver drive(List<Node> voters, Host host) throws IOException;
     }

@@ -52,7 +52,7 @@ final class SteppedEtcd implements LockStep.Servers {
             .collect(Collectors.toUnmodifiableSet());
 
     /** With one processor and no garbage collection, goroutines run in nearly the same order every time. */
-    private static final Map<String, String> GO_RUNTIME = Map.of("GOMAXPROCS", "1", "GOGC", "off");
+    private static final Map<String, String> GO_RUNTIME = Map.of("GOMAXPROCS", "1", "GOGC", "off", "GOMEMLIMIT", "off");
 
     private static final Map<String, String> FREQUENT_SNAPSHOTS =
             Map.of(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "3", EtcdSettings.CATCH_UP_ENTRIES.name(), "1");
@@ -124,6 +124,11 @@ final class SteppedEtcd implements LockStep.Servers {
     @Override
     public boolean skipsMissedTicks() {
         return true;
+    }
+
+    @Override
+    public List<String> preemptedPackages() {
+        return List.of("go.etcd.io/");
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.schism.explore.internal.compare;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.SetupOptions;
 import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.process.Preemption.Chooser;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.RandomSearch.Hit;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -33,18 +35,14 @@ final class OtherWindows {
     /** The index of the step in which the thread parked. */
     private final int parking;
 
-    private OtherWindows(List<ScheduleStep> steps, Episode.Park park) {
-        this.steps = steps;
+    private OtherWindows(Episode episode, Episode.Park park) {
+        steps = episode.steps();
         this.park = park;
         trap = IntStream.range(0, park.step() - 1)
                 .filter(index -> namesSite(steps.get(index), StepKind.PARK))
                 .max()
                 .orElseThrow();
-        // The search inserts a step for each park that it has chosen, which can displace the recorded one.
-        parking = IntStream.range(park.step() - 1, steps.size())
-                .filter(index -> !steps.get(index).kind().setsTrap())
-                .findFirst()
-                .orElseThrow();
+        parking = episode.stepOf(park) - 1;
     }
 
     /**
@@ -54,16 +52,12 @@ final class OtherWindows {
      */
     static Optional<List<Stepper.Script>> of(Hit hit, Reference reference, Episode replay) throws IOException {
         List<Stepper.Script> scripts = new ArrayList<>();
-        for (Episode.Park park : hit.episode().parks()) {
-            boolean repeated = replay.parks().stream()
-                    .anyMatch(other -> other.stop().arrival().equals(park.stop().arrival()));
-            if (park.step() <= hit.step() && !repeated) {
-                OtherWindows windows = new OtherWindows(hit.episode().steps(), park);
-                if (windows.steps.get(windows.parking).kind() == StepKind.UNPARK) {
-                    return Optional.empty();
-                }
-                scripts.addAll(windows.scripts(hit.episode(), reference));
+        for (Episode.Park park : replay.parksMissedOf(hit.episode(), hit.step())) {
+            OtherWindows windows = new OtherWindows(hit.episode(), park);
+            if (windows.steps.get(windows.parking).kind() == StepKind.UNPARK) {
+                return Optional.empty();
             }
+            scripts.addAll(windows.scripts(hit.episode(), reference));
         }
         return Optional.of(scripts);
     }
@@ -76,17 +70,26 @@ final class OtherWindows {
         };
         var unused = reference.run(original, script(recorder, List.of()), () -> true);
         return passed.stream()
-                .sorted(Comparator.comparingInt(this::depthOf))
+                .sorted(Comparator.comparing((String site) -> !isInSameFunction(site))
+                        .thenComparingInt(this::depthOf))
                 .limit(MAX_SITES)
                 .map(this::parkingAt)
                 .toList();
     }
 
+    private boolean isInSameFunction(String site) {
+        return functionOf(site).equals(functionOf(park.stop().name()));
+    }
+
+    private static String functionOf(String site) {
+        return site.substring(0, site.indexOf(':'));
+    }
+
     /** Returns the index of the first frame of the parked thread in the class of a site, or the number of frames. */
     private int depthOf(String site) {
-        String suffix = "." + site.substring(0, site.indexOf('.'));
+        String suffix = "." + site.substring(0, functionOf(site).lastIndexOf('.'));
         return (int) park.stop().arrival().stack().stream()
-                .takeWhile(frame -> !frame.getClassName().endsWith(suffix))
+                .takeWhile(frame -> !("." + frame.getClassName()).endsWith(suffix))
                 .count();
     }
 
@@ -104,11 +107,15 @@ final class OtherWindows {
     private Stepper.Script script(Predicate<String> parksAt, List<ScheduleStep> rest) {
         List<ScheduleStep> before = new ArrayList<>(steps.subList(0, parking));
         before.remove(trap);
+        Set<String> onStack = park.stop().arrival().stack().stream()
+                .map(StackTraceElement::getMethodName)
+                .collect(Collectors.toSet());
+        Chooser nowhere = (site, weight) -> false;
         return Stepper.Script.withSetup(SetupOptions.of(steps), cluster -> {
             Stepper.Script.of(before).play(cluster);
-            cluster.parkWhere(node -> (site, weight) -> node.name().equals(park.node()) && parksAt.test(site));
+            cluster.parkWhere(node -> node.name().equals(park.node()) ? Chooser.within(onStack, parksAt) : nowhere);
             cluster.apply(steps.get(parking));
-            cluster.parkWhere(node -> (site, weight) -> false);
+            cluster.parkWhere(node -> nowhere);
             ReplayScript.lenient(rest, 0).play(cluster);
         });
     }

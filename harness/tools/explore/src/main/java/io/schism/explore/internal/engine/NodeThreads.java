@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The steps that park and resume the threads of Java nodes, and the detection of deadlocks. Not thread-safe. */
+/** The steps that park and resume threads, and the detection of deadlocks in Java nodes. Not thread-safe. */
 final class NodeThreads {
     private final SteppedCluster cluster;
 
@@ -32,12 +32,12 @@ final class NodeThreads {
         this.cluster = cluster;
     }
 
-    void beginStep(ScheduleStep step) {
+    void beginStep(ScheduleStep step) throws IOException {
         // A park step that preceded an unpark step could be undone by it.
         boolean chooses = step.kind() != StepKind.UNPARK;
         for (SteppedNode node : cluster.nodes()) {
-            if (node.process instanceof VirtualProcess process) {
-                process.preemption().beginStep(chooses && choosers != null ? choosers.apply(node) : null);
+            if (node.process != null) {
+                node.process.preemption().beginStep(chooses && choosers != null ? choosers.apply(node) : null);
             }
         }
     }
@@ -47,8 +47,8 @@ final class NodeThreads {
         if (step.kind() == StepKind.UNPARK) {
             return resume(node, step.subject());
         }
-        return node.process instanceof VirtualProcess process
-                && process.preemption().arm(step.subject(), trapFor(node, step.subject(), step.option("skip")));
+        return node.process != null
+                && node.process.preemption().arm(step.subject(), trapFor(node, step.subject(), step.option("skip")));
     }
 
     private Preemption.Trap trapFor(SteppedNode node, String site, int skip) {
@@ -57,16 +57,15 @@ final class NodeThreads {
 
     /** Resumes all threads of a node, and parks none for the rest of the step. */
     void release(SteppedNode node) throws IOException {
-        if (node.process instanceof VirtualProcess process) {
-            process.preemption().beginStep(null);
+        if (node.process != null) {
+            node.process.preemption().beginStep(null);
             var unused = resume(node, "");
         }
     }
 
     private boolean resume(SteppedNode node, String site) throws IOException {
         int parked = node.parked().size();
-        boolean applied = node.process instanceof VirtualProcess process
-                && process.preemption().resume(site);
+        boolean applied = node.process != null && node.process.preemption().resume(site);
         if (node.parked().size() < parked) {
             cluster.log.milestone("a parked thread of " + node.name() + " continued");
             cluster.settle(node);
@@ -83,9 +82,7 @@ final class NodeThreads {
             if (process != null) {
                 states.add("Threads of " + node.name() + " (" + Formats.count(node.gate.blocked(), "held sync") + "):");
                 states.addAll(process.threadStates());
-            }
-            if (process instanceof VirtualProcess virtual) {
-                recordStops(node, virtual);
+                recordStops(node, process);
             }
         }
         cluster.log.stuck(
@@ -95,8 +92,10 @@ final class NodeThreads {
 
     /** Records where the threads of an idle node have parked or wait for a lock, and whether some are deadlocked. */
     void observe(SteppedNode node) {
+        if (node.process != null) {
+            recordStops(node, node.process);
+        }
         if (node.process instanceof VirtualProcess process) {
-            recordStops(node, process);
             for (String path : LockWaits.takeNewWaits(process)) {
                 cluster.log.observed(
                         NodeActivity.Aspect.SCHEDULING, node.name() + " waits for a lock in " + path, Map.of());
@@ -105,7 +104,7 @@ final class NodeThreads {
         }
     }
 
-    private void recordStops(SteppedNode node, VirtualProcess process) {
+    private void recordStops(SteppedNode node, ControlledProcess process) {
         for (Preemption.Stop stop : process.preemption().takeStops()) {
             String source = " (" + stop.arrival().source() + ")";
             if (stop.chosen()) {

@@ -3,6 +3,7 @@ package io.schism.explore.internal.engine;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.explore.internal.process.CallbackMapping;
+import io.schism.explore.internal.process.GoSiteMapping;
 import io.schism.explore.internal.process.Preemption.Stop;
 import io.schism.explore.internal.process.Preemption.Trap;
 import io.schism.explore.internal.process.SiteAlignment;
@@ -49,9 +50,10 @@ public final class ParkTranslation implements Stepper.Script {
         if (source instanceof ApplicationServers application) {
             return Optional.of(new CallbackMapping(application.preemptedClasses()));
         }
-        return source instanceof EmbeddedServers from && target instanceof EmbeddedServers to
-                ? Optional.of(new SiteAlignment(NodeLoaders.create(from), NodeLoaders.create(to)))
-                : Optional.empty();
+        if (source instanceof EmbeddedServers from && target instanceof EmbeddedServers to) {
+            return Optional.of(new SiteAlignment(NodeLoaders.create(from), NodeLoaders.create(to)));
+        }
+        return source.preemptedPackages().isEmpty() ? Optional.empty() : Optional.of(new GoSiteMapping());
     }
 
     @Override

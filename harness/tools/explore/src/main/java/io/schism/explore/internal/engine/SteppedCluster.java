@@ -13,6 +13,7 @@ import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.core.spi.protocol.DiskEvents;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.process.ControlledProcess;
+import io.schism.explore.internal.process.GoPreemption;
 import io.schism.explore.internal.process.RewritingLoader;
 import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -180,14 +181,14 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     @Override
     public void launch(Node name, LaunchSpec program, Map<Long, Long> variables) throws IOException {
         SteppedNode node = starting(name);
-
         SteppedProcess process = SteppedProcess.start(program, directory(), workspace.log(name), node.clock);
         process.replaceVariables(variables);
         busyLoops.watch(process);
         if (!setup.replayable()) {
             process.keepRandomTimeouts();
         }
-        node.process = new ControlledProcess.Native(process, node.gate::blocked);
+        GoPreemption goroutines = new GoPreemption(process, file -> workspace.sitesOf(file, servers));
+        node.process = new ControlledProcess.Native(process, node.gate::blocked, goroutines);
         attachDisk(node);
     }
 

@@ -2,7 +2,6 @@ package io.schism.explore.internal.engine;
 
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.explore.internal.process.ControlledProcess;
-import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RoleChange.Role;
@@ -180,7 +179,7 @@ public final class SteppedNode {
 
     /** Returns the sites at which its threads are parked, oldest first. */
     public List<String> parked() {
-        return process instanceof VirtualProcess virtual ? virtual.preemption().parked() : List.of();
+        return process == null ? List.of() : process.preemption().parked();
     }
 
     /** Returns whether a {@code hold-sync} step is in effect. */

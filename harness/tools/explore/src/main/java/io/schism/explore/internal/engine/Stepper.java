@@ -258,9 +258,11 @@ public final class Stepper {
         ScheduleStep step = application().map(all -> all.spellOut(chosen)).orElse(chosen);
         cluster.changedLines.afterStep(cluster.nodes(), length());
         cluster.log.beginStep();
-        cluster.threads.beginStep(step);
         cluster.fileFaults.beginStep();
-        boolean applied = attempt(() -> perform(step));
+        boolean applied = attempt(() -> {
+            cluster.threads.beginStep(step);
+            return perform(step);
+        });
         if (cluster.log.stuck.isPresent()) {
             cluster.log.lines.add(new Line(step, Optional.empty()));
         }
@@ -279,7 +281,7 @@ public final class Stepper {
     }
 
     /**
-     * From now on, parks a thread of a Java node whenever the chooser for that node and step accepts its site. The
+     * From now on, parks a thread whenever the chooser for its node and the current step accepts its site. The
      * schedule then gets the {@code park} step that has the same effect.
      */
     public void parkWhere(Function<SteppedNode, Preemption.Chooser> choosers) {
@@ -307,7 +309,6 @@ public final class Stepper {
         boolean applied = !ended()
                 && StoreLimits.problem(cluster.servers, shape.kind(), step).isEmpty()
                 && dispatch(step);
-
         if (applied) {
             counts.merge(step.kind(), 1L, Long::sum);
             cluster.transitions.applied(step, request);
@@ -351,9 +352,7 @@ public final class Stepper {
         }
     }
 
-    /**
-     * Returns the steps so far, with each {@code settle} and {@code heal} replaced by its steps, but not its checks.
-     */
+    /** Returns the steps so far, with each {@code settle} and {@code heal} replaced by its steps without checks. */
     public List<ScheduleStep> unrolled() {
         return List.copyOf(unrolled);
     }

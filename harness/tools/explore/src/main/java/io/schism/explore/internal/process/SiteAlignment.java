@@ -23,9 +23,6 @@ import java.util.stream.Stream;
  */
 public final class SiteAlignment implements SiteMapping {
 
-    /** How many callers must agree for two threads to be at the same place. More distant edits are tolerated. */
-    private static final int COMPARED_CALLERS = 3;
-
     private final BuildCode source;
     private final BuildCode target;
     private final Map<String, ClassAlignment> classes = new HashMap<>();

@@ -5,7 +5,10 @@ import io.schism.explore.internal.process.Preemption.Stop;
 import io.schism.explore.internal.process.Preemption.Trap;
 
 /** Maps the places at which the threads of a source have parked to a target that runs other code. Thread-safe. */
-public sealed interface SiteMapping permits SiteAlignment, CallbackMapping {
+public sealed interface SiteMapping permits SiteAlignment, CallbackMapping, GoSiteMapping {
+    /** How many callers must agree for two threads to be at the same place. More distant edits are tolerated. */
+    int COMPARED_CALLERS = 3;
+
     /** Translates a site at which no thread of the source is known to have parked. */
     Trap translate(String site, int skip);
 

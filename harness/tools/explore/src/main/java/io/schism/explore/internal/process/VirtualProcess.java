@@ -221,7 +221,7 @@ public final class VirtualProcess implements ControlledProcess {
                                 .anyMatch(frame -> frame.getClassName().startsWith("io.schism.")));
     }
 
-    /** Returns the control of its threads. */
+    @Override
     public Preemption preemption() {
         return preemption;
     }

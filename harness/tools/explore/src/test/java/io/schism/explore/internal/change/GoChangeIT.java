@@ -1,10 +1,9 @@
 package io.schism.explore.internal.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.api.environment.LaunchSpec;
-import io.schism.api.spi.process.Subprocess;
+import io.schism.explore.internal.golang.GoBuilds;
 import io.schism.linux.spi.step.SteppedProcess;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import java.io.IOException;
@@ -48,12 +47,7 @@ class GoChangeIT {
 
     @BeforeEach
     void writeSources() throws IOException {
-        assumeTrue(SteppedProcess.unsupportedReason().isEmpty(), "needs Linux");
-        assumeTrue(
-                Subprocess.run(Duration.ofMinutes(1), "sh", "-c", "go help build")
-                        .output()
-                        .contains("-coverpkg"),
-                "needs Go 1.20 or newer");
+        GoBuilds.require();
         Files.writeString(directory.resolve("go.mod"), "module example.org/store/server/v3\ngo 1.20\n");
         Files.write(
                 directory.resolve("main.go"),
@@ -119,12 +113,6 @@ class GoChangeIT {
     }
 
     private Path build(String flag) throws IOException {
-        ProcessBuilder go = new ProcessBuilder(
-                "go", "build", flag, "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", "server");
-        go.environment().put("CGO_ENABLED", "0");
-        Subprocess.Result result = Subprocess.run(
-                Duration.ofMinutes(5), go.directory(directory.toFile()).redirectErrorStream(true));
-        assertThat(result.exitCode()).as(result.output()).isZero();
-        return directory.resolve("server");
+        return GoBuilds.build(directory, flag);
     }
 }
