@@ -39,26 +39,22 @@ public sealed interface CodeChange permits JavaChange, GoChange, CodeChange.Unme
     /** Returns the function of each line, by its id. If the lines are not known, it has those that a diff names. */
     List<SourceFunction> functions();
 
-    /** Returns whether it adds, removes or reorders uses of monitors, volatile fields or concurrent classes. */
+    /** Returns whether it adds, removes or reorders uses of locks, channels, or volatile or atomic variables. */
     boolean altersSynchronization();
 
     /** Returns the result of a search, given the ids of the lines that ran in it. */
     ChangeCoverage coverage(Set<Integer> reached);
 
     /** A change whose lines are not known. The reason is one line, with a hint. */
-    record Unmeasured(String reason, List<SourceFunction> functions) implements CodeChange {
+    record Unmeasured(String reason, List<SourceFunction> functions, boolean altersSynchronization)
+            implements CodeChange {
         Unmeasured(String reason) {
-            this(reason, List.of());
+            this(reason, List.of(), false);
         }
 
         @Override
         public int size() {
             return 0;
-        }
-
-        @Override
-        public boolean altersSynchronization() {
-            return false;
         }
 
         @Override

@@ -26,6 +26,7 @@ public final class GoChange implements CodeChange {
     private final Map<GoCounters.FunctionId, List<CountedLine>> byFunction = new HashMap<>();
     private final List<String> filesWithoutCounters = new ArrayList<>();
     private final List<SourceFunction> functions = new ArrayList<>();
+    private final boolean altersSynchronization;
     private int outsideBlocks;
     private volatile boolean sampled;
     private volatile boolean lostCounters;
@@ -34,6 +35,7 @@ public final class GoChange implements CodeChange {
 
     private GoChange(GoCounters counters, GoMetadata metadata, UnifiedDiff diff) {
         this.counters = counters;
+        altersSynchronization = diff.altersSynchronization();
         diff.files()
                 .forEach((path, places) -> metadata.find(path)
                         .ifPresentOrElse(
@@ -46,7 +48,8 @@ public final class GoChange implements CodeChange {
         if (counters.isEmpty()) {
             return new Unmeasured(
                     "the program has no coverage counters; build it with go build -cover, and use explore --diff",
-                    diff.map(UnifiedDiff::functions).orElse(List.of()));
+                    diff.map(UnifiedDiff::functions).orElse(List.of()),
+                    diff.filter(UnifiedDiff::altersSynchronization).isPresent());
         } else if (diff.isEmpty()) {
             return new Unmeasured(
                     "a Go binary does not show which lines changed; pass the output of git diff to explore --diff");
@@ -97,10 +100,9 @@ public final class GoChange implements CodeChange {
         return lines.size();
     }
 
-    /** Always false, because goroutines cannot be parked. */
     @Override
     public boolean altersSynchronization() {
-        return false;
+        return altersSynchronization;
     }
 
     @Override

@@ -25,9 +25,13 @@ public final class UnifiedDiff {
     /** A declaration, in a line of the hunk or after the numbers in its header. */
     private static final Pattern FUNCTION = Pattern.compile("(?:^|@@ )func (?:\\([^)]*\\) )?(\\w+)");
 
+    private static final Pattern SYNCHRONIZATION = Pattern.compile(
+            "\\.(R?Lock|R?Unlock|Wait|Load|Store|CompareAndSwap)\\(|\\batomic\\.|<-|^\\s*(go |select |(defer )?close\\()");
+
     private final Path path;
     private final List<SourceFunction> functions = new ArrayList<>();
     private final Map<String, List<Place>> files = new TreeMap<>();
+    private boolean altersSynchronization;
 
     /** A position in the new version of a file. Lines and columns count from 1, and columns are bytes. */
     record Place(int line, int column) implements Comparable<Place> {
@@ -41,6 +45,10 @@ public final class UnifiedDiff {
     private record Row(char sign, int number, String text) {
         boolean isCode() {
             return !NO_CODE.matcher(text).matches();
+        }
+
+        boolean altersSynchronization() {
+            return sign != ' ' && SYNCHRONIZATION.matcher(text).find();
         }
 
         Place start() {
@@ -69,6 +77,7 @@ public final class UnifiedDiff {
                 if (file.endsWith(".go") && !file.endsWith("_test.go") && !places.isEmpty()) {
                     files.computeIfAbsent(file, first -> new ArrayList<>()).addAll(places);
                     addFunctions(file, line, rows);
+                    altersSynchronization |= rows.stream().anyMatch(Row::altersSynchronization);
                 }
             }
         }
@@ -121,6 +130,11 @@ public final class UnifiedDiff {
     /** Returns the functions around its added and deleted lines, as far as it shows their declarations. */
     List<SourceFunction> functions() {
         return functions.stream().distinct().toList();
+    }
+
+    /** Returns whether an added or deleted line seems to use a lock, a channel or an atomic variable. */
+    boolean altersSynchronization() {
+        return altersSynchronization;
     }
 
     private static List<Row> readHunk(Matcher header, Iterator<String> rest) {

@@ -210,6 +210,9 @@ final class ExploreOutput {
         List<String> missed =
                 new ArrayList<>(isApplication ? printApplicationChecks(totals) : printSystemChecks(result));
         printFirstRequests(totals);
+        if (result.change().isPresent()) {
+            output.row("races", Formats.count(totals.parked(), "parked thread"));
+        }
         result.disksUnsupportedReason().ifPresent(reason -> missed.add("syncs and power failures: " + reason));
         missed.addAll(result.skipped());
         totals.firstGap()

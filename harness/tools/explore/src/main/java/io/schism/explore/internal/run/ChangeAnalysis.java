@@ -84,7 +84,11 @@ final class ChangeAnalysis {
     void attachTo(RandomSearch search) {
         boolean altersSynchronization = code.altersSynchronization();
         search.aimAt(Set.copyOf(code.functions()), altersSynchronization);
-        if (altersSynchronization) {
+        // The lines of a diff do not show whether a statement has left a critical section.
+        if (altersSynchronization
+                || !pool.servers(pool.settingSpace().usual())
+                        .preemptedPackages()
+                        .isEmpty()) {
             reference.expectOtherSynchronization();
         }
         minEpisodes = Math.max(MIN_EPISODES, search.openingLength() + MIN_AFTER_OPENING);

@@ -1,18 +1,21 @@
 package io.schism.explore.internal.search;
 
 import io.schism.explore.internal.change.SourceFunction;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Relates the sites at which threads can be parked to the methods of a change, by their names. Thread-safe. */
 final class ChangedSites {
-    /** Captures the top-level class, the method around any lambda, and the operation. */
-    private static final Pattern SITE = Pattern.compile("([^$.]+)[^.]*\\.(?:lambda\\$)?([^:]+):([^#]+).*");
+    /** Captures the top-level class or the Go package, the method around any lambda, and the operation. */
+    private static final Pattern SITE = Pattern.compile("([^$.]+)[^:]*\\.(?:lambda\\$)?([^.:]+):([^#]+).*");
 
     private final Set<SourceFunction> changed;
+    private final Set<String> scope;
     private final Map<String, Relation> relations = new ConcurrentHashMap<>();
 
     enum Relation {
@@ -25,6 +28,12 @@ final class ChangedSites {
 
     ChangedSites(Set<SourceFunction> changed) {
         this.changed = Set.copyOf(changed);
+        scope = changed.stream().map(SourceFunction::name).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns the simple names of the changed functions. */
+    Set<String> scope() {
+        return scope;
     }
 
     Relation relationOf(String site) {
@@ -36,12 +45,16 @@ final class ChangedSites {
         if (!parts.matches()) {
             return Relation.NONE;
         } else if (changed.stream()
-                .anyMatch(method ->
-                        method.name().equals(parts.group(2)) && ("/" + method.file()).endsWith("/" + parts.group(1)))) {
+                .anyMatch(method -> method.name().equals(parts.group(2)) && isIn(parts.group(1), method))) {
             return Relation.INSIDE;
         }
         return changed.stream().anyMatch(method -> method.name().equals(parts.group(3)))
                 ? Relation.CALL
                 : Relation.NONE;
+    }
+
+    /** A Java class is named like its file, and a Go package like its directory. */
+    private static boolean isIn(String owner, SourceFunction function) {
+        return List.of(function.file().split("/")).contains(owner);
     }
 }

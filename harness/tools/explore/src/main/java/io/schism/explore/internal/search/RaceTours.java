@@ -20,17 +20,17 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
- * The tour of races in the changed methods of a Java server. It first learns which operations pass which of their
+ * The tour of races in the changed functions of a server. It first learns which operations pass which of their
  * sites. It then parks one thread at a time, runs other operations beside it, and resumes the thread. Most races need
  * no more than that (Lu et al., "Learning from Mistakes", ASPLOS 2008), but random episodes spread their preemptions
  * over thousands of sites. Single-use.
  */
-final class RaceTours extends TourPolicy {
+sealed class RaceTours extends TourPolicy permits StoreRaceTours {
     private static final int RACES = 16;
     private static final double INSIDE_SHARE = 0.75;
 
@@ -50,53 +50,112 @@ final class RaceTours extends TourPolicy {
 
     private static final Preemption.Chooser NOWHERE = (site, weight) -> false;
 
+    /** False for a single voter, whose role never changes. */
+    final boolean replicated;
+
     private final ChangedSites sites;
 
     /** For each site of the change, the operations that have passed it, the shortest first. */
-    private final Map<String, List<Stage>> passedBy = new TreeMap<>();
+    private final Map<String, List<Passage>> passedBy = new TreeMap<>();
 
     private final Map<String, Integer> attempts = new HashMap<>();
+
+    /** An operation, and whether it has passed a site at a leader or at another node. */
+    private record Passage(Stage operation, boolean atLeader) {}
 
     RaceTours(Stepper cluster, RandomGenerator random, ChangedSites sites) {
         super(cluster, random);
         this.sites = sites;
+        replicated = cluster.shape().voters() > 1;
     }
 
-    void race() throws IOException {
-        inOrder(
-                () -> survey(
-                        this::write,
-                        () -> apply(StepKind.TICK, leader()),
-                        () -> apply(StepKind.TICK, follower()),
-                        () -> apply(StepKind.READ, leader()),
-                        () -> apply(StepKind.READ, follower()),
-                        () -> apply(StepKind.COMPACT, leader()),
-                        () -> apply(StepKind.COMPACT, follower()),
-                        () -> transfer(leader())),
-                () -> survey(() -> changeRole(leader())),
-                () -> survey(() -> changeRole(follower())),
-                () -> survey(this::truncateLog),
-                () -> survey(this::installSnapshot));
-        if (chance(MEMBERSHIP_RATE)
-                || passedBy.keySet().stream().noneMatch(site -> sites.relationOf(site) == Relation.INSIDE)) {
-            inOrder(() -> survey(this::changeMembers));
+    final void race() throws IOException {
+        inOrder(() -> {
+            for (Stage operation : shortOperations()) {
+                survey(operation);
+            }
+        });
+        if (replicated) {
+            List<Stage> failovers = List.of(
+                    () -> transfer(leader()),
+                    () -> changeRole(leader()),
+                    () -> changeRole(follower()),
+                    this::truncateLog,
+                    () -> installSnapshot(follower()));
+            for (Stage operation : failovers) {
+                surveySometimes(operation, failoverRate());
+            }
+            surveySometimes(this::changeMembers, MEMBERSHIP_RATE);
         }
         for (int i = 0; i < RACES && !passedBy.isEmpty(); i++) {
             inOrder(() -> raceAt(drawSite()));
         }
     }
 
-    private void survey(Stage... operations) throws IOException {
-        for (Stage operation : operations) {
-            Set<String> passed = new TreeSet<>();
-            runWith(operation, node -> (site, weight) -> {
-                if (sites.relationOf(site) != Relation.NONE) {
-                    passed.add(site);
-                }
+    /** Returns the operations after which the cluster need not settle. */
+    List<Stage> shortOperations() {
+        return List.of(
+                this::write,
+                () -> apply(StepKind.TICK, leader()),
+                () -> apply(StepKind.TICK, follower()),
+                () -> apply(StepKind.READ, leader()),
+                () -> apply(StepKind.READ, follower()),
+                () -> apply(StepKind.COMPACT, leader()),
+                () -> apply(StepKind.COMPACT, follower()));
+    }
+
+    /** Returns how often a change of leader or a snapshot is surveyed although shorter operations pass the change. */
+    double failoverRate() {
+        return 1;
+    }
+
+    /** Sets up the state in which a thread is then parked. */
+    void prepareRace() throws IOException {
+        if (replicated && chance(BACKLOG_RATE)) {
+            leaveBehind(follower(), this::burst);
+        }
+    }
+
+    /** Draws the requests that run while a thread of a node is parked. */
+    List<Stage> drawRequests(Node node) {
+        return Stream.<Stage>of(
+                        this::write,
+                        this::readEverywhere,
+                        () -> apply(StepKind.TICK, node),
+                        () -> apply(StepKind.COMPACT, node))
+                .filter(request -> chance(REQUEST_RATE))
+                .toList();
+    }
+
+    /** Ends a race. No write follows until the cluster has settled, because it would make up for a lost wake-up. */
+    void resume(Node node) throws IOException {
+        apply(StepKind.UNPARK, node);
+        flow();
+    }
+
+    /** Surveys a long operation at some rate, and whenever no operation has passed a changed function yet. */
+    private void surveySometimes(Stage operation, double rate) throws IOException {
+        if (chance(rate) || passedBy.keySet().stream().noneMatch(site -> sites.relationOf(site) == Relation.INSIDE)) {
+            inOrder(() -> survey(operation));
+        }
+    }
+
+    private void survey(Stage operation) throws IOException {
+        runWith(operation, node -> {
+            Passage passage = new Passage(operation, node.leads());
+            return Preemption.Chooser.within(sites.scope(), site -> {
+                addPassage(site, passage);
                 return false;
             });
-            passed.forEach(site ->
-                    passedBy.computeIfAbsent(site, first -> new ArrayList<>()).add(operation));
+        });
+    }
+
+    private void addPassage(String site, Passage passage) {
+        if (sites.relationOf(site) != Relation.NONE) {
+            List<Passage> known = passedBy.computeIfAbsent(site, first -> new ArrayList<>());
+            if (!known.contains(passage)) {
+                known.add(passage);
+            }
         }
     }
 
@@ -119,35 +178,27 @@ final class RaceTours extends TourPolicy {
     }
 
     private void raceAt(String target) throws IOException {
-        List<Stage> operations = passedBy.getOrDefault(target, List.of());
-        if (chance(BACKLOG_RATE)) {
-            leaveBehind(follower(), this::burst);
-        }
+        List<Passage> passages = passedBy.getOrDefault(target, List.of());
+        Passage passage = chance(0.5) ? passages.get(0) : anyOf(passages);
+        prepareRace();
         runWith(
-                chance(0.5) ? operations.get(0) : anyOf(operations),
-                node -> parkedNode().isPresent() ? NOWHERE : (site, weight) -> site.equals(target));
+                passage.operation(),
+                node -> parkedNode().isEmpty() && node.leads() == passage.atLeader()
+                        ? Preemption.Chooser.within(sites.scope(), target::equals)
+                        : NOWHERE);
         Optional<Node> parked = parkedNode();
         if (parked.isPresent()) {
             interrupt(parked.get());
-            // No write follows until the cluster has settled, because it would make up for a lost wake-up.
-            apply(StepKind.UNPARK, parked.get());
-            flow();
+            resume(parked.get());
         }
     }
 
     private void interrupt(Node node) throws IOException {
-        List<Stage> requests = List.of(
-                this::write,
-                this::readEverywhere,
-                () -> apply(StepKind.TICK, node),
-                () -> apply(StepKind.COMPACT, node));
-        for (Stage request : shuffled(requests)) {
-            if (chance(REQUEST_RATE)) {
-                request.run();
-                flow();
-            }
+        for (Stage request : shuffled(drawRequests(node))) {
+            request.run();
+            flow();
         }
-        if (chance(ROLE_CHANGE_RATE)) {
+        if (replicated && chance(ROLE_CHANGE_RATE)) {
             anyOf(List.<Stage>of(() -> changeRole(node), () -> transfer(node))).run();
             flow();
         }
@@ -159,7 +210,7 @@ final class RaceTours extends TourPolicy {
         return copy;
     }
 
-    private Optional<Node> parkedNode() {
+    final Optional<Node> parkedNode() {
         return cluster.running().stream()
                 .filter(node -> !node.parked().isEmpty())
                 .map(SteppedNode::name)
@@ -191,8 +242,7 @@ final class RaceTours extends TourPolicy {
         tickLeader();
     }
 
-    private void installSnapshot() throws IOException {
-        Node follower = follower();
+    final void installSnapshot(Node follower) throws IOException {
         leaveBehind(follower, this::burst);
         cluster.apply(ScheduleStep.of(StepKind.HEAL_LINK, leader(), follower));
         tickLeader();

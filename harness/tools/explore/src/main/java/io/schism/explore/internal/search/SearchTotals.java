@@ -26,6 +26,7 @@ public final class SearchTotals {
     private long served;
     private long repeated;
     private long flooded;
+    private long parked;
     private RequestOutcomes requestOutcomes = RequestOutcomes.NONE;
     private long installs;
     private long episodes;
@@ -63,6 +64,7 @@ public final class SearchTotals {
         served += counts.served();
         repeated += counts.repeated();
         flooded += counts.flooded() ? 1 : 0;
+        parked += episode.parks().size();
         counts.firstRequests().forEach((id, count) -> firstRequests.merge(id, count, Long::sum));
         operations += episode.history().invocations();
         if (episode.shape().kind().application()) {
@@ -176,6 +178,11 @@ public final class SearchTotals {
     /** Returns the number of episodes that a {@linkplain EpisodeCounts#flooded flooded} log ended early. */
     public synchronized long flooded() {
         return flooded;
+    }
+
+    /** Returns how often a thread or a goroutine was parked. */
+    public synchronized long parked() {
+        return parked;
     }
 
     /** Returns the sum of {@link EpisodeCounts#served}. */

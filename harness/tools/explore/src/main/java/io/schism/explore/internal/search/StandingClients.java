@@ -7,6 +7,7 @@ import io.schism.checkers.store.StoreRequest.Compact;
 import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.checkers.store.StoreRequest.Grant;
 import io.schism.checkers.store.StoreRequest.KeepAlive;
+import io.schism.checkers.store.StoreRequest.ListLeases;
 import io.schism.checkers.store.StoreRequest.Part;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.StoreRequest.Revoke;
@@ -36,6 +37,7 @@ final class StandingClients {
     private static final int KEYS_PER_LEASE = 6;
 
     private static final int LIVE_LEASES = 2;
+    private static final long SHORT_TTL_SECONDS = 2;
 
     /** Above the IDs of drawn grants, and those of a {@link LeaseHolder}. */
     private static final long FIRST_LEASE = 200_000;
@@ -81,6 +83,24 @@ final class StandingClients {
             for (long lease : leases) {
                 send(node.name(), new KeepAlive(lease));
             }
+        }
+    }
+
+    /** Asks each node for the keys of the lease that is revoked next. */
+    void inspectLeases() throws IOException {
+        for (SteppedNode node : cluster.running()) {
+            if (!leases.isEmpty()) {
+                send(node.name(), new ListLeases(leases.element()));
+            }
+        }
+    }
+
+    /** Takes a lease with one key, and leaves it to expire. */
+    void grantShortLease(Node node) throws IOException {
+        if (store.support().has(LeaseStore.class)) {
+            long lease = FIRST_LEASE + cluster.length();
+            send(node, new Grant(SHORT_TTL_SECONDS, lease));
+            send(node, new Put(KEYS.first() + "short", "s" + lease, lease, false));
         }
     }
 

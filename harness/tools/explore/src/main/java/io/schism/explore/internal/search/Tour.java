@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * A directed episode, which takes a healthy cluster through a few related operations and settles in between. Random
@@ -117,12 +118,22 @@ public final class Tour {
         return tours;
     }
 
-    /** Returns the tour of races in a change to a Java server. */
-    static Tour ofRaces(OptionalInt chosenVoters, Set<SourceFunction> changed) {
+    /** Returns the tours of races in a change. A store also gets one on a single voter, which takes far fewer steps. */
+    static List<Tour> ofRaces(LockStep.Servers servers, OptionalInt chosenVoters, Set<SourceFunction> changed) {
         ChangedSites sites = new ChangedSites(changed);
-        Setup setup = new Setup(chosenVoters.orElse(MIN_VOTERS), false, false);
-        return new Family<>(setup, (cluster, random) -> new RaceTours(cluster, random, sites))
-                .tour(RaceTours::race, "races");
+        int voters = chosenVoters.orElse(MIN_VOTERS);
+        if (!hasOwnStore(servers)) {
+            return List.of(new Family<>(
+                            new Setup(voters, false, false), (cluster, random) -> new RaceTours(cluster, random, sites))
+                    .tour(RaceTours::race, "races"));
+        }
+        return Stream.of(chosenVoters.orElse(1), voters)
+                .distinct()
+                .map(count -> new Family<>(
+                                new Setup(count, false, true),
+                                (cluster, random) -> new StoreRaceTours(cluster, random, sites))
+                        .tour(RaceTours::race, count == 1 ? "races-alone" : "races"))
+                .toList();
     }
 
     /** The store of an embedded library is Schism's. */

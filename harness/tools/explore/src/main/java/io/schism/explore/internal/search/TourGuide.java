@@ -113,7 +113,8 @@ public final class TourGuide implements SearchGuide {
         this.chosenVoters = chosenVoters;
         LockStep.Servers servers = pool.servers(forTour(pool.settingSpace().usual()));
         parksThreads = servers instanceof EmbeddedServers library
-                && !library.preemptedClasses().isEmpty();
+                ? !library.preemptedClasses().isEmpty()
+                : !servers.preemptedPackages().isEmpty();
         earlyRounds = servers instanceof EmbeddedServers ? EARLY_ROUNDS : 1;
         tours = Tour.allOf(servers, chosenVoters, pool.disksUnsupportedReason().isEmpty()).stream()
                 .map(tour -> new Progress(tour, tour.setup.keepsDefaults()))
@@ -152,9 +153,11 @@ public final class TourGuide implements SearchGuide {
             }
         });
         if (parksThreads && !changed.isEmpty()) {
-            Tour races = Tour.ofRaces(chosenVoters, changed);
+            List<Tour> races = Tour.ofRaces(pool.servers(pool.settingSpace().usual()), chosenVoters, changed);
             for (int position : altersSynchronization ? LIKELY_RACES : RACES) {
-                tours.add(Math.min(position, tours.size()), new Progress(races, false));
+                tours.addAll(
+                        Math.min(position, tours.size()),
+                        races.stream().map(tour -> new Progress(tour, false)).toList());
             }
         }
     }

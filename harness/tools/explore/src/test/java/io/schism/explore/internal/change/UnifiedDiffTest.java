@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class UnifiedDiffTest {
     @TempDir
@@ -55,6 +57,21 @@ class UnifiedDiffTest {
 
         assertThat(diff.functions())
                 .containsExactly(new SourceFunction("wal/wal", "cut"), new SourceFunction("wal/wal", "sync"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'-  s.mu.RUnlock()', true",
+        "'+  s.done <- err', true",
+        "'+  go s.sync()', true",
+        "'+  atomic.AddInt64(&s.count, 1)', true",
+        "'+  // s.mu.Lock() is held', false",
+        "'+  lg.Info(\"ready to go \")', false"
+    })
+    void recognizesAChangeOfSynchronization(String edit, boolean expected) throws IOException {
+        UnifiedDiff diff = read("+++ b/log.go\n@@ -1,3 +1,3 @@\n   s.mu.Lock()\n+  run()\n" + edit + "\n");
+
+        assertThat(diff.altersSynchronization()).isEqualTo(expected);
     }
 
     @Test
