@@ -60,11 +60,11 @@ final class ScheduleTrials {
      * What the trials showed.
      *
      * @param reproduced whether the reference had the anomaly in some form of the schedule; the sample is then empty
-     * @param exact false if the reference took the steps, but could not park its threads at the same places
+     * @param fidelity how closely the reference repeated the schedule in the trials
      */
-    record Result(Hit shrunk, boolean reproduced, Sample sample, boolean exact) {
+    record Result(Hit shrunk, boolean reproduced, Sample sample, Fidelity fidelity) {
         Result(Hit shrunk, boolean reproduced, Sample sample) {
-            this(shrunk, reproduced, sample, true);
+            this(shrunk, reproduced, sample, Fidelity.SAME_PARKS);
         }
     }
 
@@ -175,7 +175,6 @@ final class ScheduleTrials {
             return reproduced(hit);
         }
         Fidelity fidelity = Fidelity.requiredOf(reference, original, hit);
-        boolean exact = fidelity == Fidelity.SAME_PARKS;
         Sample sample = Sample.empty(ordinal);
         for (int seed = 1; isWorthPlaying(seed, sample, fidelity.isMetBy(original, hit)); seed++) {
             if (!running.getAsBoolean()) {
@@ -193,7 +192,7 @@ final class ScheduleTrials {
             }
         }
         if (!sample.showsRise() && !shrinkTime.getAsBoolean()) {
-            return new Result(hit, false, sample, exact);
+            return new Result(hit, false, sample, fidelity);
         }
         Episode passing = reference.replay(hit.episode()).episode();
         for (List<ScheduleStep> variant : Variants.of(hit.episode().lines(), passing.lines(), shape.voters())) {
@@ -204,8 +203,8 @@ final class ScheduleTrials {
                 return reproduced(hit);
             }
         }
-        Result result = new Result(hit, false, sample, exact);
-        return !exact && sample.showsRise() ? playOtherWindows(result, passing) : result;
+        Result result = new Result(hit, false, sample, fidelity);
+        return fidelity == Fidelity.SAME_STEPS && sample.showsRise() ? playOtherWindows(result, passing) : result;
     }
 
     /** Returns the result only if the reference lacks the symptom when it parks a thread elsewhere. */

@@ -42,10 +42,10 @@ final class Suspect {
     private Sample schedule;
 
     /**
-     * Whether the reference parked its threads at the same places in those trials. If not, it may have the race in
+     * How closely the reference repeated those trials. If it parked its threads elsewhere, it may have the race in
      * another window, so they count only once the budget is spent.
      */
-    private boolean exact = true;
+    private Fidelity fidelity = Fidelity.SAME_PARKS;
 
     /** The mutations of the example whose prefix the reference could follow. */
     private Sample nearby;
@@ -81,11 +81,11 @@ final class Suspect {
     }
 
     private boolean showsExactRise() {
-        return exact && schedule.showsRise();
+        return fidelity == Fidelity.SAME_PARKS && schedule.showsRise();
     }
 
     private boolean showsInexactRise() {
-        return !exact && schedule.showsRise();
+        return fidelity == Fidelity.SAME_STEPS && schedule.showsRise();
     }
 
     Status status(boolean last) {
@@ -112,7 +112,7 @@ final class Suspect {
             example = result.shrunk();
             originalSteps = unexamined.map(hit -> hit.episode().lines().size()).orElse(originalSteps);
             schedule = result.sample();
-            exact = result.exact();
+            fidelity = result.fidelity();
         }
         unexamined = Optional.empty();
         examinations++;
