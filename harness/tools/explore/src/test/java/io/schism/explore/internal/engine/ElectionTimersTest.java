@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.system.EmbeddedNode;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.explore.PrimaryBackup;
 import io.schism.explore.ToyStore;
 import java.io.IOException;
 import java.util.Optional;
@@ -43,7 +44,7 @@ class ElectionTimersTest {
     }
 
     /** Each backup campaigns once. Only the timer of n3 has the flaw. */
-    public static final class TimedReplica extends SettlingTest.Replica {
+    public static final class TimedReplica extends PrimaryBackup.Replica {
         @Override
         public void start(Context context) throws IOException {
             super.start(context);
