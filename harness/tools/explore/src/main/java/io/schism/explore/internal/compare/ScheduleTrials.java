@@ -1,9 +1,13 @@
 package io.schism.explore.internal.compare;
 
+import io.schism.api.system.LockStep.Task;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
+import io.schism.explore.internal.engine.BusyLoops;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Runbook;
 import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.Abridgment;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -14,6 +18,7 @@ import io.schism.explore.internal.search.ScheduleShrinker;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,6 +31,9 @@ import java.util.function.BooleanSupplier;
  * more. A harmless change can move a timeout or a message, after which the steps mean something else. To offset that
  * bias, the trials use other random numbers than the search, and count only if the reference takes every step. The
  * reference also plays the {@link Variants}, and a single failure on it voids the trials.
+ *
+ * <p>If replays are expensive, both builds get the same {@link Abridgment}. Only a rise is taken from such trials, and
+ * only if the shrunk schedule, played in full, then fails on the tested build and not on the reference.
  */
 final class ScheduleTrials {
     /** With how many seeds of the nodes' random numbers the reference must pass a schedule. */
@@ -102,13 +110,57 @@ final class ScheduleTrials {
         // Preserving only the symptom strips what made the builds drift apart, but can slip to an old bug of that kind.
         Result plain = catalog.symptomsIn(replay.episode()).containsKey(catalog.symptomOf(hit))
                 ? reproduced(hit)
-                : play(shrinkSymptom(hit, shortcut));
+                : playShrunk(hit, shortcut);
         if (plain.sample().showsRise() || !replay.followed(hit)) {
             return plain;
         }
         Result differential =
                 play(ScheduleShrinker.shrink(tested, hit, trial -> unmatched(trial, anomaly), shrinkTime));
         return differential.sample().showsRise() ? differential : plain;
+    }
+
+    /** Shrinks and plays a schedule in abridged form if it has one, and in full unless that has shown a new failure. */
+    private Result playShrunk(Hit hit, Shortcut shortcut) throws IOException {
+        Abridgment abridgment = abridgmentOf(hit);
+        if (abridgment.equals(Abridgment.NONE)) {
+            return play(shrinkSymptom(hit, shortcut));
+        }
+        Result abridged = play(shrinkSymptom(
+                new Hit(hit.episode().replayedWith(abridgment), hit.failure(), hit.step()),
+                trial -> hit.in(trial).isEmpty() && shortcut.takes(trial.replayedWith(Abridgment.NONE))));
+        Episode shrunk = abridged.shrunk().episode().replayedWith(Abridgment.NONE);
+        Optional<Episode> replay = tested.run(shrunk.shape(), Stepper.Script.of(shrunk.steps()), running);
+        Optional<Hit> full = replay.isPresent() ? catalog.sameSymptomAs(hit).in(replay.get()) : Optional.empty();
+        if (full.isEmpty()) {
+            return play(shrinkSymptom(hit, shortcut));
+        }
+        return abridged.sample().showsRise() && passesOnReference(full.get())
+                ? new Result(full.get(), false, abridged.sample(), abridged.fidelity())
+                : play(full.get());
+    }
+
+    /**
+     * Returns what the trials of a failure need not wait for. A known bug gets no abridgment, because the reference may
+     * show it only {@linkplain #showsKnownBugLater later}.
+     */
+    private Abridgment abridgmentOf(Hit hit) {
+        Episode episode = hit.episode();
+        if (catalog.symptomOf(hit).explained() || hit.step() < episode.lines().size()) {
+            return Abridgment.NONE;
+        }
+        ScheduleStep last = episode.steps().get(hit.step() - 1);
+        int left = episode.counts().tasksLeft();
+        List<Task> tasks = Runbook.tasksOf(last, tested.servers(episode.shape().settings()));
+        // Skipping fewer tasks would not pay for the replays in full.
+        boolean endsEarly = left > 0 && 4 * left >= tasks.size();
+        return new Abridgment(
+                hit.failure().anomaly().equals(BusyLoops.ANOMALY),
+                endsEarly ? Map.of(last.subject(), tasks.subList(0, tasks.size() - left)) : Map.of());
+    }
+
+    private boolean passesOnReference(Hit hit) throws IOException {
+        Reference.ReferenceReplay outcome = reference.replay(hit.episode());
+        return outcome.episode().conclusive() && !outcome.has(hit.failure().anomaly());
     }
 
     /**

@@ -1,8 +1,10 @@
 package io.schism.explore.internal.engine;
 
 import io.schism.api.spi.process.CrashReport;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.process.ControlledProcess;
+import io.schism.explore.internal.schedule.Abridgment;
 import io.schism.linux.spi.step.BusyLoopException;
 import io.schism.linux.spi.step.SteppedProcess;
 import java.io.IOException;
@@ -20,7 +22,12 @@ import java.util.regex.Pattern;
  *
  * @see SteppedProcess#limitCpuTime
  */
-final class BusyLoops {
+public final class BusyLoops {
+    private static final String SIGNATURE = "busy loop";
+
+    /** The anomaly of a node that never stops computing. */
+    public static final Anomaly ANOMALY = SystemFailure.NO_PROGRESS.anomaly(SIGNATURE);
+
     /** The CPU limit as a multiple of the first start, which is among the most expensive reactions of a node. */
     private static final int STARTS_PER_INPUT = 20;
 
@@ -28,6 +35,9 @@ final class BusyLoops {
 
     /** The CPU limit until a start has been measured. It is generous, since the machine's speed is not known yet. */
     private static final Duration FIRST_START_LIMIT = Duration.ofSeconds(10);
+
+    /** Divides the limits for {@link Abridgment#shortCpuLimit}, which still leaves the time of two starts. */
+    private static final int SHORT_LIMIT_DIVISOR = 10;
 
     /** Far more syncs and requests to its peers than a node makes in response to one input. */
     private static final int MAX_WAITS_PER_INPUT = 10_000;
@@ -37,15 +47,17 @@ final class BusyLoops {
     private static final int MAX_STACK_LINES = 30;
 
     private final SteppedCluster cluster;
+    private final int divisor;
     private Optional<Duration> limit = Optional.empty();
 
-    BusyLoops(SteppedCluster cluster) {
+    BusyLoops(SteppedCluster cluster, Abridgment abridgment) {
         this.cluster = cluster;
+        divisor = abridgment.shortCpuLimit() ? SHORT_LIMIT_DIVISOR : 1;
     }
 
     /** Sets the CPU limit of a process, beyond which it is examined for a busy loop. */
     void watch(SteppedProcess process) {
-        process.limitCpuTime(limit.orElse(FIRST_START_LIMIT));
+        process.limitCpuTime(limit.orElse(FIRST_START_LIMIT).dividedBy(divisor));
     }
 
     /** Derives the limit from a node that has completed its start, unless there already is one. */
@@ -95,7 +107,7 @@ final class BusyLoops {
         cluster.log.reacted("spins");
         cluster.failures.add(cluster.log.failure(
                 SystemFailure.NO_PROGRESS,
-                "busy loop",
+                SIGNATURE,
                 node.name(),
                 node.name() + " is in a busy loop: " + loop.getMessage(),
                 busyGoroutineIn(cluster.output(node, offset))));

@@ -63,6 +63,9 @@ final class EpisodeLog {
     /** See {@link EpisodeCounts#repeated}. */
     int repeated;
 
+    /** See {@link EpisodeCounts#tasksLeft}. */
+    int tasksLeft;
+
     /** See {@link EpisodeCounts#flooded}. */
     boolean flooded;
 

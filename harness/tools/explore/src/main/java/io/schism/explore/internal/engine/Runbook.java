@@ -50,7 +50,7 @@ public final class Runbook {
     }
 
     /** Returns the tasks that a step selects; none if the system lacks them. */
-    static List<Task> tasksOf(ScheduleStep step, LockStep.Servers servers) {
+    public static List<Task> tasksOf(ScheduleStep step, LockStep.Servers servers) {
         return servers.runbooks().getOrDefault(step.subject(), List.of()).stream()
                 .filter(task -> step.argument().equals(step.subject())
                         || alone(step, task).equals(Optional.of(step)))
@@ -82,11 +82,13 @@ public final class Runbook {
             cluster.log.waived++;
             return;
         }
-        for (Task task : tasks) {
+        for (Task task : stepper.shape().abridgment().select(name, tasks)) {
             if (!needsPartition(task)) {
                 endPartition();
             }
-            if (!stepper.ended()) {
+            if (stepper.ended()) {
+                cluster.log.tasksLeft++;
+            } else {
                 complete(task);
             }
         }

@@ -69,7 +69,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     SetupOptions setup = SetupOptions.DEFAULT;
 
-    private final BusyLoops busyLoops = new BusyLoops(this);
+    private final BusyLoops busyLoops;
     private final Workspace workspace;
     private final ClassLoading loading;
     private final boolean onDisks;
@@ -100,6 +100,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             throws IOException {
         this.loading = loading;
         this.workspace = workspace;
+        busyLoops = new BusyLoops(this, shape.abridgment());
         changedLines = new LineRecorder(workspace.change);
         onDisks = shape.disks();
         fileFaults = new FileFaults(this, workspace, onDisks);

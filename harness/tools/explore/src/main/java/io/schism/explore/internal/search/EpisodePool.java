@@ -16,6 +16,7 @@ import io.schism.explore.internal.engine.SteppedApplication;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.engine.Workspace;
+import io.schism.explore.internal.schedule.Abridgment;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.linux.spi.step.SteppedProcess;
@@ -324,7 +325,7 @@ public final class EpisodePool implements AutoCloseable {
             Workspace workspace = Objects.requireNonNull(workspaces.get(Thread.currentThread()));
             Episode episode = Stepper.run(servers(shape.settings()), shape, workspace, script, classes, wanted);
             if (episode.stuck().isPresent()) {
-                stuckListener.accept(episode);
+                stuckListener.accept(episode.replayedWith(Abridgment.NONE));
             }
             return Optional.of(episode);
         } catch (CancellationException abandoned) {

@@ -1,0 +1,90 @@
+package io.schism.explore.internal.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.etcd.internal.EtcdProvider;
+import io.schism.explore.internal.engine.BusyLoops;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.Abridgment;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.linux.Requires;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares the etcd on the PATH with a wrapper script that loops before it restarts a node. */
+@Timeout(600)
+class BusyLoopTrialsIT {
+    private static final String ENDLESS = "while :; do :; done";
+
+    /** Computes for 170 clock ticks of 10 ms, which exceeds only the short limit. */
+    private static final String SLOW = """
+            until [ $((${user:-0} + ${system:-0})) -ge 170 ]; do
+                read -r _ _ _ _ _ _ _ _ _ _ _ _ _ user system _ </proc/self/stat
+            done""";
+
+    @TempDir
+    Path directory;
+
+    @BeforeEach
+    void requireEtcd() {
+        Requires.etcd();
+    }
+
+    @Test
+    void reportsAnEndlessLoopAsItRecursUnderTheFullLimit() throws IOException {
+        ScheduleTrials.Result result = compareAfterOneEndlessLoop(ENDLESS);
+
+        assertThat(result.sample().showsRise()).isTrue();
+        assertThat(result.shrunk().episode().shape().abridgment()).isEqualTo(Abridgment.NONE);
+        assertThat(result.shrunk().failure().message()).doesNotContain("limit of 0 CPU seconds");
+    }
+
+    @Test
+    void aSlowRestartIsNoEvidenceOfALoop() throws IOException {
+        ScheduleTrials.Result result = compareAfterOneEndlessLoop(SLOW);
+
+        assertThat(result.sample().build().played()).isPositive();
+        assertThat(result.sample().build().failed()).isZero();
+    }
+
+    /** Finds a busy loop, and plays its trials on a build that runs the given commands instead. */
+    private ScheduleTrials.Result compareAfterOneEndlessLoop(String commands) throws IOException {
+        Path restart = Files.writeString(directory.resolve("restart"), ENDLESS);
+        Path wrapper = Files.writeString(directory.resolve("etcd"), """
+                #!/bin/sh
+                for argument; do case $argument in --data-dir=*) data=${argument#*=} ;; esac; done
+                if [ -d "$data/member" ]; then trap 'exit 2' QUIT; . '%s'; fi
+                exec etcd "$@"
+                """.formatted(restart));
+        assertThat(wrapper.toFile().setExecutable(true)).isTrue();
+        EtcdProvider etcd = new EtcdProvider();
+        Map<String, String> settings = Map.of("election-timeout", "500ms");
+        try (EpisodePool tested = new EpisodePool(etcd, Optional.of(wrapper.toString()), 1);
+                Reference reference = new Reference(etcd, Optional.empty(), settings, Map.of())) {
+            tested.open(Optional.empty());
+            reference.open(1);
+            Episode episode = tested.runFresh(
+                    new ClusterShape(1, 0, false, settings),
+                    Stepper.Script.of(List.of(ScheduleStep.parse("crash n1"))));
+            Hit hit = new Hit(episode, episode.failures().get(0));
+            assertThat(hit.failure().anomaly()).isEqualTo(BusyLoops.ANOMALY);
+
+            Files.writeString(restart, commands);
+            Catalog catalog = new Catalog(etcd, tested, reference);
+            return new ScheduleTrials(tested, reference, catalog, 1, () -> false, () -> false, () -> true)
+                    .compare(hit, reference.replay(episode), trial -> false);
+        }
+    }
+}

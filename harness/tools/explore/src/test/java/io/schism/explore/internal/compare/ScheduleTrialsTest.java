@@ -1,0 +1,92 @@
+package io.schism.explore.internal.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.LockStep.Task;
+import io.schism.explore.PrimaryBackup;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.schedule.Abridgment;
+import io.schism.explore.internal.schedule.ClusterShape;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The tested build stalls in the first task of each runbook. */
+class ScheduleTrialsTest {
+    private final List<Episode> playedInFull = new ArrayList<>();
+
+    @Test
+    void theReferencePlaysTheRestOfAFailedRunbookOnlyOnce() throws IOException {
+        ScheduleTrials.Result result = compare("write n1", "runbook cleanup");
+
+        assertThat(result.sample().showsRise()).isTrue();
+        assertThat(result.shrunk().steps()).map(ScheduleStep::toString).containsExactly("runbook cleanup");
+        assertThat(result.shrunk().episode().shape().abridgment()).isEqualTo(Abridgment.NONE);
+        assertThat(playedInFull).hasSize(1);
+    }
+
+    /** Without a write, both builds refuse to catch up. */
+    @Test
+    void aScheduleIsNoEvidenceIfTheReferenceStallsLaterInItsRunbook() throws IOException {
+        ScheduleTrials.Result result = compare("write n1", "runbook catch-up");
+
+        assertThat(result.shrunk().steps()).map(ScheduleStep::toString).containsExactly("write n1", "runbook catch-up");
+    }
+
+    @Test
+    void aRunbookThatStartsWithOtherTasksIsNotAbridged() {
+        Abridgment abridgment = new Abridgment(false, Map.of("cleanup", tasks("vacuum")));
+
+        assertThat(abridgment.select("cleanup", tasks("vacuum", "sweep"))).isEqualTo(tasks("vacuum"));
+        assertThat(abridgment.select("cleanup", tasks("sweep", "vacuum"))).hasSize(2);
+        assertThat(abridgment.select("other", tasks("vacuum", "sweep"))).hasSize(2);
+    }
+
+    private ScheduleTrials.Result compare(String... steps) throws IOException {
+        PrimaryBackup system = store("failing-admin");
+        try (EpisodePool tested = new EpisodePool(system, Optional.empty(), 1);
+                Reference reference = new Reference(store("none"), Optional.empty(), Map.of(), Map.of())) {
+            tested.open(Optional.empty());
+            reference.open(3);
+            Episode episode = tested.runFresh(
+                    new ClusterShape(3, 0, false, Map.of()),
+                    Stepper.Script.of(Stream.of(steps).map(ScheduleStep::parse).toList()));
+            Hit hit = Hit.of(
+                    episode, episode.violations().get(episode.violations().size() - 1));
+            Reference.ReferenceReplay replay = reference.replay(episode);
+            reference.observe(playedInFull::add);
+            Catalog catalog = new Catalog(system, tested, reference);
+            return new ScheduleTrials(tested, reference, catalog, 1, () -> true, () -> true, () -> true)
+                    .compare(hit, replay, trial -> false);
+        }
+    }
+
+    private static PrimaryBackup store(String flaw) {
+        return new PrimaryBackup() {
+            @Override
+            protected Map<String, String> settings() {
+                return Map.of("flaw", flaw);
+            }
+
+            @Override
+            public Map<String, List<Task>> runbooks() {
+                return Map.of("cleanup", tasks("vacuum", "sweep"), "catch-up", tasks("vacuum", "catch-up"));
+            }
+        };
+    }
+
+    private static List<Task> tasks(String... operations) {
+        return Stream.of(operations)
+                .map(operation -> new Task(new Request.Maintain(operation), false))
+                .toList();
+    }
+}
