@@ -63,15 +63,17 @@ final class EtcdClients {
     private final Optional<EtcdCertificates> certificates;
     private final Optional<EtcdAuth> auth;
     private final Optional<GrpcProxies> proxies;
+    private final boolean configuredByUser;
+
+    /** Whether no proxy can be in front of a member. A user's node may be one. */
+    private final boolean direct;
+
     private final Optional<ReleasedJetcd> jetcd;
     private final Set<EtcdIssue> checkedIssues = EnumSet.allOf(EtcdIssue.class);
     private final Map<Environment, OperatorClient<PinnedChannel>> operators = new ConcurrentHashMap<>();
 
     /** What the {@link #probe} found the server to lack. */
     private volatile Set<OptionalApi> missing = Set.of();
-
-    /** Whether the {@link #probe} found that no proxy can be in front of a member. A user's node may be one. */
-    private volatile boolean direct;
 
     /** Confines the workload if the user's cluster already has data. */
     private volatile Optional<Sandbox> sandbox = Optional.empty();
@@ -82,12 +84,15 @@ final class EtcdClients {
             List<EtcdVersion> versions,
             Optional<EtcdCertificates> certificates,
             Optional<EtcdAuth> auth,
-            Optional<GrpcProxies> proxies) {
+            Optional<GrpcProxies> proxies,
+            boolean configuredByUser) {
         this.settings = settings;
         this.oldest = Collections.min(versions);
         this.certificates = certificates;
         this.auth = auth;
         this.proxies = proxies;
+        this.configuredByUser = configuredByUser;
+        this.direct = proxies.isEmpty() && !configuredByUser;
         this.jetcd = Optional.of(settings.get(EtcdSettings.CLIENT))
                 .filter(client -> client != Client.PINNED)
                 .map(ReleasedJetcd::new);
@@ -188,8 +193,7 @@ final class EtcdClients {
     }
 
     /** Finds out what the server lacks, and returns the guarantees that the workload will not test. */
-    List<Guarantee> probe(ClientContext context, boolean configuredByUser) {
-        direct = proxies.isEmpty() && !configuredByUser;
+    List<Guarantee> probe(ClientContext context) {
         try (PinnedChannel channel = channel(clientAddress(context), context.timeout())) {
             if (configuredByUser) {
                 confineIfUsed(context.workload().orElse(""), EtcdMembers.revision(channel));

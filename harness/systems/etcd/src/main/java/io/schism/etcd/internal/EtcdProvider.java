@@ -225,7 +225,7 @@ public final class EtcdProvider
     @Override
     public Database createForCompose(SystemOptions options) {
         EtcdSettings.requireOnly(EtcdSettings.OF_CLIENTS, options);
-        return new EtcdSystem(EtcdRelease.of(options), EtcdSettings.of(options.settings()), false).configuredByUser();
+        return EtcdSystem.configuredByUser(EtcdRelease.of(options), EtcdSettings.of(options.settings()));
     }
 
     @Override

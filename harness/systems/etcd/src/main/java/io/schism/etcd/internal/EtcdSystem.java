@@ -128,7 +128,7 @@ public final class EtcdSystem
     /** The directory for the logs of the proxies, set by {@link #prepare}. */
     private volatile Path logs = Path.of("nodes");
 
-    private volatile boolean configuredByUser;
+    private final boolean configuredByUser;
 
     /** The longest election timeout that the user's members have logged. */
     private volatile Optional<Duration> loggedTimeout = Optional.empty();
@@ -143,6 +143,11 @@ public final class EtcdSystem
      * and the upgrade target.
      */
     EtcdSystem(EtcdRelease release, Settings settings, boolean versionsChange) {
+        this(release, settings, versionsChange, false);
+    }
+
+    private EtcdSystem(EtcdRelease release, Settings settings, boolean versionsChange, boolean configuredByUser) {
+        this.configuredByUser = configuredByUser;
         this.release = release;
         this.settings = settings;
         this.certificates =
@@ -162,13 +167,12 @@ public final class EtcdSystem
                 : Optional.empty();
         this.oldest = versions.get(0);
         this.newest = versions.get(versions.size() - 1);
-        this.clients = new EtcdClients(settings, versions, certificates, auth, proxies);
+        this.clients = new EtcdClients(settings, versions, certificates, auth, proxies, configuredByUser);
     }
 
-    /** Declares that Schism does not choose the members' flags, so that the description claims none. */
-    EtcdSystem configuredByUser() {
-        configuredByUser = true;
-        return this;
+    /** Creates a system whose members' flags Schism does not choose, so that its description claims none. */
+    static EtcdSystem configuredByUser(EtcdRelease release, Settings settings) {
+        return new EtcdSystem(release, settings, false, true);
     }
 
     @Override
@@ -451,7 +455,7 @@ public final class EtcdSystem
 
     @Override
     public List<Guarantee> probe(ClientContext context) {
-        return clients.probe(context, configuredByUser);
+        return clients.probe(context);
     }
 
     @Override
