@@ -12,19 +12,26 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.system.ClientContext;
+import io.schism.api.system.Database;
 import io.schism.api.system.Settings;
+import io.schism.api.system.SystemOptions;
 import io.schism.etcd.internal.client.Bytes;
 import io.schism.etcd.internal.client.OptionalApi;
 import io.schism.etcd.internal.external.EtcdEndpoints;
 import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.release.EtcdVersion;
 import io.schism.etcd.internal.settings.EtcdSettings;
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.RevisionedStore;
+import io.schism.workloads.client.Session;
 import io.schism.workloads.client.RevisionedStore.StreamingStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,6 +69,23 @@ class ProbesTest {
     void probesProgressRequestsOnlyBehindTheProxy() throws IOException {
         assertThat(EtcdClients.partsToProbe("store", false)).doesNotContain(OptionalApi.PROGRESS);
         assertThat(EtcdClients.partsToProbe("store", true)).contains(OptionalApi.PROGRESS);
+    }
+
+    /** The exemption {@code retried-revoke} applies only to a store that is not direct. */
+    @Test
+    void aNodeOfAComposeFileMayBeAProxy() throws IOException {
+        SystemOptions options = SystemOptions.local(Map.of(), Optional.of(program("3.7.5")));
+
+        assertThat(isDirect(new EtcdProvider().createForCompose(options))).isFalse();
+        assertThat(isDirect(new EtcdProvider().create(options))).isTrue();
+    }
+
+    private static boolean isDirect(Database etcd) {
+        ClientContext context = new ClientContext(
+                null, new Node("n1"), new InetSocketAddress("127.0.0.1", 1), Optional.of("store"), Duration.ofDays(1));
+        try (Session session = etcd.connect(context)) {
+            return session.require(RevisionedStore.class).direct();
+        }
     }
 
     @Test
