@@ -8,12 +8,16 @@ import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.explore.ToyStore;
+import io.schism.explore.internal.process.ControlledProcess;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
+import io.schism.explore.internal.search.EpisodePool;
+import io.schism.linux.spi.step.BusyLoopException;
 import io.schism.nemesis.control.Node;
 import io.schism.results.Failure;
 import io.schism.statemachine.KeyValueStateMachine;
@@ -22,7 +26,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -72,6 +78,56 @@ class SteppedClusterTest {
         assertThat(episode.result().parts())
                 .extracting(CheckResult::reason)
                 .contains("cannot decode what n1 wrote to log: unknown format");
+    }
+
+    @Test
+    void recordsTheResponseThatPrecedesABusyLoop() throws IOException, ReflectiveOperationException {
+        var constructor = BusyLoopException.class.getDeclaredConstructor(String.class);
+        constructor.setAccessible(true);
+        BusyLoopException loop = constructor.newInstance("it never stopped");
+
+        try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
+            pool.open(Optional.empty());
+            Episode episode = pool.runFresh(new ClusterShape(1, 0, false, Map.of()), stepper -> {
+                SteppedNode node = stepper.running().get(0);
+                node.process = new Looping(Objects.requireNonNull(node.process), loop);
+                stepper.apply(ScheduleStep.of(StepKind.WRITE, N1));
+            });
+
+            assertThat(episode.failures()).extracting(Failure::anomaly).containsExactly(BusyLoops.ANOMALY);
+            assertThat(episode.history().operations())
+                    .extracting(Operation::type)
+                    .containsExactly(Operation.Type.INVOKE, Operation.Type.OK);
+        }
+    }
+
+    /** Reacts like another process, and is then in a busy loop. */
+    private record Looping(ControlledProcess process, BusyLoopException loop) implements ControlledProcess {
+        @Override
+        public void awaitIdle() throws IOException {
+            process.awaitIdle();
+            throw loop;
+        }
+
+        @Override
+        public void advanceTo(long nanos) throws IOException {
+            process.advanceTo(nanos);
+        }
+
+        @Override
+        public OptionalInt exitStatus() {
+            return process.exitStatus();
+        }
+
+        @Override
+        public List<String> threadStates() {
+            return process.threadStates();
+        }
+
+        @Override
+        public void kill() throws IOException {
+            process.kill();
+        }
     }
 
     private static Episode run(ScheduleStep... steps) throws IOException {
