@@ -29,6 +29,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -197,6 +198,9 @@ public final class SteppedEtcdStore implements SteppedStore {
         /** The watches that the member has yet to confirm. It does so in order, and a rejection names no watch. */
         private final Queue<Long> unconfirmed = new ArrayDeque<>();
 
+        /** The watches that were created after the latest progress request, to which no notification applies yet. */
+        private final Set<Long> unrequested = new HashSet<>();
+
         private @Nullable Sender sender;
 
         WatchCall(Node node) {
@@ -211,6 +215,7 @@ public final class SteppedEtcdStore implements SteppedStore {
                     : StoreRpcs.filtered(StoreRpcs.watch(options.keys(), 1, options.previous()), options.events());
             open.put(id, new Watch(watch, listener, new EventHash()));
             unconfirmed.add(id);
+            unrequested.add(id);
             send(WatchRequest.newBuilder()
                     .setCreateRequest(create.toBuilder()
                             .setStartRevision(watch.from())
@@ -227,6 +232,7 @@ public final class SteppedEtcdStore implements SteppedStore {
 
         @Override
         public void requestProgress() throws IOException {
+            unrequested.clear();
             send(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()));
         }
 
@@ -260,8 +266,9 @@ public final class SteppedEtcdStore implements SteppedStore {
             long id = message.getCreated() && !unconfirmed.isEmpty() ? unconfirmed.remove() : message.getWatchId();
             Watch watch = open.get(id);
             if (id == GrpcWatchStream.ALL_WATCHES) {
+                // A notification and a confirmation can overtake each other (etcd-early-progress).
                 open.forEach((each, covered) -> {
-                    if (!unconfirmed.contains(each)) {
+                    if (!unconfirmed.contains(each) && !unrequested.contains(each)) {
                         covered.listener().received(StoreRpcs.toWatchResponse(message, true));
                     }
                 });
