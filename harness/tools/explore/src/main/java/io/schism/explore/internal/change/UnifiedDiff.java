@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** The places that a unified diff changes in Go sources, without tests, comments and closing braces. Immutable. */
 public final class UnifiedDiff {
@@ -47,10 +48,6 @@ public final class UnifiedDiff {
             return !NO_CODE.matcher(text).matches();
         }
 
-        boolean altersSynchronization() {
-            return sign != ' ' && SYNCHRONIZATION.matcher(text).find();
-        }
-
         Place start() {
             return new Place(
                     number,
@@ -77,7 +74,7 @@ public final class UnifiedDiff {
                 if (file.endsWith(".go") && !file.endsWith("_test.go") && !places.isEmpty()) {
                     files.computeIfAbsent(file, first -> new ArrayList<>()).addAll(places);
                     addFunctions(file, line, rows);
-                    altersSynchronization |= rows.stream().anyMatch(Row::altersSynchronization);
+                    altersSynchronization |= synchronizesAmongEdits(rows);
                 }
             }
         }
@@ -91,6 +88,13 @@ public final class UnifiedDiff {
                 functions.add(SourceFunction.of(file, name));
             }
         }
+    }
+
+    /** A statement that has moved across a lock leaves that lock unchanged, between a deletion and an addition. */
+    private static boolean synchronizesAmongEdits(List<Row> rows) {
+        int[] edits = IntStream.range(0, rows.size()).filter(index -> rows.get(index).sign() != ' ').toArray();
+        return rows.subList(edits[0], edits[edits.length - 1] + 1).stream()
+                .anyMatch(row -> SYNCHRONIZATION.matcher(row.text()).find());
     }
 
     private static Optional<String> declaredIn(String line) {
@@ -132,7 +136,7 @@ public final class UnifiedDiff {
         return functions.stream().distinct().toList();
     }
 
-    /** Returns whether an added or deleted line seems to use a lock, a channel or an atomic variable. */
+    /** Returns whether a line in or between the edits of a hunk seems to use a lock, a channel or an atomic. */
     boolean altersSynchronization() {
         return altersSynchronization;
     }

@@ -76,16 +76,16 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
             }
         });
         if (replicated) {
-            List<Stage> failovers = List.of(
-                    () -> transfer(leader()),
-                    () -> changeRole(leader()),
-                    () -> changeRole(follower()),
-                    this::truncateLog,
-                    () -> installSnapshot(follower()));
-            for (Stage operation : failovers) {
-                surveySometimes(operation, failoverRate());
+            inOrder(
+                    () -> survey(() -> transfer(leader())),
+                    () -> survey(() -> changeRole(leader())),
+                    () -> survey(() -> changeRole(follower())),
+                    () -> survey(this::truncateLog),
+                    () -> survey(() -> installSnapshot(follower())));
+            if (chance(MEMBERSHIP_RATE)
+                    || passedBy.keySet().stream().noneMatch(site -> sites.relationOf(site) == Relation.INSIDE)) {
+                inOrder(() -> survey(this::changeMembers));
             }
-            surveySometimes(this::changeMembers, MEMBERSHIP_RATE);
         }
         for (int i = 0; i < RACES && !passedBy.isEmpty(); i++) {
             inOrder(() -> raceAt(drawSite()));
@@ -102,11 +102,6 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
                 () -> apply(StepKind.READ, follower()),
                 () -> apply(StepKind.COMPACT, leader()),
                 () -> apply(StepKind.COMPACT, follower()));
-    }
-
-    /** Returns how often a change of leader or a snapshot is surveyed although shorter operations pass the change. */
-    double failoverRate() {
-        return 1;
     }
 
     /** Sets up the state in which a thread is then parked. */
@@ -131,13 +126,6 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
     void resume(Node node) throws IOException {
         apply(StepKind.UNPARK, node);
         flow();
-    }
-
-    /** Surveys a long operation at some rate, and whenever no operation has passed a changed function yet. */
-    private void surveySometimes(Stage operation, double rate) throws IOException {
-        if (chance(rate) || passedBy.keySet().stream().noneMatch(site -> sites.relationOf(site) == Relation.INSIDE)) {
-            inOrder(() -> survey(operation));
-        }
     }
 
     private void survey(Stage operation) throws IOException {
@@ -181,9 +169,10 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
         List<Passage> passages = passedBy.getOrDefault(target, List.of());
         Passage passage = chance(0.5) ? passages.get(0) : anyOf(passages);
         prepareRace();
+        // A leader usually reaches a site first, so a follower gets its turn only if the leader is left out.
         runWith(
                 passage.operation(),
-                node -> parkedNode().isEmpty() && node.leads() == passage.atLeader()
+                node -> parkedNode().isEmpty() && (passage.atLeader() || !node.leads())
                         ? Preemption.Chooser.within(sites.scope(), target::equals)
                         : NOWHERE);
         Optional<Node> parked = parkedNode();
@@ -242,7 +231,7 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
         tickLeader();
     }
 
-    final void installSnapshot(Node follower) throws IOException {
+    void installSnapshot(Node follower) throws IOException {
         leaveBehind(follower, this::burst);
         cluster.apply(ScheduleStep.of(StepKind.HEAL_LINK, leader(), follower));
         tickLeader();

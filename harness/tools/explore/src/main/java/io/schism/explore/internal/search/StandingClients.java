@@ -86,8 +86,8 @@ final class StandingClients {
         }
     }
 
-    /** Asks each node for the keys of the lease that is revoked next. */
-    void inspectLeases() throws IOException {
+    /** Lists the leases of each node. */
+    void listLeases() throws IOException {
         for (SteppedNode node : cluster.running()) {
             if (!leases.isEmpty()) {
                 send(node.name(), new ListLeases(leases.element()));

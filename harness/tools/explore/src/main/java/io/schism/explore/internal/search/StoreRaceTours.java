@@ -9,6 +9,7 @@ import io.schism.workloads.spi.RequestSource.Family;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
@@ -21,16 +22,17 @@ final class StoreRaceTours extends RaceTours {
     private static final double REQUEST_RATE_ALONE = 0.5;
 
     /** With replication, each takes ten steps, and the single voter has already met it. */
-    private static final double REQUEST_RATE_REPLICATED = 0.2;
+    private static final double REQUEST_RATE_REPLICATED = 0.1;
 
-    /** A step of a native server takes far longer than one of a Java node. */
-    private static final double FAILOVER_RATE = 0.3;
+    /** How often a follower installs a snapshot beside its parked thread, which replaces nearly all of its state. */
+    private static final double SNAPSHOT_RATE = 0.6;
 
     /** How often the node crashes at the end of a race. A later commit would repair what the race has persisted. */
     private static final double CRASH_RATE = 0.25;
 
     private final StandingClients clients;
     private final StoreTraffic traffic;
+    private Optional<Node> snapshotSender = Optional.empty();
 
     StoreRaceTours(Stepper cluster, RandomGenerator random, ChangedSites sites) {
         super(cluster, random, sites);
@@ -44,7 +46,7 @@ final class StoreRaceTours extends RaceTours {
         operations.addAll(List.of(
                 () -> clients.rotateLeases(anyRunning()),
                 clients::renew,
-                clients::inspectLeases,
+                clients::listLeases,
                 () -> catchUpWatches(anyRunning()),
                 () -> apply(StepKind.PROGRESS, anyWatched()),
                 () -> apply(StepKind.CANCEL, anyWatched()),
@@ -59,13 +61,20 @@ final class StoreRaceTours extends RaceTours {
     }
 
     @Override
-    double failoverRate() {
-        return FAILOVER_RATE;
+    void installSnapshot(Node follower) throws IOException {
+        snapshotSender = Optional.of(leader());
+        super.installSnapshot(follower);
     }
 
-    /** The watches and leases of earlier races remain, unless the node has crashed. */
+    /** The watches and leases of earlier races remain, unless their node has crashed. */
     @Override
     void prepareRace() throws IOException {
+        if (snapshotSender.isPresent()) {
+            // For 30 s after a snapshot, etcd keeps its log and so sends no other.
+            apply(StepKind.CRASH, snapshotSender.get());
+            snapshotSender = Optional.empty();
+            settle();
+        }
         Node node = anyRunning();
         if (!cluster.store().orElseThrow().watchesAt(node)) {
             clients.watch(node);
@@ -74,8 +83,7 @@ final class StoreRaceTours extends RaceTours {
 
     @Override
     List<Stage> drawRequests(Node node) {
-        List<Stage> requests = new ArrayList<>(super.drawRequests(node));
-        List<Stage> ofStore = List.of(
+        List<Stage> ofStore = new ArrayList<>(List.of(
                 () -> clients.rotateLeases(leader()),
                 clients::renew,
                 () -> catchUpWatches(node),
@@ -84,15 +92,16 @@ final class StoreRaceTours extends RaceTours {
                 () -> traffic.write(node),
                 () -> cluster.apply(StoreTraffic.fullRead(node, chance(0.5))),
                 this::compactStore,
-                () -> maintain(node, anyOf(cluster.maintenance())),
-                () -> apply(StepKind.PAUSE, node),
-                () -> {
-                    if (!node.equals(leader())) {
-                        installSnapshot(node);
-                    }
-                });
+                () -> apply(StepKind.PAUSE, node)));
+        for (String operation : cluster.maintenance()) {
+            ofStore.add(() -> maintain(node, operation));
+        }
+        List<Stage> requests = new ArrayList<>(super.drawRequests(node));
         double rate = replicated ? REQUEST_RATE_REPLICATED : REQUEST_RATE_ALONE;
         ofStore.stream().filter(request -> chance(rate)).forEach(requests::add);
+        if (!node.equals(leader()) && chance(SNAPSHOT_RATE)) {
+            requests.add(() -> installSnapshot(node));
+        }
         return requests;
     }
 

@@ -75,6 +75,13 @@ class UnifiedDiffTest {
     }
 
     @Test
+    void aStatementThatLeavesACriticalSectionAltersSynchronization() throws IOException {
+        UnifiedDiff diff = read("+++ b/log.go\n@@ -1,2 +1,2 @@\n-  run()\n   s.mu.Unlock()\n+  run()\n");
+
+        assertThat(diff.altersSynchronization()).isTrue();
+    }
+
+    @Test
     void rejectsAnotherFormat() {
         assertThatThrownBy(() -> read("log.go | 2 +-\n"))
                 .isInstanceOf(UsageException.class)
