@@ -30,7 +30,7 @@ class TourIndexIT {
     private static <S extends DatabaseProvider & LockStep> void assertIndexed(S system, Optional<String> program)
             throws IOException {
         try (EpisodePool pool = new EpisodePool(system, program, 1)) {
-            List<String> tours = TourIndexer.firstPlays(pool).stream()
+            List<String> tours = TourIndexer.proposals(pool, 1).stream()
                     .map(proposal -> proposal.tour().orElseThrow().id)
                     .toList();
 

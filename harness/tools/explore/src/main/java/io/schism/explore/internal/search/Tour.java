@@ -3,6 +3,7 @@ package io.schism.explore.internal.search;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.SettingSpace;
 import io.schism.explore.internal.change.SourceFunction;
 import io.schism.explore.internal.engine.Runbook;
 import io.schism.explore.internal.engine.Stepper;
@@ -26,12 +27,18 @@ import java.util.random.RandomGenerator;
  * old bug ends only one of them, and a new one is quick to shrink. Immutable.
  */
 public final class Tour {
+    /** The id of the tour of races. */
+    static final String RACES = "races";
+
     private static final int MIN_VOTERS = 3;
 
     final Setup setup;
 
     /** Its name in a {@link TourIndex}. The tour of a runbook has that runbook's name. */
     public final String id;
+
+    /** The value that it has in every play, if any. */
+    private final Optional<TourVariant> variant;
 
     private final Script script;
 
@@ -70,8 +77,13 @@ public final class Tour {
     }
 
     private Tour(Setup setup, String id, Script script) {
+        this(setup, id, Optional.empty(), script);
+    }
+
+    private Tour(Setup setup, String id, Optional<TourVariant> variant, Script script) {
         this.setup = setup;
         this.id = id;
+        this.variant = variant;
         this.script = script;
     }
 
@@ -122,7 +134,7 @@ public final class Tour {
         ChangedSites sites = new ChangedSites(changed);
         Setup setup = new Setup(chosenVoters.orElse(MIN_VOTERS), false, false);
         return new Family<>(setup, (cluster, random) -> new RaceTours(cluster, random, sites))
-                .tour(RaceTours::race, "races");
+                .tour(RaceTours::race, RACES);
     }
 
     /** The store of an embedded library is Schism's. */
@@ -199,6 +211,18 @@ public final class Tour {
             }
         }
         return tours;
+    }
+
+    /** Returns a tour with the same steps that always has a value of a setting. */
+    Tour with(String setting, String value) {
+        TourVariant added = new TourVariant(id, setting, value);
+        return new Tour(setup, added.id(), Optional.of(added), script);
+    }
+
+    /** Returns a draw of a space, with the value that this tour always has. */
+    Map<String, String> adapt(Map<String, String> drawn, SettingSpace space) {
+        return variant.map(needed -> space.including(drawn, needed.setting(), needed.value()))
+                .orElse(drawn);
     }
 
     /** Applies its steps, with or without {@linkplain TourPolicy#allowDetours detours}, and heals the cluster. */

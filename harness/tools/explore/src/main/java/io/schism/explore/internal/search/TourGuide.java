@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 /**
  * Opens a search with {@linkplain Tour tours}, and adds more at intervals. Only a repeat has drawn settings and
  * detours. It prefers the tours that run the change, first by a {@link TourIndex} and then by observation, and the
- * settings that are {@linkplain Relevance named like} it. Not thread-safe.
+ * settings that are {@linkplain Relevance named like} it. If the change needs a setting, it opens with {@linkplain
+ * TourVariant variants} that have it. Not thread-safe.
  */
 public final class TourGuide implements SearchGuide {
     /** How many tours at most precede the first random episode. */
@@ -125,7 +126,14 @@ public final class TourGuide implements SearchGuide {
         relevance = new Relevance(changed.stream()
                 .flatMap(function -> Stream.of(function.file(), function.name()))
                 .toList());
-        List<Progress> ranked = index.rank(changed).stream()
+        List<String> ids = index.rank(changed);
+        List<TourVariant> variants = ids.stream()
+                .flatMap(id -> TourVariant.parse(id).stream())
+                .filter(variant -> pool.settingSpace().offers(variant.setting(), variant.value()))
+                .limit(RELEVANT)
+                .toList();
+        variants.forEach(this::addVariant);
+        List<Progress> ranked = ids.stream()
                 .flatMap(id -> tours.stream().filter(progress -> progress.tour.id.equals(id)))
                 .toList();
         tours.removeAll(ranked);
@@ -156,6 +164,31 @@ public final class TourGuide implements SearchGuide {
             for (int position : altersSynchronization ? LIKELY_RACES : RACES) {
                 tours.add(Math.min(position, tours.size()), new Progress(races, false));
             }
+        }
+        List<TourVariant> leading = variants.stream()
+                .filter(variant -> ids.indexOf(variant.id()) < RELEVANT)
+                .toList();
+        if (2 * leading.size() >= RELEVANT) {
+            varyRaces(leading.get(0));
+        }
+    }
+
+    private void addVariant(TourVariant variant) {
+        tours.stream()
+                .filter(progress -> progress.tour.id.equals(variant.tour()))
+                .findFirst()
+                .ifPresent(plain -> tours.add(
+                        new Progress(plain.tour.with(variant.setting(), variant.value()), plain.keepsDefaults)));
+    }
+
+    /** Gives every other tour of races the value of a variant. The index lacks them, as they depend on the change. */
+    private void varyRaces(TourVariant variant) {
+        List<Progress> races = tours.stream()
+                .filter(progress -> progress.tour.id.equals(Tour.RACES))
+                .toList();
+        for (int i = 0; i < races.size(); i += 2) {
+            Tour varied = races.get(i).tour.with(variant.setting(), variant.value());
+            tours.set(tours.indexOf(races.get(i)), new Progress(varied, false));
         }
     }
 
@@ -192,11 +225,12 @@ public final class TourGuide implements SearchGuide {
         Progress next = tours.stream()
                 .min(Comparator.comparingInt(Progress::weightedPlays))
                 .orElseThrow();
-        Map<String, String> chosen = next.plays == 0
+        Map<String, String> preferred = next.plays == 0
                 ? pool.settingSpace().usual()
                 : next.nextSettings.orElseGet(() -> leastTried(next, others));
+        next.nextSettings = next.nextSettings.filter(pending -> !pending.equals(preferred));
+        Map<String, String> chosen = next.tour.adapt(preferred, pool.settingSpace());
         next.triedValues.addAll(Map.copyOf(chosen).entrySet());
-        next.nextSettings = next.nextSettings.filter(pending -> !pending.equals(chosen));
         Map<String, String> settings = forTour(chosen);
         next.plays++;
         if (next.keepsDefaults || (next.plays > 1 && random.nextInt(KEEPS_DEFAULTS) == 0)) {

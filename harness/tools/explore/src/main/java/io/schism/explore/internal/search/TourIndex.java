@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
  *
  * <p>{@code scripts/index-tours} writes the resource {@code META-INF/schism/tours/SYSTEM.txt}. A line with a file is
  * followed by an indented line for each function, with its tours. A final {@value #MORE} stands for further ones.
+ * Code that needs an unusual setting also has {@linkplain TourVariant variants} of tours.
  */
 public final class TourIndex {
     /** The index of a system that has none. */
@@ -77,12 +78,13 @@ public final class TourIndex {
     Set<String> tours() {
         return entries.values().stream()
                 .flatMap(entry -> entry.tours().stream())
+                .map(id -> TourVariant.parse(id).map(TourVariant::tour).orElse(id))
                 .collect(Collectors.toSet());
     }
 
     /**
      * Returns the tours of the changed functions, best first. Those of the same files and directories follow, which is
-     * all that is known about a new function or one that every tour covers.
+     * all that is known about a new function or one that every tour covers. Their variants are left out.
      */
     List<String> rank(Collection<SourceFunction> changed) {
         Map<String, Double> scores = new HashMap<>();
@@ -91,8 +93,12 @@ public final class TourIndex {
                     .mapToDouble(each -> closeness(each, function))
                     .max()
                     .orElse(0);
-            for (int i = 0; i < entry.tours().size() && weight > 0; i++) {
-                scores.merge(entry.tours().get(i), weight / (i + 1), Double::sum);
+            List<String> tours = entry.tours().stream()
+                    .filter(id ->
+                            weight == SAME_FUNCTION || TourVariant.parse(id).isEmpty())
+                    .toList();
+            for (int i = 0; i < tours.size() && weight > 0; i++) {
+                scores.merge(tours.get(i), weight / (i + 1), Double::sum);
             }
         });
         return scores.keySet().stream()

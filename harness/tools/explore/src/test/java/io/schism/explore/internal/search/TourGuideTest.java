@@ -2,6 +2,7 @@ package io.schism.explore.internal.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.system.SettingSpace;
 import io.schism.explore.ToyStore;
 import io.schism.explore.internal.change.SourceFunction;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -26,6 +27,9 @@ class TourGuideTest {
             store/Cleaner
               clean vacuum diverge
               pause hold-syncs ...
+            log/Output
+              print diverge+flaw=verbose vacuum+flaw=verbose replicate+flaw=verbose
+              flush replicate diverge+flaw=verbose vacuum+flaw=gone gone+flaw=verbose ...
             """);
 
     private static class OperatedStore extends ToyStore {
@@ -33,6 +37,56 @@ class TourGuideTest {
         public Map<String, List<Task>> runbooks() {
             return Map.of("vacuum", List.of(new Task(new Request.Maintain("vacuum"), true)));
         }
+    }
+
+    private static final class VariedStore extends OperatedStore {
+        @Override
+        public SettingSpace lockStepSettings(Map<String, String> explicit) {
+            return SettingSpace.EMPTY.sometimes("flaw", "verbose", "hesitant");
+        }
+
+        @Override
+        public List<String> preemptedClasses() {
+            return List.of(ToyStore.Server.class.getName());
+        }
+    }
+
+    @Test
+    void opensWithTheSettingThatAChangeNeedsAndKeepsItInRepeats() throws IOException {
+        List<Proposal> proposals = proposalsFor("print", 9);
+
+        assertThat(idsOf(proposals))
+                .startsWith("diverge+flaw=verbose", "vacuum+flaw=verbose", "replicate+flaw=verbose");
+        assertThat(proposals)
+                .filteredOn(proposal -> !proposal.tour().orElseThrow().id.equals("races"))
+                .allMatch(TourGuideTest::isVerbose)
+                .anyMatch(Proposal::detours);
+    }
+
+    @Test
+    void looksForRacesWithAndWithoutTheSettingThatAChangeNeeds() throws IOException {
+        assertThat(idsOf(proposalsFor("print", 40))).contains("races+flaw=verbose", "races", "diverge");
+    }
+
+    @Test
+    void variesOnlyTheListedTourIfAChangeRunsWithoutASettingToo() throws IOException {
+        assertThat(idsOf(proposalsFor("flush", 19)))
+                .startsWith("replicate", "diverge+flaw=verbose")
+                .contains("races")
+                .filteredOn(id -> id.contains("+"))
+                .hasSize(1);
+    }
+
+    private static List<Proposal> proposalsFor(String function, int count) throws IOException {
+        try (EpisodePool pool = new EpisodePool(new VariedStore(), Optional.empty(), 1)) {
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
+            guide.aimAt(Set.of(new SourceFunction("log/Output", function)), false);
+            return take(guide, count);
+        }
+    }
+
+    private static boolean isVerbose(Proposal proposal) {
+        return "verbose".equals(proposal.shape().settings().get("flaw"));
     }
 
     @Test

@@ -35,6 +35,18 @@ class TourIndexTest {
     }
 
     @Test
+    void ranksOnlyTheVariantsOfTheFunctionItself() {
+        TourIndex varied = TourIndex.parse("""
+                wal/wal
+                  Save fail+sync=off
+                  cut rotate crash+size=1
+                """);
+
+        assertThat(varied.rank(Set.of(CUT))).containsExactly("rotate", "crash+size=1");
+        assertThat(varied.tours()).containsExactlyInAnyOrder("fail", "rotate", "crash");
+    }
+
+    @Test
     void knowsAllToursOfAChangeOnlyIfItKnowsThemForEachFunction() {
         assertThat(index.allReaching(Set.of(CUT, REPAIR))).contains(Set.of("rotate", "crash", "tear", "zero"));
         assertThat(index.allReaching(Set.of(CUT, SAVE))).isEmpty();
