@@ -162,10 +162,9 @@ public final class TourGuide implements SearchGuide {
         });
         if (parksThreads && !changed.isEmpty()) {
             List<Tour> races = Tour.ofRaces(pool.servers(pool.settingSpace().usual()), chosenVoters, changed);
-            for (int position : altersSynchronization ? LIKELY_RACES : RACES) {
-                tours.addAll(
-                        Math.min(position, tours.size()),
-                        races.stream().map(tour -> new Progress(tour, false)).toList());
+            List<Integer> positions = altersSynchronization ? LIKELY_RACES : RACES;
+            for (int i = 0; i < positions.size(); i++) {
+                tours.add(Math.min(positions.get(i), tours.size()), new Progress(races.get(i % races.size()), false));
             }
         }
         List<TourVariant> leading = variants.stream()
