@@ -336,6 +336,7 @@ class LockStepIT {
         "limits, --auto-compaction-retention=0, await-automatic-compaction",
         "history, --watch-progress-notify-interval=1h, request-progress-of-idle-watcher",
         "peers, --strict-reconfig-check=false, refuse-to-add-voting-member",
+        "followers, --strict-reconfig-check=false, refuse-to-promote-fourth-voting-member",
         "quota, --quota-backend-bytes=0, await-alarm-of-applied-put",
         "repair, --force-new-cluster=false, put-after-regaining-quorum",
         "recovery, --quota-backend-bytes=0, exceed-quota",

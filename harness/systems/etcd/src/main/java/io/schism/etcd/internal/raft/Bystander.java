@@ -2,37 +2,91 @@ package io.schism.etcd.internal.raft;
 
 import com.google.protobuf.CodedOutputStream;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.schism.etcd.internal.raft.UnixSockets.Connection;
+import io.schism.nemesis.control.Node;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** A peer URL without a node, at which a runbook sees whether a member sends messages there. Not thread-safe. */
+/**
+ * Peer URLs without a node. A runbook sees whether a member sends messages there, and decides which of them get a
+ * response. A bystander stores no entries and never publishes a name, so it counts as not started. Not thread-safe.
+ */
 final class Bystander {
-    private static final String SOCKET = "bystander:1";
+    private static final Pattern URL = Pattern.compile("unix://(bystander:\\d+)");
 
-    private static final int MSG_HEARTBEAT = 8;
+    private static final long MSG_VOTE = 5;
+    private static final long MSG_HEARTBEAT = 8;
+    private static final long MSG_PRE_VOTE = 17;
+
+    /** The field of a heartbeat that its response must repeat to confirm a read. */
+    private static final int CONTEXT = 12;
 
     /** Precedes the first election. */
     private static final int STALE_TERM = 1;
 
+    private final UnixSockets sockets;
+    private final Path directory;
+    private final Function<Node, Path> peerPorts;
     private final Set<String> addressees = new TreeSet<>();
-    private boolean listening;
+    private final Set<String> listening = new HashSet<>();
+    private Mode mode = Mode.SILENT;
+    private Optional<Node> leader = Optional.empty();
+
+    /** The Raft messages to which all bystanders respond. */
+    enum Mode {
+        SILENT,
+        /** They elect the member and confirm its leadership, but it can commit nothing. */
+        STALLED,
+        FOLLOWING;
+
+        boolean accepts(long type) {
+            return type == RaftPb.MSG_APP
+                    ? this == FOLLOWING
+                    : this != SILENT && (type == MSG_PRE_VOTE || type == MSG_VOTE || type == MSG_HEARTBEAT);
+        }
+    }
+
+    /** Creates bystanders whose sockets are in the working directory of the members. */
+    Bystander(UnixSockets sockets, Path directory, Function<Node, Path> peerPorts) {
+        this.sockets = sockets;
+        this.directory = directory;
+        this.peerPorts = peerPorts;
+    }
 
     /** Returns a serialized heartbeat between the IDs in the headers. It gets a response, and changes nothing. */
     static byte[] staleHeartbeat(Map<String, String> headers) {
+        long to = Long.parseUnsignedLong(headers.getOrDefault("X-Raft-To", "0"), 16);
+        long from = Long.parseUnsignedLong(headers.getOrDefault("X-Server-From", "0"), 16);
+        return message(MSG_HEARTBEAT, to, from, STALE_TERM, 0, ByteBuffer.allocate(0));
+    }
+
+    private static byte[] message(long type, long to, long from, long term, long index, ByteBuffer context) {
         ByteArrayOutputStream message = new ByteArrayOutputStream();
         CodedOutputStream fields = CodedOutputStream.newInstance(message);
         try {
-            fields.writeUInt64(RaftPb.TYPE, MSG_HEARTBEAT);
-            fields.writeUInt64(RaftPb.TO, Long.parseUnsignedLong(headers.getOrDefault("X-Raft-To", "0"), 16));
-            fields.writeUInt64(RaftPb.FROM, Long.parseUnsignedLong(headers.getOrDefault("X-Server-From", "0"), 16));
-            fields.writeUInt64(RaftPb.TERM, STALE_TERM);
+            fields.writeUInt64(RaftPb.TYPE, type);
+            fields.writeUInt64(RaftPb.TO, to);
+            fields.writeUInt64(RaftPb.FROM, from);
+            fields.writeUInt64(RaftPb.TERM, term);
+            fields.writeUInt64(RaftPb.INDEX, index);
+            if (context.hasRemaining()) {
+                byte[] bytes = new byte[context.remaining()];
+                context.get(bytes);
+                fields.writeByteArray(CONTEXT, bytes);
+            }
             fields.flush();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -40,12 +94,17 @@ final class Bystander {
         return message.toByteArray();
     }
 
-    /** Opens the socket before the first request that gives a member its URL. */
-    void listenIfNamedIn(EtcdRunbooks.Check check, UnixSockets sockets, Path directory) throws IOException {
-        String url = "unix://" + SOCKET;
-        if (!listening && (check.body().contains(url) || check.headers().containsValue(url))) {
-            sockets.listen(directory.resolve(SOCKET), () -> HttpCodecs.requestReceiver(this::serve));
-            listening = true;
+    /** Opens the sockets whose URLs a task gives to its receiver, and changes the mode if the task asks for that. */
+    void prepare(EtcdRunbooks.Check check, Node receiver) throws IOException {
+        Matcher url = URL.matcher(check.body() + check.headers().getOrDefault("X-PeerURLs", ""));
+        while (url.find()) {
+            if (listening.add(url.group(1))) {
+                sockets.listen(directory.resolve(url.group(1)), () -> HttpCodecs.requestReceiver(this::serve));
+            }
+        }
+        if (check.bystanders().isPresent()) {
+            mode = check.bystanders().get();
+            leader = Optional.of(receiver);
         }
     }
 
@@ -53,12 +112,34 @@ final class Bystander {
     private void serve(Connection connection, FullHttpRequest request) throws IOException {
         HttpResponseStatus status = HttpResponseStatus.NOT_FOUND;
         if (request.uri().equals("/raft")) {
-            addressees.add(
-                    Long.toUnsignedString(new ProtoFields(request.content().nioBuffer()).number(RaftPb.TO)));
+            ProtoFields message = new ProtoFields(request.content().nioBuffer());
+            addressees.add(Long.toUnsignedString(message.number(RaftPb.TO)));
             status = HttpResponseStatus.NO_CONTENT;
+            if (leader.isPresent() && mode.accepts(message.number(RaftPb.TYPE))) {
+                respond(leader.get(), request, message);
+            }
         }
         connection.write(HttpCodecs.responseHead(status, Map.of()));
         connection.close();
+    }
+
+    private void respond(Node member, FullHttpRequest request, ProtoFields message) throws IOException {
+        Map<String, String> headers = Map.of(
+                "X-Server-Version", request.headers().get("X-Server-Version", ""),
+                "X-Etcd-Cluster-ID", request.headers().get("X-Etcd-Cluster-ID", ""));
+        byte[] post = HttpCodecs.request(HttpMethod.POST, "/raft", headers, acceptance(message));
+        sockets.connect(member, peerPorts.apply(member), post, HttpCodecs.rawResponseReceiver(ignored -> {}));
+    }
+
+    /** Returns the response that accepts a message. Its type follows that of the message. */
+    private static byte[] acceptance(ProtoFields message) {
+        return message(
+                message.number(RaftPb.TYPE) + 1,
+                message.number(RaftPb.FROM),
+                message.number(RaftPb.TO),
+                message.number(RaftPb.TERM),
+                message.number(RaftPb.INDEX) + message.values(RaftPb.ENTRIES).size(),
+                message.bytes(CONTEXT));
     }
 
     /** Returns the member IDs for which messages have arrived, separated by spaces. */

@@ -62,6 +62,7 @@ public final class EtcdDriver implements LockStep.Driver {
     private final PeerTransport transport = new PeerTransport();
     private final Map<Node, UnixGrpcClient> clients = new HashMap<>();
     private final RunbookClient runbooks;
+    private final Bystander bystander;
     private final PeerFaults faults;
     private final PeerRelay relay;
     private final SteppedStore store;
@@ -99,6 +100,7 @@ public final class EtcdDriver implements LockStep.Driver {
         this.voters = voters;
         this.host = host;
         runbooks = new RunbookClient(host.directory().resolve("scratch"));
+        bystander = new Bystander(sockets, host.directory(), node -> socket("raft", node));
         faults = new PeerFaults(version, runbooks::peersOf);
         relay = new PeerRelay(host, sockets, runbooks);
         store = new SteppedEtcdStore(
@@ -400,16 +402,18 @@ public final class EtcdDriver implements LockStep.Driver {
             advertise(add.member());
         }
         Optional<EtcdRunbooks.Check> check = program.runbooks().checkOf(request);
+        if (check.isPresent()) {
+            bystander.prepare(check.get(), node);
+        }
         Optional<AlteredStart> start = program.runbooks().startAfter(request);
         if (start.isPresent()) {
             runbooks.alterNextStart(start.get());
             response.accept(new Response(Optional.empty(), List.of()));
         } else if (check.isPresent() && check.get().target().isLocal()) {
-            response.accept(runbooks.inspect(check.get()));
+            response.accept(runbooks.inspect(check.get(), bystander));
         } else if (check.isPresent() && check.get().target() == Target.STREAM) {
             runbooks.stream(check.get(), client(node), response);
         } else if (check.isPresent()) {
-            runbooks.bystander.listenIfNamedIn(check.get(), sockets, host.directory());
             faults.setForwarding(check.get().forwarding());
             send(node, check.get(), 1, response);
         } else {
@@ -424,17 +428,21 @@ public final class EtcdDriver implements LockStep.Driver {
     /** Sends the requests of a task from the given one on, each after the previous one has succeeded. */
     private void send(Node node, EtcdRunbooks.Check check, int number, Consumer<Response> result) throws IOException {
         runbooks.number(number);
-        sockets.connect(
-                node,
-                socket(check.target() == Target.PEER ? "raft" : "client", node),
-                runbooks.request(check, node, raft.id(node), clusterId),
-                runbooks.receiver(check, response -> {
-                    if (response.error().isEmpty() && number < check.times()) {
-                        send(node, check, number + 1, result);
-                    } else {
-                        result.accept(response);
-                    }
-                }));
+        Path port = socket(check.target() == Target.PEER ? "raft" : "client", node);
+        byte[] request = runbooks.request(check, node, raft.id(node), clusterId);
+        if (!check.deferredAs().isEmpty()) {
+            sockets.connect(node, port, request, runbooks.deferredReceiver(check))
+                    .ifPresent(runbooks::addDeferredCall);
+            result.accept(new Response(Optional.empty(), List.of()));
+            return;
+        }
+        sockets.connect(node, port, request, runbooks.receiver(check, response -> {
+            if (response.error().isEmpty() && number < check.times()) {
+                send(node, check, number + 1, result);
+            } else {
+                result.accept(response);
+            }
+        }));
     }
 
     @Override

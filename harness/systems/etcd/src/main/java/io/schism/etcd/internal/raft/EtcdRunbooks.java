@@ -51,7 +51,9 @@ public final class EtcdRunbooks {
             String save,
             int times,
             PeerFaults.Forwarding forwarding,
-            WrongHash wrongHash) {}
+            WrongHash wrongHash,
+            Optional<Bystander.Mode> bystanders,
+            String deferredAs) {}
 
     /** What a check queries. In lowercase, these are its keys in the YAML file. */
     enum Target {
@@ -61,11 +63,13 @@ public final class EtcdRunbooks {
         WATCH,
         STREAM,
         HEARD,
+        COLLECT,
+        ABANDON,
         LIST;
 
         /** Returns whether it needs no request to a member. */
         boolean isLocal() {
-            return this == HEARD || this == LIST;
+            return this == HEARD || this == COLLECT || this == ABANDON || this == LIST;
         }
 
         String key() {
@@ -209,7 +213,10 @@ public final class EtcdRunbooks {
                 task.path("times").asInt(1),
                 PeerFaults.Forwarding.valueOf(
                         task.path("forwarding").asText("relayed").toUpperCase(Locale.ROOT)),
-                WrongHash.valueOf(task.path("wrong-hash").asText("none").toUpperCase(Locale.ROOT)));
+                WrongHash.valueOf(task.path("wrong-hash").asText("none").toUpperCase(Locale.ROOT)),
+                Optional.ofNullable(task.get("bystanders"))
+                        .map(mode -> Bystander.Mode.valueOf(mode.asText().toUpperCase(Locale.ROOT))),
+                task.path("deferred").asBoolean() ? task.path("name").asText() : "");
     }
 
     /** Returns the JSON body. That of a watch is the concatenation of its requests. */

@@ -12,6 +12,7 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -36,8 +37,6 @@ final class RunbookClient {
     /** etcd limits the sum of the widths of nested transactions to 128. */
     private static final int WIDTH = 60;
 
-    final Bystander bystander = new Bystander();
-
     private final Path scratch;
     private final Map<String, String> variables = new HashMap<>();
 
@@ -48,6 +47,8 @@ final class RunbookClient {
 
     private final Map<Node, AlteredStart> latestStarts = new HashMap<>();
     private final Map<Check, String> wronglyAccepted = new HashMap<>();
+    private final Map<String, String> deferredResponses = new HashMap<>();
+    private final List<UnixSockets.Connection> deferredCalls = new ArrayList<>();
     private AlteredStart nextStart = AlteredStart.NONE;
 
     /** Takes the result of a request, and may send another. */
@@ -81,16 +82,40 @@ final class RunbookClient {
         return latestStarts.getOrDefault(member, AlteredStart.NONE).peers();
     }
 
-    /** Verifies the bystander's addressees, or the sorted names of the files in a part of the scratch directory. */
-    Response inspect(Check check) throws IOException {
-        if (check.target() == Target.HEARD) {
-            return verify(check, bystander.addressees());
+    /** Performs a {@linkplain Target#isLocal local} task. */
+    Response inspect(Check check, Bystander bystander) throws IOException {
+        return switch (check.target()) {
+            case HEARD -> verify(check, bystander.addressees());
+            case COLLECT -> verify(check, deferredResponses.getOrDefault(check.path(), "nothing yet"));
+            case ABANDON -> abandonDeferred();
+            case LIST -> verify(check, namesIn(scratch.resolve(check.path())));
+            default -> throw new IllegalArgumentException(check.target() + " needs a request");
+        };
+    }
+
+    private static String namesIn(Path directory) throws IOException {
+        return DirectoryTree.entries(directory).stream()
+                .map(file -> file.getFileName().toString())
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Returns the receiver that keeps the response of a deferred request for a later task. */
+    UnixSockets.Receiver deferredReceiver(Check check) {
+        deferredResponses.remove(check.deferredAs());
+        return HttpCodecs.responseReceiver((ok, body) -> deferredResponses.put(check.deferredAs(), body));
+    }
+
+    /** Keeps the connection of a deferred request, which a later task may close. */
+    void addDeferredCall(UnixSockets.Connection call) {
+        deferredCalls.add(call);
+    }
+
+    private Response abandonDeferred() throws IOException {
+        for (UnixSockets.Connection call : deferredCalls) {
+            call.close();
         }
-        return verify(
-                check,
-                DirectoryTree.entries(scratch.resolve(check.path())).stream()
-                        .map(file -> file.getFileName().toString())
-                        .collect(Collectors.joining(" ")));
+        deferredCalls.clear();
+        return new Response(Optional.empty(), List.of());
     }
 
     /** Returns the HTTP request of a task for the member with the given name and ID, in the cluster with that ID. */

@@ -14,6 +14,13 @@
 #   stream  instead, a streamed range; the response is its keys in plain text, and then `more`, `count` and `revision`
 #   list    instead, a part of the scratch directory, whose file names are the response
 #   heard   instead, `bystander`; the response is the member IDs for which unix://bystander:1 has received messages
+#   collect instead, the name of a deferred task, whose response it verifies
+#   abandon instead, `all`; closes the connections of the deferred tasks, which cancels their requests
+#   deferred
+#           the runbook continues without the response
+#   bystanders
+#           from this task on, the members at unix://bystander:1, :2 and so on are `following` the receiver, `stalled`
+#           (they respond to everything but appends), or `silent`, as they are at first
 #   once    the first response must be the expected one
 #   times   how often an HTTP request is sent in a row; $N counts from 1, and $KEY is <key0001>, <key0002> and so on
 #   forwarding
@@ -2071,6 +2078,172 @@
       post: kv/put
       body: {key: <key>}
 
+# The only member of a new cluster leads bystanders, which decide when it commits and when it is elected.
+- name: followers
+  not-with: [wal-dir, max-request-bytes, auto-compaction-retention]
+  since-minor: 6
+  tasks:
+    - partitioned:
+        - name: start-to-lead-bystanders
+          start: alone
+          flags:
+            - --snapshot-count=1000
+            - --strict-reconfig-check=true
+            - --max-learners=3
+            - --quota-backend-bytes=2000000
+            - --backend-batch-limit=1
+        - name: grant-before-election
+          post: lease/grant
+          body: {ID: 11, TTL: 9999}
+          expect: '"header"|already exists'
+        - name: grant-to-expire-after-election
+          post: lease/grant
+          body: {ID: 12, TTL: 100}
+          expect: '"header"|already exists'
+        - name: add-following-learner
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:1"], isLearner: true}
+          bystanders: following
+          expect: '"member":\{"ID":"(\d+)"'
+          save: FOLLOWER
+        - name: add-member-with-existing-id
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:1"], isLearner: true}
+          error: 'already exist'
+        - name: promote-only-learner
+          post: cluster/member/promote
+          body: {ID: $FOLLOWER}
+          expect: '^(?!.*"isLearner").*"ID":"$FOLLOWER"'
+        - name: with-promoted-bystander
+          each: [put, range, delete]
+        - name: compact-at-only-tombstone
+          post: kv/compaction
+          body: {revision: 3, physical: true}
+          expect: '"header"|has been compacted'
+        # That is the hash of a store without keys, which earlier versions have after this compaction.
+        - name: hash-without-tombstone-at-compaction
+          post: maintenance/hashkv
+          expect: '"hash":1084519789,"compact_revision":"3"'
+        - name: check-hashes-without-response-of-peer
+          post: maintenance/alarm
+          after-seconds: 4
+          expect: '^\{("header":\{[^}]*})?}'
+        - name: to-cancel-before-commit
+          each: [delete, put-txn, update-member]
+          bystanders: stalled
+          deferred: true
+        - name: parse-error-of-cancelled-proposals
+          abandon: all
+        - name: after-cancelled-proposals
+          each: [put]
+          bystanders: following
+        - name: step-down-without-followers
+          post: maintenance/status
+          bystanders: silent
+          expect: '^(?!.*"leader").*"raftTerm"'
+        - name: propose-before-election
+          post: kv/put
+          body: {key: <late>}
+          deferred: true
+        - name: lead-without-first-commit
+          post: maintenance/status
+          bystanders: stalled
+          expect: '"leader":"\d+"'
+        - name: before-lessor-is-promoted
+          each: [renew, time-to-live]
+          deferred: true
+        - name: time-out-uncommitted-proposal
+          collect: propose-before-election
+          after-seconds: 20
+          error: '"code":\d'
+        - name: withhold-renewal-of-demoted-lease
+          collect: renew-before-lessor-is-promoted
+          expect: '"TTL":"9999"|"code":\d'
+        - name: withhold-time-to-live-of-demoted-lease
+          collect: time-to-live-before-lessor-is-promoted
+          expect: '"TTL":"(9\d{3}|100\d\d)"|"code":\d'
+        - name: after-first-commit
+          each: [put]
+          bystanders: following
+        - name: after-lessor-is-promoted
+          each: [renew]
+          expect: '"TTL":"9999"'
+        - name: expire-lease-of-promoted-lessor
+          post: lease/leases
+          after-seconds: 110
+          expect: '^(?!.*"ID":"12").*"ID":"11"'
+        - name: remove-voter-with-old-active-connection
+          post: cluster/member/remove
+          body: {ID: $FOLLOWER}
+          expect: '"members":\[\{[^}]*}]|member not found'
+        - name: remove-removed-member
+          post: cluster/member/remove
+          body: {ID: $FOLLOWER}
+          error: 'member not found'
+        - name: add-second-bystander
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:2"], isLearner: true}
+          expect: '"member":\{"ID":"(\d+)"'
+          save: SECOND
+        - name: add-third-bystander
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:3"], isLearner: true}
+          expect: '"member":\{"ID":"(\d+)"'
+          save: THIRD
+        - name: add-fourth-bystander
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:4"], isLearner: true}
+          expect: '"member":\{"ID":"(\d+)"'
+          save: FOURTH
+        # The member and a learner that it promotes count as started. They are a quorum of three, but not of four.
+        - name: promote-second-voting-member
+          post: cluster/member/promote
+          body: {ID: $SECOND}
+        - name: promote-third-voting-member
+          post: cluster/member/promote
+          body: {ID: $THIRD}
+        - name: refuse-to-promote-fourth-voting-member
+          post: cluster/member/promote
+          body: {ID: $FOURTH}
+          error: 'not enough started members'
+        # All these requests are within the quota when they arrive, but only the first one when it is applied.
+        - name: fill-quota
+          post: kv/put
+          body: {key: <large>, value: $LARGE}
+          bystanders: stalled
+          deferred: true
+        - name: overfill-quota
+          post: kv/put
+          body: {key: <large>, value: $LARGE}
+          deferred: true
+        - name: queued-behind-quota
+          each: [put-txn, grant, delete-txn]
+          deferred: true
+        - name: apply-put-within-quota
+          collect: fill-quota
+          bystanders: following
+        - name: apply-put-beyond-quota
+          collect: overfill-quota
+          error: 'space exceeded'
+        - name: apply-txn-beyond-quota
+          collect: put-txn-queued-behind-quota
+          error: 'space exceeded'
+        - name: apply-grant-beyond-quota
+          collect: grant-queued-behind-quota
+          error: 'space exceeded'
+        - name: apply-txn-without-cost
+          collect: delete-txn-queued-behind-quota
+        - name: force-new-cluster-after-removal-beside-learner
+          start: scratch
+          flags: [--force-new-cluster, --max-learners=3]
+        - name: after-leaving-bystanders
+          each: [list-members]
+          bystanders: silent
+          expect: '"members":\[\{[^}]*}]'
+        - restart
+    - name: after-followers
+      each: [put]
+
 - name: forwarding
   since-minor: 7
   tasks:
@@ -2095,6 +2268,12 @@
       each: [time-to-live]
       forwarding: ignored
       expect: 'timed out|deadline exceeded'
+    - name: to-cancel-while-forwarded
+      each: [renew, time-to-live, promote-member]
+      forwarding: ignored
+      deferred: true
+    - name: cancel-forwarded-requests
+      abandon: all
     - name: after-failed-forwarding
       each: [revoke]
       expect: '"header"|lease not found'

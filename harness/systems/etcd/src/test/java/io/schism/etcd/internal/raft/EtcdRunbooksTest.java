@@ -32,7 +32,10 @@ class EtcdRunbooksTest {
                         "renew-cancelled-while-forwarded",
                         "time-to-live-cancelled-while-forwarded",
                         "promote-member-cancelled-while-forwarded",
-                        "time-to-live-without-response-of-leader")
+                        "time-to-live-without-response-of-leader",
+                        "time-out-uncommitted-proposal",
+                        "withhold-renewal-of-demoted-lease",
+                        "withhold-time-to-live-of-demoted-lease")
                 .<Request>map(Request.Maintain::new)
                 .toList();
 
