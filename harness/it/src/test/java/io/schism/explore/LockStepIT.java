@@ -334,6 +334,7 @@ class LockStepIT {
         "recovery, --feature-gates=LeaseCheckpoint=false, keep-remaining-ttl",
         "limits, --max-learners=2, did not refuse to start",
         "limits, --auto-compaction-retention=0, await-automatic-compaction",
+        "limits, --max-snapshots=1, purge-no-snapshot-file",
         "history, --watch-progress-notify-interval=1h, request-progress-of-idle-watcher",
         "peers, --strict-reconfig-check=false, refuse-to-add-voting-member",
         "followers, --strict-reconfig-check=false, refuse-to-promote-fourth-voting-member",

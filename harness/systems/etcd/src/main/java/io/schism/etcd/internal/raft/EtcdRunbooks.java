@@ -65,11 +65,12 @@ public final class EtcdRunbooks {
         HEARD,
         COLLECT,
         ABANDON,
+        FILE,
         LIST;
 
         /** Returns whether it needs no request to a member. */
         boolean isLocal() {
-            return this == HEARD || this == COLLECT || this == ABANDON || this == LIST;
+            return this == HEARD || this == COLLECT || this == ABANDON || this == FILE || this == LIST;
         }
 
         String key() {
@@ -98,7 +99,8 @@ public final class EtcdRunbooks {
     }
 
     private static boolean appliesTo(EtcdVersion version, JsonNode runbookOrTask) {
-        return version.atLeast(3, runbookOrTask.path("since-minor").asInt());
+        return version.atLeast(3, runbookOrTask.path("since-minor").asInt())
+                && !version.atLeast(3, runbookOrTask.path("before-minor").asInt(Integer.MAX_VALUE));
     }
 
     private static boolean conflicts(JsonNode runbook, String flag) {

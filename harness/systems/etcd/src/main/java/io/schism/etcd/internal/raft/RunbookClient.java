@@ -11,8 +11,11 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -88,9 +91,21 @@ final class RunbookClient {
             case HEARD -> verify(check, bystander.addressees());
             case COLLECT -> verify(check, deferredResponses.getOrDefault(check.path(), "nothing yet"));
             case ABANDON -> abandonDeferred();
+            case FILE -> verify(check, textOfLastMatch(scratch.resolve(check.path())));
             case LIST -> verify(check, namesIn(scratch.resolve(check.path())));
             default -> throw new IllegalArgumentException(check.target() + " needs a request");
         };
+    }
+
+    /** Returns the printable parts of the last file that a glob matches, separated by spaces. */
+    private static String textOfLastMatch(Path glob) throws IOException {
+        PathMatcher names = glob.getFileSystem().getPathMatcher("glob:" + glob.getFileName());
+        Optional<Path> last = DirectoryTree.entries(glob.getParent()).stream()
+                .filter(file -> names.matches(file.getFileName()))
+                .max(Comparator.naturalOrder());
+        return last.isEmpty()
+                ? "no file"
+                : Files.readString(last.get(), StandardCharsets.ISO_8859_1).replaceAll("\\P{Print}+", " ");
     }
 
     private static String namesIn(Path directory) throws IOException {

@@ -13,6 +13,7 @@
 #   watch   instead, the requests of a watch stream, which is closed once its responses contain `expect`
 #   stream  instead, a streamed range; the response is its keys in plain text, and then `more`, `count` and `revision`
 #   list    instead, a part of the scratch directory, whose file names are the response
+#   file    instead, a glob in the scratch directory; the response is the printable text of its last match
 #   heard   instead, `bystander`; the response is the member IDs for which unix://bystander:1 has received messages
 #   collect instead, the name of a deferred task, whose response it verifies
 #   abandon instead, `all`; closes the connections of the deferred tasks, which cancels their requests
@@ -27,6 +28,8 @@
 #           the requests that a follower forwards over HTTP are `rejected` at first, or `ignored`
 #   since-minor
 #           leaves the task out on older versions
+#   before-minor
+#           leaves it out from that version on
 #   after-seconds
 #           how far the clock of the receiver jumps first
 #   headers further HTTP headers
@@ -1610,6 +1613,40 @@
         - name: start-without-purging-files
           start: alone
           flags: [--snapshot-count=1, --max-wals=0, --max-snapshots=0]
+        - name: add-learner-to-remove-before-snapshot
+          post: cluster/member/add
+          body: {peerURLs: ["unix://absent:1"], isLearner: true}
+          expect: '"member":\{"ID":"(\d+)"'
+          save: GONE
+        - name: remove-learner-before-snapshot
+          post: cluster/member/remove
+          body: {ID: $GONE}
+          expect: '"members":\[\{"ID":"(\d+)"'
+          save: VOTER
+        - name: add-learner-before-snapshot
+          post: cluster/member/add
+          body: {peerURLs: ["unix://absent:2"], isLearner: true}
+          expect: '"member":\{"ID":"(\d+)"'
+          save: LEARNER
+        - name: until-snapshot
+          each: [put, put-txn]
+        # After a downgrade, the previous version reads what this one only writes.
+        - name: save-members-to-v2-store
+          before-minor: 8
+          file: member/snap/*.snap
+          expect: '^(?=.*/0/members/$HEXVOTER/raftAttributes)(?=.*/0/members/$HEXLEARNER/raftAttributes).*isLearner'
+        - name: save-attributes-and-removed-members-to-v2-store
+          before-minor: 8
+          file: member/snap/*.snap
+          expect: '^(?=.*/0/members/$HEXVOTER/attributes[^}]*clientURLs).*/0/removed_members/$HEXGONE'
+        - name: save-cluster-version-to-v2-store
+          before-minor: 8
+          file: member/snap/*.snap
+          expect: '/0/version[^}]*"$CURRENT.0"'
+        - name: save-conf-state-to-backend
+          before-minor: 8
+          file: member/snap/db
+          expect: 'confState\{"voters":\[$VOTER],"learners":\[$LEARNER]'
         - name: fill-first-wal-segment
           post: kv/put
           body: {key: <large>, value: $LARGE}
@@ -1620,6 +1657,10 @@
           list: member/wal
           after-seconds: 31
           expect: '\b0+-0+\.wal'
+        - name: purge-no-snapshot-file
+          before-minor: 8
+          list: member/snap
+          expect: '(\.snap .*){3}'
         - name: bootstrap-new-cluster
           start: alone
           flags:

@@ -99,6 +99,15 @@ class EtcdRunbooksTest {
     }
 
     @Test
+    void leavesOutWhatALaterVersionMayDrop() {
+        Request task = new Request.Maintain("save-members-to-v2-store");
+
+        assertThat(runbooks.checkOf(task)).isPresent();
+        assertThat(new EtcdRunbooks(new EtcdVersion(3, 8, "3.8.0"), List.of(), true).checkOf(task))
+                .isEmpty();
+    }
+
+    @Test
     void leavesOutWhatTheSettingsRuleOut() {
         assertThat(runbooks.tasks()).containsKeys("bulk", "corruption");
         assertThat(new EtcdRunbooks(LATEST, List.of("--max-txn-ops=64"), false).tasks())
