@@ -52,6 +52,8 @@ record AlteredStart(
     /** How the peers appear to the member. */
     enum Peers {
         HEALTHY,
+        /** They run the previous minor version, and report it and their members even during a partition. */
+        PREVIOUS,
         /** They run a much earlier version. */
         OUTDATED,
         /** They say that a downgrade from its version has begun. */

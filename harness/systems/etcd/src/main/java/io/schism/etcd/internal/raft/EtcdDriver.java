@@ -280,15 +280,15 @@ public final class EtcdDriver implements LockStep.Driver {
     }
 
     private void openStream(Link inbound, Connection connection, String path) throws IOException {
+        Map<String, String> release = Map.of("X-Server-Version", faults.releaseSeenBy(inbound.to()));
         PeerStreams streams = transport.streams(inbound, path.startsWith("/raft/stream/msgapp/"));
         if (streams.takeBreak()) {
             // A peer that has restarted does not know its members at first.
-            connection.write(
-                    HttpCodecs.responseHead(HttpResponseStatus.NOT_FOUND, Map.of("X-Server-Version", version)));
+            connection.write(HttpCodecs.responseHead(HttpResponseStatus.NOT_FOUND, release));
             connection.close();
             return;
         }
-        connection.write(HttpCodecs.responseHead(HttpResponseStatus.OK, Map.of("X-Server-Version", version)));
+        connection.write(HttpCodecs.responseHead(HttpResponseStatus.OK, release));
         String opposite = path.substring(0, path.lastIndexOf('/') + 1) + hexId(inbound.from());
         byte[] request = HttpCodecs.request(HttpMethod.GET, opposite, headers(inbound), NO_BODY);
         Node member = inbound.to();

@@ -79,14 +79,24 @@ final class PeerFaults {
         };
     }
 
+    /** Returns the release that a member's peers seem to run. */
+    String releaseSeenBy(Node member) {
+        return switch (peersOf.apply(member)) {
+            case INCOMPATIBLE -> FUTURE_VERSION;
+            case OUTDATED -> OUTDATED_VERSION;
+            case PREVIOUS -> previousMinor();
+            default -> version;
+        };
+    }
+
+    private String previousMinor() {
+        String[] numbers = version.split("\\.", 3);
+        return numbers[0] + "." + (Integer.parseInt(numbers[1]) - 1) + ".0";
+    }
+
     /** Returns the body with which a member's peers respond to {@code /version}. */
     String versionsSeenBy(Node member) {
-        String release =
-                switch (peersOf.apply(member)) {
-                    case INCOMPATIBLE -> FUTURE_VERSION;
-                    case OUTDATED -> OUTDATED_VERSION;
-                    default -> version;
-                };
+        String release = releaseSeenBy(member);
         return "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
                 .formatted(release, release.replaceFirst("^(\\d+\\.\\d+).*", "$1.0"));
     }
@@ -100,6 +110,8 @@ final class PeerFaults {
         } else if (forwarded && forwarding == Forwarding.REJECTED && rejectedForwards < OF_FORWARDING.size()) {
             reject(connection, OF_FORWARDING.get(rejectedForwards++));
         } else if (peersOf.apply(sender) == Peers.UNSTARTED && path.equals("/members")) {
+            return false;
+        } else if (peersOf.apply(sender) == Peers.PREVIOUS && (path.equals("/members") || path.equals("/version"))) {
             return false;
         } else if (peersOf.apply(sender) == Peers.REJECTING && path.startsWith("/raft/stream/")) {
             reject(connection, OF_REMOVAL);

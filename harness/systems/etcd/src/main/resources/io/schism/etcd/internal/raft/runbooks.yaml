@@ -58,6 +58,7 @@
 #           `downgrading` ones a downgrade, and `rejecting` ones that it has been removed
 #           `uncompacted` ones report other hashes and no compaction, and `memberless` ones no members
 #           `unstarted` ones list the members as not started, even during a partition
+#           `previous` ones run the previous minor version, and report it and their members even during a partition
 #   refused it must exit, and then starts as usual
 #
 # During the tasks below `partitioned`, one follower is cut off from its peers, and gets the requests for a follower.
@@ -1443,6 +1444,11 @@
       start: own
       peers: rejecting
       refused: true
+    - name: dial-streams-of-previous-version
+      start: own
+      peers: previous
+    - name: over-streams-of-previous-version
+      each: [put]
     - name: put-before-initial-check
       post: kv/put
       body: {key: <key>}
@@ -2375,6 +2381,13 @@
           flags: [--initial-cluster-state=existing]
           peers: unstarted
           refused: true
+        - name: join-previous-version-without-downgrade-status
+          start: empty
+          flags: [--initial-cluster-state=existing]
+          peers: previous
+        - name: serve-members-after-joining-previous-version
+          peer: GET /members
+          expect: '^HTTP/1.. 200'
         - name: bootstrap-member-that-peers-await
           start: empty
           peers: unstarted
