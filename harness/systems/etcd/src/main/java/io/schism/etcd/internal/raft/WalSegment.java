@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes the writes to one segment of etcd's write-ahead log. */
 final class WalSegment implements RaftProtocol.FileDecoder {
-    private static final int METADATA = 1;
-    private static final int ENTRY = 2;
+    static final int METADATA = 1;
+    static final int ENTRY = 2;
     private static final int STATE = 3;
     private static final int CHECKSUM = 4;
     private static final int SNAPSHOT = 5;

@@ -49,7 +49,8 @@
 #           `alone` is like `empty`, as the only member of a new cluster
 #   flags   further command-line flags
 #   corrupt a text in the WAL of the scratch directory, in which one bit is flipped
-#   tail    a `holed`, `blank`, `truncated` or `garbled` record to append to the WAL of the scratch directory
+#   tail    a `holed`, `blank`, `truncated` or `garbled` record to append to the WAL of the scratch directory, or an
+#           intact one that is `discontinuous`, `foreign` or of an `unknown` type
 #   without paths to remove from the scratch directory, which may end in a glob
 #   with    files of garbage to add to it
 #   storage-version
@@ -1439,6 +1440,26 @@
     - name: join-with-unlisted-name
       start: empty
       flags: [--name=other, --initial-cluster-state=existing]
+      refused: true
+    - name: read-all-up-to-gap-in-entries
+      start: copy
+      tail: discontinuous
+      refused: true
+    - name: read-all-up-to-conflicting-metadata
+      start: copy
+      tail: foreign
+      refused: true
+    - name: read-all-up-to-unknown-record-type
+      start: copy
+      tail: unknown
+      refused: true
+    - name: bootstrap-without-member-directory
+      start: empty
+      with: [member]
+      refused: true
+    - name: close-new-server-with-invalid-token-provider
+      start: own
+      flags: [--auth-token=invalid]
       refused: true
     - name: dial-as-removed-member
       start: own
