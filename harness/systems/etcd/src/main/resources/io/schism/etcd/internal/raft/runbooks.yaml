@@ -927,6 +927,75 @@
               - request_txn: {compare: [{key: <x>, target: VERSION, result: GREATER, version: 2}]}
               - request_txn: {compare: [{key: <x>, target: VERSION, result: NOT_EQUAL, version: 2}]}
           expect: '"succeeded":true,"responses"(?!.*"succeeded")'
+        - name: check-range-at-oldest-and-latest-revision
+          post: kv/txn
+          body: {success: [request_range: {key: <a>, revision: 6}, request_range: {key: <x>, revision: 11}]}
+          expect: '<a>.*<x>'
+        - name: check-range-at-next-revision
+          post: kv/txn
+          body: {success: [request_range: {key: <a>, revision: 12}]}
+          error: 'future revision'
+        - name: omit-values-that-were-not-requested
+          post: kv/txn
+          body:
+            success:
+              - request_range: {key: <x>, range_end: <zz>, sort_target: VALUE, keys_only: true}
+              - request_put: {key: <x>, ignore_value: true}
+              - request_put: {key: <new>, prev_kv: true}
+              - request_delete_range: {key: <z>}
+          expect: '^(?!.*"(value|prev_kvs?)").*"deleted":"1"'
+        - name: check-lease-of-put
+          post: kv/put
+          body: {key: <x>, lease: 24}
+          error: 'lease not found'
+        - name: list-member-of-history
+          post: cluster/member/list
+          expect: '"ID":"(\d+)"'
+          save: LONE
+        # The only member applies a request at once, so its first response counts.
+        - name: report-revision-of-compaction
+          post: kv/compaction
+          body: {revision: 7, physical: true}
+          expect: '"cluster_id":"\d+","member_id":"\d+","revision":"12","raft_term":"\d+"'
+          once: true
+        - name: with-revision-in-header
+          each: [grant, list-leases]
+          expect: '"cluster_id":"\d+","member_id":"\d+","revision":"12","raft_term":"\d+"'
+        - name: hash-backend-without-alarm
+          post: maintenance/hash
+          expect: '"hash":(\d+)'
+          save: UNALARMED
+        - name: activate-alarm-to-list
+          post: maintenance/alarm
+          body: {action: ACTIVATE, memberID: 1, alarm: NOSPACE}
+          expect: '"alarms":\[\{"memberID":"1","alarm":"NOSPACE"}]'
+        - name: hash-backend-with-alarm
+          post: maintenance/hash
+          expect: '"hash":(?!$UNALARMED\b)(\d+)'
+          save: ALARMED
+        - name: update-url-to-hash
+          post: cluster/member/update
+          body: {ID: $LONE, peerURLs: ["unix://alone:2"]}
+        - name: hash-backend-with-changed-value
+          post: maintenance/hash
+          expect: '"hash":(?!$ALARMED\b)\d+'
+        - name: deactivate-absent-alarm
+          post: maintenance/alarm
+          body: {action: DEACTIVATE, memberID: 2, alarm: NOSPACE}
+          expect: '^\{("header":\{[^}]*})?}'
+        - name: report-deactivated-alarm
+          post: maintenance/alarm
+          body: {action: DEACTIVATE, memberID: 1, alarm: NOSPACE}
+          expect: '"alarms":\[\{"memberID":"1","alarm":"NOSPACE"}]'
+          once: true
+        # In Base64, this value contains enp6enp6 at any offset.
+        - name: put-before-backend-commits
+          post: kv/put
+          body: {key: <saved>, value: <zzzzzzzzzzzzzzzzzzzzzzzz>}
+        - name: commit-backend-before-snapshot
+          post: maintenance/snapshot
+          expect: 'enp6enp6'
+          once: true
         - restart
     - name: put-after-history
       post: kv/put
@@ -989,6 +1058,10 @@
       expect: '"alarm":"NOSPACE"'
     - name: without-space
       each: [put, put-txn, else-txn, grant]
+      error: 'space exceeded'
+    - name: without-space
+      since-minor: 7
+      each: [nested-txn]
       error: 'space exceeded'
     - name: despite-quota-alarm
       each: [range, range-txn, delete, delete-txn, list-leases]
@@ -1079,6 +1152,9 @@
     - name: report-downgrade
       peer: GET /downgrade/enabled
       expect: '\btrue$'
+    - name: report-downgrade-target
+      post: maintenance/status
+      expect: '"enabled":true,"targetVersion":"$PREVIOUS'
     - name: report-previous-version
       peer: GET /version
       expect: '"etcdcluster":"$PREVIOUS'
@@ -1901,7 +1977,7 @@
       body: {ID: 11}
       error: 'user name is empty'
     - name: checked-as-admin
-      each: [time-to-live]
+      each: [renew, time-to-live]
       token: $ROOT
     - name: without-permission
       each: [range, serializable-range, comparison, range-txn, delete-txn, else-txn, nested-txn, renew, revoke,
@@ -2091,6 +2167,17 @@
           headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Server-From: 1, X-Raft-To: 3}
           body: heartbeat
           expect: '^HTTP/1.. [45]\d\d'
+        - name: process-message-from-removed-member
+          since-minor: 7
+          peer: POST /raft
+          headers:
+            X-Server-Version: $CURRENT.0
+            X-Etcd-Cluster-ID: $HEXCLUSTER
+            X-Server-From: $HEXMOVED
+            X-Raft-To: $HEXLONE
+          body: heartbeat
+          expect: '^HTTP/1.. [45]\d\d'
+          once: true
         - name: send-to-remote
           heard: bystander
           expect: '\b1\b'
@@ -2374,6 +2461,18 @@
         - name: range-stream-of-count
           stream: {key: <key>, range_end: <kez>, count_only: true}
           expect: '^more=false count=200 revision=201$'
+        - name: range-stream-within-first-chunk
+          stream: {key: <key>, range_end: <kez>, limit: 3}
+          expect: '^key0001 key0002 key0003 more=true count=200 '
+        - name: range-stream-of-exactly-its-limit
+          stream: {key: <key>, range_end: <key0031>, limit: 30}
+          expect: '^key0001 (key\d+ ){28}key0030 more=false count=30 '
+        - name: range-stream-of-future-revision
+          stream: {key: <key>, range_end: <kez>, revision: 202}
+          expect: 'future revision'
+        - name: range-stream-of-future-count
+          stream: {key: <key>, range_end: <kez>, revision: 202, count_only: true}
+          expect: 'future revision'
         - name: sort-many-range-results
           post: kv/range
           body: {key: <key>, range_end: <kez>, sort_order: DESCEND, limit: 3}
