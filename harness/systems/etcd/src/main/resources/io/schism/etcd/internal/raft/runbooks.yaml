@@ -13,13 +13,23 @@
 #   watch   instead, the requests of a watch stream, which is closed once its responses contain `expect`
 #   stream  instead, a streamed range; the response is its keys in plain text, and then `more`, `count` and `revision`
 #   list    instead, a part of the scratch directory, whose file names are the response
+#   file    instead, a glob in the scratch directory; the response is the printable text of its last match
 #   heard   instead, `bystander`; the response is the member IDs for which unix://bystander:1 has received messages
+#   collect instead, the name of a deferred task, whose response it verifies
+#   abandon instead, `all`; closes the connections of the deferred tasks, which cancels their requests
+#   deferred
+#           the runbook continues without the response
+#   bystanders
+#           from this task on, the members at unix://bystander:1, :2 and so on are `following` the receiver, `stalled`
+#           (they respond to everything but appends), or `silent`, as they are at first
 #   once    the first response must be the expected one
 #   times   how often an HTTP request is sent in a row; $N counts from 1, and $KEY is <key0001>, <key0002> and so on
 #   forwarding
 #           the requests that a follower forwards over HTTP are `rejected` at first, or `ignored`
 #   since-minor
 #           leaves the task out on older versions
+#   before-minor
+#           leaves it out from that version on
 #   after-seconds
 #           how far the clock of the receiver jumps first
 #   headers further HTTP headers
@@ -39,7 +49,8 @@
 #           `alone` is like `empty`, as the only member of a new cluster
 #   flags   further command-line flags
 #   corrupt a text in the WAL of the scratch directory, in which one bit is flipped
-#   tail    a `holed`, `blank`, `truncated` or `garbled` record to append to the WAL of the scratch directory
+#   tail    a `holed`, `blank`, `truncated` or `garbled` record to append to the WAL of the scratch directory, or an
+#           intact one that is `discontinuous`, `foreign` or of an `unknown` type
 #   without paths to remove from the scratch directory, which may end in a glob
 #   with    files of garbage to add to it
 #   storage-version
@@ -48,6 +59,7 @@
 #           `downgrading` ones a downgrade, and `rejecting` ones that it has been removed
 #           `uncompacted` ones report other hashes and no compaction, and `memberless` ones no members
 #           `unstarted` ones list the members as not started, even during a partition
+#           `previous` ones run the previous minor version, and report it and their members even during a partition
 #   refused it must exit, and then starts as usual
 #
 # During the tasks below `partitioned`, one follower is cut off from its peers, and gets the requests for a follower.
@@ -915,6 +927,75 @@
               - request_txn: {compare: [{key: <x>, target: VERSION, result: GREATER, version: 2}]}
               - request_txn: {compare: [{key: <x>, target: VERSION, result: NOT_EQUAL, version: 2}]}
           expect: '"succeeded":true,"responses"(?!.*"succeeded")'
+        - name: check-range-at-oldest-and-latest-revision
+          post: kv/txn
+          body: {success: [request_range: {key: <a>, revision: 6}, request_range: {key: <x>, revision: 11}]}
+          expect: '<a>.*<x>'
+        - name: check-range-at-next-revision
+          post: kv/txn
+          body: {success: [request_range: {key: <a>, revision: 12}]}
+          error: 'future revision'
+        - name: omit-values-that-were-not-requested
+          post: kv/txn
+          body:
+            success:
+              - request_range: {key: <x>, range_end: <zz>, sort_target: VALUE, keys_only: true}
+              - request_put: {key: <x>, ignore_value: true}
+              - request_put: {key: <new>, prev_kv: true}
+              - request_delete_range: {key: <z>}
+          expect: '^(?!.*"(value|prev_kvs?)").*"deleted":"1"'
+        - name: check-lease-of-put
+          post: kv/put
+          body: {key: <x>, lease: 24}
+          error: 'lease not found'
+        - name: list-member-of-history
+          post: cluster/member/list
+          expect: '"ID":"(\d+)"'
+          save: LONE
+        # The only member applies a request at once, so its first response counts.
+        - name: report-revision-of-compaction
+          post: kv/compaction
+          body: {revision: 7, physical: true}
+          expect: '"cluster_id":"\d+","member_id":"\d+","revision":"12","raft_term":"\d+"'
+          once: true
+        - name: with-revision-in-header
+          each: [grant, list-leases]
+          expect: '"cluster_id":"\d+","member_id":"\d+","revision":"12","raft_term":"\d+"'
+        - name: hash-backend-without-alarm
+          post: maintenance/hash
+          expect: '"hash":(\d+)'
+          save: UNALARMED
+        - name: activate-alarm-to-list
+          post: maintenance/alarm
+          body: {action: ACTIVATE, memberID: 1, alarm: NOSPACE}
+          expect: '"alarms":\[\{"memberID":"1","alarm":"NOSPACE"}]'
+        - name: hash-backend-with-alarm
+          post: maintenance/hash
+          expect: '"hash":(?!$UNALARMED\b)(\d+)'
+          save: ALARMED
+        - name: update-url-to-hash
+          post: cluster/member/update
+          body: {ID: $LONE, peerURLs: ["unix://alone:2"]}
+        - name: hash-backend-with-changed-value
+          post: maintenance/hash
+          expect: '"hash":(?!$ALARMED\b)\d+'
+        - name: deactivate-absent-alarm
+          post: maintenance/alarm
+          body: {action: DEACTIVATE, memberID: 2, alarm: NOSPACE}
+          expect: '^\{("header":\{[^}]*})?}'
+        - name: report-deactivated-alarm
+          post: maintenance/alarm
+          body: {action: DEACTIVATE, memberID: 1, alarm: NOSPACE}
+          expect: '"alarms":\[\{"memberID":"1","alarm":"NOSPACE"}]'
+          once: true
+        # In Base64, this value contains enp6enp6 at any offset.
+        - name: put-before-backend-commits
+          post: kv/put
+          body: {key: <saved>, value: <zzzzzzzzzzzzzzzzzzzzzzzz>}
+        - name: commit-backend-before-snapshot
+          post: maintenance/snapshot
+          expect: 'enp6enp6'
+          once: true
         - restart
     - name: put-after-history
       post: kv/put
@@ -977,6 +1058,10 @@
       expect: '"alarm":"NOSPACE"'
     - name: without-space
       each: [put, put-txn, else-txn, grant]
+      error: 'space exceeded'
+    - name: without-space
+      since-minor: 7
+      each: [nested-txn]
       error: 'space exceeded'
     - name: despite-quota-alarm
       each: [range, range-txn, delete, delete-txn, list-leases]
@@ -1067,6 +1152,9 @@
     - name: report-downgrade
       peer: GET /downgrade/enabled
       expect: '\btrue$'
+    - name: report-downgrade-target
+      post: maintenance/status
+      expect: '"enabled":true,"targetVersion":"$PREVIOUS'
     - name: report-previous-version
       peer: GET /version
       expect: '"etcdcluster":"$PREVIOUS'
@@ -1429,10 +1517,35 @@
       start: empty
       flags: [--name=other, --initial-cluster-state=existing]
       refused: true
+    - name: read-all-up-to-gap-in-entries
+      start: copy
+      tail: discontinuous
+      refused: true
+    - name: read-all-up-to-conflicting-metadata
+      start: copy
+      tail: foreign
+      refused: true
+    - name: read-all-up-to-unknown-record-type
+      start: copy
+      tail: unknown
+      refused: true
+    - name: bootstrap-without-member-directory
+      start: empty
+      with: [member]
+      refused: true
+    - name: close-new-server-with-invalid-token-provider
+      start: own
+      flags: [--auth-token=invalid]
+      refused: true
     - name: dial-as-removed-member
       start: own
       peers: rejecting
       refused: true
+    - name: dial-streams-of-previous-version
+      start: own
+      peers: previous
+    - name: over-streams-of-previous-version
+      each: [put]
     - name: put-before-initial-check
       post: kv/put
       body: {key: <key>}
@@ -1603,6 +1716,40 @@
         - name: start-without-purging-files
           start: alone
           flags: [--snapshot-count=1, --max-wals=0, --max-snapshots=0]
+        - name: add-learner-to-remove-before-snapshot
+          post: cluster/member/add
+          body: {peerURLs: ["unix://absent:1"], isLearner: true}
+          expect: '"member":\{"ID":"(\d+)"'
+          save: GONE
+        - name: remove-learner-before-snapshot
+          post: cluster/member/remove
+          body: {ID: $GONE}
+          expect: '"members":\[\{"ID":"(\d+)"'
+          save: VOTER
+        - name: add-learner-before-snapshot
+          post: cluster/member/add
+          body: {peerURLs: ["unix://absent:2"], isLearner: true}
+          expect: '"member":\{"ID":"(\d+)"'
+          save: LEARNER
+        - name: until-snapshot
+          each: [put, put-txn]
+        # After a downgrade, the previous version reads what this one only writes.
+        - name: save-members-to-v2-store
+          before-minor: 8
+          file: member/snap/*.snap
+          expect: '^(?=.*/0/members/$HEXVOTER/raftAttributes)(?=.*/0/members/$HEXLEARNER/raftAttributes).*isLearner'
+        - name: save-attributes-and-removed-members-to-v2-store
+          before-minor: 8
+          file: member/snap/*.snap
+          expect: '^(?=.*/0/members/$HEXVOTER/attributes[^}]*clientURLs).*/0/removed_members/$HEXGONE'
+        - name: save-cluster-version-to-v2-store
+          before-minor: 8
+          file: member/snap/*.snap
+          expect: '/0/version[^}]*"$CURRENT.0"'
+        - name: save-conf-state-to-backend
+          before-minor: 8
+          file: member/snap/db
+          expect: 'confState\{"voters":\[$VOTER],"learners":\[$LEARNER]'
         - name: fill-first-wal-segment
           post: kv/put
           body: {key: <large>, value: $LARGE}
@@ -1613,6 +1760,10 @@
           list: member/wal
           after-seconds: 31
           expect: '\b0+-0+\.wal'
+        - name: purge-no-snapshot-file
+          before-minor: 8
+          list: member/snap
+          expect: '(\.snap .*){3}'
         - name: bootstrap-new-cluster
           start: alone
           flags:
@@ -1826,7 +1977,7 @@
       body: {ID: 11}
       error: 'user name is empty'
     - name: checked-as-admin
-      each: [time-to-live]
+      each: [renew, time-to-live]
       token: $ROOT
     - name: without-permission
       each: [range, serializable-range, comparison, range-txn, delete-txn, else-txn, nested-txn, renew, revoke,
@@ -2016,6 +2167,17 @@
           headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Server-From: 1, X-Raft-To: 3}
           body: heartbeat
           expect: '^HTTP/1.. [45]\d\d'
+        - name: process-message-from-removed-member
+          since-minor: 7
+          peer: POST /raft
+          headers:
+            X-Server-Version: $CURRENT.0
+            X-Etcd-Cluster-ID: $HEXCLUSTER
+            X-Server-From: $HEXMOVED
+            X-Raft-To: $HEXLONE
+          body: heartbeat
+          expect: '^HTTP/1.. [45]\d\d'
+          once: true
         - name: send-to-remote
           heard: bystander
           expect: '\b1\b'
@@ -2071,6 +2233,172 @@
       post: kv/put
       body: {key: <key>}
 
+# The only member of a new cluster leads bystanders, which decide when it commits and when it is elected.
+- name: followers
+  not-with: [wal-dir, max-request-bytes, auto-compaction-retention]
+  since-minor: 6
+  tasks:
+    - partitioned:
+        - name: start-to-lead-bystanders
+          start: alone
+          flags:
+            - --snapshot-count=1000
+            - --strict-reconfig-check=true
+            - --max-learners=3
+            - --quota-backend-bytes=2000000
+            - --backend-batch-limit=1
+        - name: grant-before-election
+          post: lease/grant
+          body: {ID: 11, TTL: 9999}
+          expect: '"header"|already exists'
+        - name: grant-to-expire-after-election
+          post: lease/grant
+          body: {ID: 12, TTL: 100}
+          expect: '"header"|already exists'
+        - name: add-following-learner
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:1"], isLearner: true}
+          bystanders: following
+          expect: '"member":\{"ID":"(\d+)"'
+          save: FOLLOWER
+        - name: add-member-with-existing-id
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:1"], isLearner: true}
+          error: 'already exist'
+        - name: promote-only-learner
+          post: cluster/member/promote
+          body: {ID: $FOLLOWER}
+          expect: '^(?!.*"isLearner").*"ID":"$FOLLOWER"'
+        - name: with-promoted-bystander
+          each: [put, range, delete]
+        - name: compact-at-only-tombstone
+          post: kv/compaction
+          body: {revision: 3, physical: true}
+          expect: '"header"|has been compacted'
+        # That is the hash of a store without keys, which earlier versions have after this compaction.
+        - name: hash-without-tombstone-at-compaction
+          post: maintenance/hashkv
+          expect: '"hash":1084519789,"compact_revision":"3"'
+        - name: check-hashes-without-response-of-peer
+          post: maintenance/alarm
+          after-seconds: 4
+          expect: '^\{("header":\{[^}]*})?}'
+        - name: to-cancel-before-commit
+          each: [delete, put-txn, update-member]
+          bystanders: stalled
+          deferred: true
+        - name: parse-error-of-cancelled-proposals
+          abandon: all
+        - name: after-cancelled-proposals
+          each: [put]
+          bystanders: following
+        - name: step-down-without-followers
+          post: maintenance/status
+          bystanders: silent
+          expect: '^(?!.*"leader").*"raftTerm"'
+        - name: propose-before-election
+          post: kv/put
+          body: {key: <late>}
+          deferred: true
+        - name: lead-without-first-commit
+          post: maintenance/status
+          bystanders: stalled
+          expect: '"leader":"\d+"'
+        - name: before-lessor-is-promoted
+          each: [renew, time-to-live]
+          deferred: true
+        - name: time-out-uncommitted-proposal
+          collect: propose-before-election
+          after-seconds: 20
+          error: '"code":\d'
+        - name: withhold-renewal-of-demoted-lease
+          collect: renew-before-lessor-is-promoted
+          expect: '"TTL":"9999"|"code":\d'
+        - name: withhold-time-to-live-of-demoted-lease
+          collect: time-to-live-before-lessor-is-promoted
+          expect: '"TTL":"(9\d{3}|100\d\d)"|"code":\d'
+        - name: after-first-commit
+          each: [put]
+          bystanders: following
+        - name: after-lessor-is-promoted
+          each: [renew]
+          expect: '"TTL":"9999"'
+        - name: expire-lease-of-promoted-lessor
+          post: lease/leases
+          after-seconds: 110
+          expect: '^(?!.*"ID":"12").*"ID":"11"'
+        - name: remove-voter-with-old-active-connection
+          post: cluster/member/remove
+          body: {ID: $FOLLOWER}
+          expect: '"members":\[\{[^}]*}]|member not found'
+        - name: remove-removed-member
+          post: cluster/member/remove
+          body: {ID: $FOLLOWER}
+          error: 'member not found'
+        - name: add-second-bystander
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:2"], isLearner: true}
+          expect: '"member":\{"ID":"(\d+)"'
+          save: SECOND
+        - name: add-third-bystander
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:3"], isLearner: true}
+          expect: '"member":\{"ID":"(\d+)"'
+          save: THIRD
+        - name: add-fourth-bystander
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:4"], isLearner: true}
+          expect: '"member":\{"ID":"(\d+)"'
+          save: FOURTH
+        # The member and a learner that it promotes count as started. They are a quorum of three, but not of four.
+        - name: promote-second-voting-member
+          post: cluster/member/promote
+          body: {ID: $SECOND}
+        - name: promote-third-voting-member
+          post: cluster/member/promote
+          body: {ID: $THIRD}
+        - name: refuse-to-promote-fourth-voting-member
+          post: cluster/member/promote
+          body: {ID: $FOURTH}
+          error: 'not enough started members'
+        # All these requests are within the quota when they arrive, but only the first one when it is applied.
+        - name: fill-quota
+          post: kv/put
+          body: {key: <large>, value: $LARGE}
+          bystanders: stalled
+          deferred: true
+        - name: overfill-quota
+          post: kv/put
+          body: {key: <large>, value: $LARGE}
+          deferred: true
+        - name: queued-behind-quota
+          each: [put-txn, grant, delete-txn]
+          deferred: true
+        - name: apply-put-within-quota
+          collect: fill-quota
+          bystanders: following
+        - name: apply-put-beyond-quota
+          collect: overfill-quota
+          error: 'space exceeded'
+        - name: apply-txn-beyond-quota
+          collect: put-txn-queued-behind-quota
+          error: 'space exceeded'
+        - name: apply-grant-beyond-quota
+          collect: grant-queued-behind-quota
+          error: 'space exceeded'
+        - name: apply-txn-without-cost
+          collect: delete-txn-queued-behind-quota
+        - name: force-new-cluster-after-removal-beside-learner
+          start: scratch
+          flags: [--force-new-cluster, --max-learners=3]
+        - name: after-leaving-bystanders
+          each: [list-members]
+          bystanders: silent
+          expect: '"members":\[\{[^}]*}]'
+        - restart
+    - name: after-followers
+      each: [put]
+
 - name: forwarding
   since-minor: 7
   tasks:
@@ -2095,6 +2423,12 @@
       each: [time-to-live]
       forwarding: ignored
       expect: 'timed out|deadline exceeded'
+    - name: to-cancel-while-forwarded
+      each: [renew, time-to-live, promote-member]
+      forwarding: ignored
+      deferred: true
+    - name: cancel-forwarded-requests
+      abandon: all
     - name: after-failed-forwarding
       each: [revoke]
       expect: '"header"|lease not found'
@@ -2127,6 +2461,18 @@
         - name: range-stream-of-count
           stream: {key: <key>, range_end: <kez>, count_only: true}
           expect: '^more=false count=200 revision=201$'
+        - name: range-stream-within-first-chunk
+          stream: {key: <key>, range_end: <kez>, limit: 3}
+          expect: '^key0001 key0002 key0003 more=true count=200 '
+        - name: range-stream-of-exactly-its-limit
+          stream: {key: <key>, range_end: <key0031>, limit: 30}
+          expect: '^key0001 (key\d+ ){28}key0030 more=false count=30 '
+        - name: range-stream-of-future-revision
+          stream: {key: <key>, range_end: <kez>, revision: 202}
+          expect: 'future revision'
+        - name: range-stream-of-future-count
+          stream: {key: <key>, range_end: <kez>, revision: 202, count_only: true}
+          expect: 'future revision'
         - name: sort-many-range-results
           post: kv/range
           body: {key: <key>, range_end: <kez>, sort_order: DESCEND, limit: 3}
@@ -2155,6 +2501,13 @@
           flags: [--initial-cluster-state=existing]
           peers: unstarted
           refused: true
+        - name: join-previous-version-without-downgrade-status
+          start: empty
+          flags: [--initial-cluster-state=existing]
+          peers: previous
+        - name: serve-members-after-joining-previous-version
+          peer: GET /members
+          expect: '^HTTP/1.. 200'
         - name: bootstrap-member-that-peers-await
           start: empty
           peers: unstarted

@@ -32,7 +32,10 @@ class EtcdRunbooksTest {
                         "renew-cancelled-while-forwarded",
                         "time-to-live-cancelled-while-forwarded",
                         "promote-member-cancelled-while-forwarded",
-                        "time-to-live-without-response-of-leader")
+                        "time-to-live-without-response-of-leader",
+                        "time-out-uncommitted-proposal",
+                        "withhold-renewal-of-demoted-lease",
+                        "withhold-time-to-live-of-demoted-lease")
                 .<Request>map(Request.Maintain::new)
                 .toList();
 
@@ -93,6 +96,15 @@ class EtcdRunbooksTest {
         assertThat(runbooks.tasks()).containsKey("downgrade");
         assertThat(new EtcdRunbooks(new EtcdVersion(3, 5, "3.5.37"), List.of(), true).tasks())
                 .doesNotContainKey("downgrade");
+    }
+
+    @Test
+    void leavesOutWhatALaterVersionMayDrop() {
+        Request task = new Request.Maintain("save-members-to-v2-store");
+
+        assertThat(runbooks.checkOf(task)).isPresent();
+        assertThat(new EtcdRunbooks(new EtcdVersion(3, 8, "3.8.0"), List.of(), true).checkOf(task))
+                .isEmpty();
     }
 
     @Test
