@@ -44,9 +44,7 @@ public class PrimaryBackup extends ToyStore {
                 "at-once",
                 List.of(atFollower("vacuum").with(Option.ONCE)),
                 "damage",
-                List.of(
-                        atFollower("damage"),
-                        new Task(new Request.ShutDown(), false).with(Option.REFUSES_TO_START)),
+                List.of(atFollower("damage"), new Task(new Request.ShutDown(), false).with(Option.REFUSES_TO_START)),
                 "partition",
                 List.of(
                         write.with(Option.PARTITIONED),

@@ -92,7 +92,9 @@ public final class UnifiedDiff {
 
     /** A statement that has moved across a lock leaves that lock unchanged, between a deletion and an addition. */
     private static boolean synchronizesAmongEdits(List<Row> rows) {
-        int[] edits = IntStream.range(0, rows.size()).filter(index -> rows.get(index).sign() != ' ').toArray();
+        int[] edits = IntStream.range(0, rows.size())
+                .filter(index -> rows.get(index).sign() != ' ')
+                .toArray();
         return rows.subList(edits[0], edits[edits.length - 1] + 1).stream()
                 .anyMatch(row -> SYNCHRONIZATION.matcher(row.text()).find());
     }

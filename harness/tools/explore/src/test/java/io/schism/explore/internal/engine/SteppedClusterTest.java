@@ -13,6 +13,7 @@ import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.explore.ToyStore;
 import io.schism.explore.internal.process.ControlledProcess;
+import io.schism.explore.internal.process.ThreadControl;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
@@ -122,6 +123,11 @@ class SteppedClusterTest {
         @Override
         public List<String> threadStates() {
             return process.threadStates();
+        }
+
+        @Override
+        public ThreadControl preemption() {
+            return process.preemption();
         }
 
         @Override
