@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -100,7 +101,7 @@ final class RunbookClient {
     /** Returns the printable parts of the last file that a glob matches, separated by spaces. */
     private static String textOfLastMatch(Path glob) throws IOException {
         PathMatcher names = glob.getFileSystem().getPathMatcher("glob:" + glob.getFileName());
-        Optional<Path> last = DirectoryTree.entries(glob.getParent()).stream()
+        Optional<Path> last = DirectoryTree.entries(Objects.requireNonNull(glob.getParent())).stream()
                 .filter(file -> names.matches(file.getFileName()))
                 .max(Comparator.naturalOrder());
         return last.isEmpty()
