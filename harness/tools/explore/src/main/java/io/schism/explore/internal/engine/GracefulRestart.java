@@ -70,6 +70,10 @@ final class GracefulRestart {
     private static void terminate(Stepper stepper, SteppedNode node, SteppedProcess process, boolean handsOver)
             throws IOException {
         SteppedCluster cluster = stepper.cluster;
+        // A parked goroutine would hold up the shutdown, or the successor.
+        for (SteppedNode involved : handsOver ? stepper.running() : List.of(node)) {
+            cluster.threads.release(involved);
+        }
         cluster.prompt(node, () -> {
             // Its coverage counters end with the process.
             cluster.changedLines.sample(List.of(node), stepper.length() + 1);
