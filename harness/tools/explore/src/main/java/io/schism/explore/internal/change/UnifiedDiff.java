@@ -134,7 +134,7 @@ public final class UnifiedDiff {
     }
 
     /** Returns the functions around its added and deleted lines, as far as it shows their declarations. */
-    List<SourceFunction> functions() {
+    public List<SourceFunction> functions() {
         return functions.stream().distinct().toList();
     }
 

@@ -10,12 +10,12 @@ import io.schism.explore.internal.search.RandomSearch.Hit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -28,6 +28,7 @@ final class OtherWindows {
 
     private final List<ScheduleStep> steps;
     private final Episode.Park park;
+    private final Reference reference;
 
     /** The index of the {@code park} step. */
     private final int trap;
@@ -35,7 +36,8 @@ final class OtherWindows {
     /** The index of the step in which the thread parked. */
     private final int parking;
 
-    private OtherWindows(Episode episode, Episode.Park park) {
+    private OtherWindows(Episode episode, Episode.Park park, Reference reference) {
+        this.reference = reference;
         steps = episode.steps();
         this.park = park;
         trap = IntStream.range(0, park.step() - 1)
@@ -48,21 +50,26 @@ final class OtherWindows {
     /**
      * Returns the variations for each park that a replay did not repeat. Plays the reference to list its sites.
      *
-     * @return empty if such a thread parked in an {@code unpark} step, whose sites cannot be listed
+     * @return empty if such a thread parked in an {@code unpark} step, whose sites cannot be listed, or if the
+     *     reference passes no site in that step
      */
     static Optional<List<Stepper.Script>> of(Hit hit, Reference reference, Episode replay) throws IOException {
         List<Stepper.Script> scripts = new ArrayList<>();
         for (Episode.Park park : replay.parksMissedOf(hit.episode(), hit.step())) {
-            OtherWindows windows = new OtherWindows(hit.episode(), park);
+            OtherWindows windows = new OtherWindows(hit.episode(), park, reference);
             if (windows.steps.get(windows.parking).kind() == StepKind.UNPARK) {
                 return Optional.empty();
             }
-            scripts.addAll(windows.scripts(hit.episode(), reference));
+            List<Stepper.Script> ofPark = windows.scripts(hit.episode());
+            if (ofPark.isEmpty()) {
+                return Optional.empty();
+            }
+            scripts.addAll(ofPark);
         }
         return Optional.of(scripts);
     }
 
-    private List<Stepper.Script> scripts(Episode original, Reference reference) throws IOException {
+    private List<Stepper.Script> scripts(Episode original) throws IOException {
         Set<String> passed = new LinkedHashSet<>();
         Predicate<String> recorder = site -> {
             passed.add(site);
@@ -70,15 +77,18 @@ final class OtherWindows {
         };
         var unused = reference.run(original, script(recorder, List.of()), () -> true);
         return passed.stream()
-                .sorted(Comparator.comparing((String site) -> !isInSameFunction(site))
+                .sorted(Comparator.comparing((String site) -> !isAtChange(site))
                         .thenComparingInt(this::depthOf))
                 .limit(MAX_SITES)
                 .map(this::parkingAt)
                 .toList();
     }
 
-    private boolean isInSameFunction(String site) {
-        return functionOf(site).equals(functionOf(park.stop().name()));
+    /** Returns whether a site is in the function of the parked thread, or in one that its code may have come from. */
+    private boolean isAtChange(String site) {
+        String function = functionOf(site);
+        return function.equals(functionOf(park.stop().name()))
+                || reference.editedFunctions().contains(function.substring(function.lastIndexOf('.') + 1));
     }
 
     private static String functionOf(String site) {
@@ -107,13 +117,12 @@ final class OtherWindows {
     private Stepper.Script script(Predicate<String> parksAt, List<ScheduleStep> rest) {
         List<ScheduleStep> before = new ArrayList<>(steps.subList(0, parking));
         before.remove(trap);
-        Set<String> onStack = park.stop().arrival().stack().stream()
-                .map(StackTraceElement::getMethodName)
-                .collect(Collectors.toSet());
+        Set<String> scope = new HashSet<>(reference.editedFunctions());
+        park.stop().arrival().stack().forEach(frame -> scope.add(frame.getMethodName()));
         Chooser nowhere = (site, weight) -> false;
         return Stepper.Script.withSetup(SetupOptions.of(steps), cluster -> {
             Stepper.Script.of(before).play(cluster);
-            cluster.parkWhere(node -> node.name().equals(park.node()) ? Chooser.within(onStack, parksAt) : nowhere);
+            cluster.parkWhere(node -> node.name().equals(park.node()) ? Chooser.within(scope, parksAt) : nowhere);
             cluster.apply(steps.get(parking));
             cluster.parkWhere(node -> nowhere);
             ReplayScript.lenient(rest, 0).play(cluster);

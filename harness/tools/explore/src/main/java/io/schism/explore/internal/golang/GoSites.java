@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
  * each atomic update, each call that may lead to one, and each return. Not thread-safe.
  *
  * <p>A site has a name such as {@code lease.lessor.Renew:RLock#2}, which depends neither on line numbers nor on
- * whether the callee was inlined. The closures in a function count as a part of it.
+ * whether the callee was inlined. The closures in a function count as a part of it. A function that is inlined at all
+ * of its calls has no sites.
  */
 public final class GoSites {
     private static final String RETURN = "return";
@@ -58,12 +59,12 @@ public final class GoSites {
      * A place in the source.
      *
      * @param addresses its instructions, of which the compiler may have made several copies
-     * @param context the operations of its function that synchronize or are named like its own, in the order of the
-     *     source. A site of another build with the same name and context is the same place.
+     * @param context the operations of all sites of its function, in the order of the source. A site of another build
+     *     with the same name and context is the same place.
      */
     public record Site(String name, List<Long> addresses, List<String> context) {}
 
-    private record Operation(String name, int line, boolean synchronizes) {}
+    private record Operation(String name, int line) {}
 
     private GoSites(FunctionTable table, List<String> packages) {
         this.table = table;
@@ -168,14 +169,11 @@ public final class GoSites {
         List<Operation> inOrder = addresses.keySet().stream()
                 .sorted(Comparator.comparingInt(Operation::line).thenComparing(Operation::name))
                 .toList();
+        List<String> context = inOrder.stream().map(Operation::name).toList();
         Map<String, Integer> counts = new HashMap<>();
         List<Site> sites = new ArrayList<>();
         for (Operation operation : inOrder) {
             int number = counts.merge(operation.name(), 1, Integer::sum);
-            List<String> context = inOrder.stream()
-                    .filter(other -> other.synchronizes() || other.name().equals(operation.name()))
-                    .map(Operation::name)
-                    .toList();
             sites.add(new Site(
                     shortName + ":" + operation.name() + (number == 1 ? "" : "#" + number),
                     List.copyOf(addresses.getOrDefault(operation, List.of())),
@@ -196,17 +194,17 @@ public final class GoSites {
                 .count();
         int line = frames.get(own).line();
         if (returns) {
-            return Optional.of(new Operation(RETURN, line, false));
+            return Optional.of(new Operation(RETURN, line));
         } else if (calls && !mayShareState(instruction, frames.get(0))) {
             return Optional.empty();
         } else if (own > 0) {
             return callOf(frames.get(own - 1).function(), line);
         } else if (!calls) {
-            return Optional.of(new Operation("atomic", line, true));
+            return Optional.of(new Operation("atomic", line));
         }
         return calleeOf(instruction)
                 .map(callee -> callOf(callee.name(), line))
-                .orElse(Optional.of(new Operation(INDIRECT_CALL, line, false)));
+                .orElse(Optional.of(new Operation(INDIRECT_CALL, line)));
     }
 
     /** The slow path of an inlined lock is no site, because the atomic instruction before it is one. */
@@ -226,11 +224,10 @@ public final class GoSites {
     private Optional<Operation> callOf(String callee, int line) {
         String statement = STATEMENTS.get(callee);
         if (statement != null) {
-            return Optional.of(new Operation(statement, line, true));
+            return Optional.of(new Operation(statement, line));
         }
-        boolean synchronizes = SYNC_PACKAGES.matcher(callee).lookingAt();
-        return synchronizes || isPreempted(callee)
-                ? Optional.of(new Operation(simpleName(shortName(callee)), line, synchronizes))
+        return SYNC_PACKAGES.matcher(callee).lookingAt() || isPreempted(callee)
+                ? Optional.of(new Operation(simpleName(shortName(callee)), line))
                 : Optional.empty();
     }
 

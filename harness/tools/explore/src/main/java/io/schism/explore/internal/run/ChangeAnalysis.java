@@ -3,6 +3,7 @@ package io.schism.explore.internal.run;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.explore.internal.change.CodeChange;
+import io.schism.explore.internal.change.SourceFunction;
 import io.schism.explore.internal.compare.Differences;
 import io.schism.explore.internal.compare.EpisodeComparison;
 import io.schism.explore.internal.compare.Fixes;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Gathers the {@link ChangeReport} of a search whose builds differ. Not thread-safe. */
 final class ChangeAnalysis {
@@ -50,6 +52,7 @@ final class ChangeAnalysis {
     private final Differences differences;
     private final Fixes fixes;
     private final CodeChange code;
+    private final Set<String> editedFunctions;
     private final ChangeGuide guide;
     private volatile int minEpisodes = MIN_EPISODES;
     private Optional<SideBySide> failure = Optional.empty();
@@ -72,6 +75,10 @@ final class ChangeAnalysis {
         expectsSame = options.expectsSame();
         Map<String, String> usual = pool.settingSpace().usual();
         code = CodeChange.between(reference.pool().servers(usual), pool.servers(usual), options.diff());
+        editedFunctions = options.diff().stream()
+                .flatMap(diff -> diff.functions().stream())
+                .map(SourceFunction::name)
+                .collect(Collectors.toSet());
         guide = new ChangeGuide(code.size());
         running = new Deadline(() -> !progress.stopped());
         differences = new Differences(pool, reference);
@@ -89,7 +96,7 @@ final class ChangeAnalysis {
                 || !pool.servers(pool.settingSpace().usual())
                         .preemptedPackages()
                         .isEmpty()) {
-            reference.expectOtherSynchronization();
+            reference.expectOtherSynchronization(editedFunctions);
         }
         minEpisodes = Math.max(MIN_EPISODES, search.openingLength() + MIN_AFTER_OPENING);
         pool.measure(code);

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -103,7 +104,7 @@ class RaceComparisonTest {
             tested.open(Optional.empty());
             reference.open(1);
             if (altersSynchronization) {
-                reference.expectOtherSynchronization();
+                reference.expectOtherSynchronization(Set.of());
             }
             Deadline budget = new Deadline(() -> played.get() < EPISODES);
             Deadline running = stops ? budget : new Deadline(() -> true);
