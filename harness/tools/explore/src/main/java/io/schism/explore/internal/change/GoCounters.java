@@ -27,6 +27,7 @@ record GoCounters(long address, int length) {
     static Optional<GoCounters> locate(Path program) throws IOException {
         return GoExecutable.open(program)
                 .flatMap(GoExecutable::moduleData)
+                .map(words -> words.slice(GoExecutable.COUNTERS, 2))
                 .map(bounds -> new GoCounters(bounds.get(0), (int) (bounds.get(1) - bounds.get(0))))
                 .filter(counters -> counters.length() > 0);
     }

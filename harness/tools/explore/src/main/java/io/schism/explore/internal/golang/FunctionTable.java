@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -42,8 +43,8 @@ final class FunctionTable {
     private static final int PCDATA_INLINE_INDEX = 2;
     private static final int FUNCDATA_INLINE_TREE = 3;
 
-    /** How far the address of the funcdata may follow the bounds of the coverage counters in the module data. */
-    private static final int MAX_WORDS_TO_FUNCDATA = 16;
+    /** Bounds the search for the address of the funcdata in the module data. */
+    private static final int MAX_INDEX_OF_FUNCDATA = 24;
 
     private final GoExecutable program;
     private final ByteBuffer table;
@@ -71,21 +72,26 @@ final class FunctionTable {
         Optional<ByteBuffer> table = program.section(".gopclntab")
                 .map(section -> program.bytesFrom(section.address()))
                 .filter(bytes -> bytes.getInt(0) == MAGIC);
-        Optional<GoExecutable.Section> text = program.section(".text");
-        Optional<Long> funcdata = program.moduleData()
-                .flatMap(words ->
-                        program.section(".rodata").flatMap(constants -> wordAfter(constants.address(), words)));
-        return table.isPresent() && text.isPresent() && funcdata.isPresent()
-                ? Optional.of(new FunctionTable(program, table.get(), text.get().address(), funcdata.get()))
-                : Optional.empty();
+        Optional<LongBuffer> module = program.moduleData();
+        Optional<GoExecutable.Section> constants = program.section(".rodata");
+        if (table.isEmpty() || module.isEmpty() || constants.isEmpty()) {
+            return Optional.empty();
+        }
+        // An external linker puts code and data of the C library at the start of the sections.
+        return funcdataIn(module.get(), constants.get())
+                .map(funcdata -> new FunctionTable(program, table.get(), module.get().get(0), funcdata));
     }
 
-    /** The fields differ between versions of Go, but {@code gofunc} always follows {@code rodata}. */
-    private static Optional<Long> wordAfter(long value, LongBuffer words) {
-        return IntStream.range(1, Math.min(MAX_WORDS_TO_FUNCDATA, words.limit()))
-                .filter(index -> words.get(index - 1) == value)
-                .mapToObj(words::get)
-                .reduce((earlier, later) -> later);
+    /**
+     * The fields differ between versions of Go, but {@code gofunc} always follows {@code rodata}. That is the last
+     * field with the lowest address among the constants.
+     */
+    private static Optional<Long> funcdataIn(LongBuffer module, GoExecutable.Section constants) {
+        return IntStream.range(GoExecutable.COUNTERS, Math.min(MAX_INDEX_OF_FUNCDATA, module.limit() - 1))
+                .filter(index -> constants.contains(module.get(index)))
+                .boxed()
+                .min(Comparator.<Integer>comparingLong(module::get).thenComparing(Comparator.reverseOrder()))
+                .map(index -> module.get(index + 1));
     }
 
     Stream<Function> functions() {

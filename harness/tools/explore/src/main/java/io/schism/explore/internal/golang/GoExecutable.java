@@ -12,6 +12,10 @@ import java.util.Optional;
 
 /** The sections of a Go program in the 64-bit ELF format, which may be stripped. Thread-safe. */
 public final class GoExecutable {
+    /** The index in the {@link #moduleData} of the address of the first coverage counter. Their end follows it. */
+    public static final int COUNTERS = 10;
+
+    private static final int ZEROED = 8;
     private static final int ELF_MAGIC = 0x464c457f;
     private static final int ELF_HEADER_BYTES = 64;
     private static final short ELF_64_LITTLE_ENDIAN = 0x0102;
@@ -23,8 +27,9 @@ public final class GoExecutable {
 
     /** The virtual address of a section, its position in the file, and its size in bytes. */
     record Section(long address, int offset, int size) {
+        /** A section without an address, such as one with debug information, is not loaded. */
         boolean contains(long other) {
-            return address <= other && other < address + size;
+            return address != 0 && address <= other && other < address + size;
         }
     }
 
@@ -58,8 +63,9 @@ public final class GoExecutable {
     }
 
     /**
-     * Returns the words of {@code runtime.moduledata} from the bounds of the coverage counters on; empty if they are
-     * not found. They are recognized by the preceding bounds of the section {@code .noptrbss}.
+     * Returns the words of {@code runtime.moduledata} from the start of the machine code on; empty if they are not
+     * found. They are recognized by the bounds of the section {@code .noptrbss}, which precede those of the coverage
+     * counters at {@link #COUNTERS}.
      */
     public Optional<LongBuffer> moduleData() {
         Section zeroed = sections.get(".noptrbss");
@@ -69,13 +75,13 @@ public final class GoExecutable {
         }
         LongBuffer words = bytesFrom(module.address()).asLongBuffer();
         long end = zeroed.address() + zeroed.size();
-        for (int i = 0; i + 3 < words.limit(); i++) {
+        for (int i = ZEROED; i + 3 < words.limit(); i++) {
             if (words.get(i) == zeroed.address()
                     && words.get(i + 1) == end
                     && words.get(i) <= words.get(i + 2)
                     && words.get(i + 2) <= words.get(i + 3)
                     && words.get(i + 3) <= end) {
-                return Optional.of(words.position(i + 2).slice());
+                return Optional.of(words.position(i - ZEROED).slice());
             }
         }
         return Optional.empty();
