@@ -19,6 +19,9 @@ import java.util.Set;
 public final class Debugger {
     private static final int INT3 = 0xcc;
 
+    /** SIGILL, SIGBUS, SIGFPE and SIGSEGV, with which an instruction fails however often it is stepped. */
+    private static final Set<Integer> FAULTS = Set.of(4, 7, 8, 11);
+
     private final Tracer tracer;
     private final Listener listener;
     private final RandomAccessFile memory;
@@ -46,11 +49,14 @@ public final class Debugger {
         void reached(StoppedThread thread) throws IOException;
     }
 
-    /** Attaches to the threads of an idle process. */
     Debugger(Tracer tracer, Listener listener) throws IOException {
         this.tracer = tracer;
         this.listener = listener;
         memory = new RandomAccessFile("/proc/" + tracer.pid() + "/mem", "rw");
+    }
+
+    /** Attaches to the threads of an idle process. If that fails, some may be traced, and must still be polled. */
+    void attach() throws IOException {
         findThreads();
         for (int thread : threads) {
             Tracer.seizeWithClones(thread);
@@ -86,11 +92,11 @@ public final class Debugger {
     }
 
     void writeWord(long address, long value) throws IOException {
-        memory.seek(address);
-        memory.write(ByteBuffer.allocate(Long.BYTES)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .putLong(value)
-                .array());
+        ByteBuffer word = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(0, value);
+        // After an exit, the kernel accepts no bytes without an error, which the file's own method would retry forever.
+        if (memory.getChannel().write(word, address) != Long.BYTES) {
+            throw new IOException("process " + tracer.pid() + " has ended at a breakpoint");
+        }
     }
 
     /** Returns whether the listener has left a thread at its breakpoint. */
@@ -164,7 +170,11 @@ public final class Debugger {
     }
 
     private void continueStep(int thread, Tracer.Status status) throws IOException {
-        if (status.signal() == Tracer.SIGTRAP) {
+        boolean faulted = FAULTS.contains(status.signal());
+        if (faulted) {
+            deferredSignals.put(thread, status.signal());
+        }
+        if (faulted || status.signal() == Tracer.SIGTRAP) {
             long address = Objects.requireNonNull(stepping.remove(thread));
             if (breakpoints.contains(address)) {
                 write(address, INT3);

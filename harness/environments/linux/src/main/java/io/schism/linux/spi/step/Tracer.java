@@ -226,8 +226,10 @@ public final class Tracer {
 
     /** Starts to trace all threads of an idle process. */
     Debugger debug(Debugger.Listener listener) throws IOException {
-        debugger = new Debugger(this, listener);
-        return debugger;
+        Debugger created = new Debugger(this, listener);
+        debugger = created;
+        created.attach();
+        return created;
     }
 
     /** Returns whether its debugger holds a thread at a breakpoint. */

@@ -43,8 +43,10 @@ class GoPreemptionIT {
                 account := &ledger.Account{Balance: 7.5}
                 for id := 1; ; id++ {
                     time.Sleep(time.Second)
-                    if id == 2 && len(os.Args) > 1 {
+                    if id == 2 && os.Args[len(os.Args)-1] == "collect" {
                         runtime.GC()
+                    } else if id == 2 && os.Args[len(os.Args)-1] == "fault" {
+                        ledger.Count(nil)
                     }
                     go func(id int) { fmt.Println(id, ledger.Serve(account)) }(id)
                 }
@@ -54,7 +56,7 @@ class GoPreemptionIT {
     private static final String LEDGER = """
             package ledger
 
-            import ("log"; "sync")
+            import ("log"; "sync"; "sync/atomic")
 
             var _ = log.Print
 
@@ -77,10 +79,16 @@ class GoPreemptionIT {
                 a.mu.Unlock()
                 return balance
             }
+
+            //go:noinline
+            func Count(total *int64) { atomic.AddInt64(total, 1) }
             """;
 
     /** The seeded bug releases the lock between the check and the withdrawal. */
     private static final String WINDOW = "a.mu.Unlock()\na.mu.Lock()";
+
+    /** Where Go's linker places a program. */
+    private static final long FIRST_PAGE = 0x400000;
 
     private static final String FIRST_LOCK = "ledger.Account.withdraw:Lock";
     private static final String SECOND_LOCK = "ledger.Account.withdraw:Lock#2";
@@ -183,6 +191,32 @@ class GoPreemptionIT {
             run.tick();
 
             assertThatIOException().isThrownBy(run::tick).withMessageContaining("GOGC=off");
+        }
+    }
+
+    @Test
+    void anInstructionThatFaultsUnderABreakpointPanics() throws IOException {
+        try (Run run = new Run(correct, "fault")) {
+            assertThat(run.arm("ledger.Count:atomic", 1)).isTrue();
+            run.tick();
+            run.tick();
+
+            assertThat(run.process.exitStatus()).hasValue(2);
+            assertThat(run.output()).anyMatch(line -> line.contains("nil pointer dereference"));
+        }
+    }
+
+    @Test
+    void resumingFailsOnceTheProcessHasBeenKilled() throws IOException {
+        try (Run run = new Run(correct)) {
+            assertThat(run.arm(FIRST_LOCK, 0)).isTrue();
+            run.tick();
+            run.process.signalKill();
+            while (run.process.readMemory(FIRST_PAGE, 1).isPresent()) {
+                Thread.onSpinWait();
+            }
+
+            assertThatIOException().isThrownBy(() -> run.resume(FIRST_LOCK));
         }
     }
 
