@@ -324,7 +324,8 @@ public final class EpisodePool implements AutoCloseable {
             checkHeap();
             Workspace workspace = Objects.requireNonNull(workspaces.get(Thread.currentThread()));
             Episode episode = Stepper.run(servers(shape.settings()), shape, workspace, script, classes, wanted);
-            if (episode.stuck().isPresent()) {
+            // A short CPU limit can leave a correct node stuck, which says nothing about the search.
+            if (episode.stuck().isPresent() && !shape.abridgment().shortCpuLimit()) {
                 stuckListener.accept(episode.replayedWith(Abridgment.NONE));
             }
             return Optional.of(episode);
