@@ -183,15 +183,12 @@ public final class TourGuide implements SearchGuide {
                         new Progress(plain.tour.with(variant.setting(), variant.value()), plain.keepsDefaults)));
     }
 
-    /** Gives every other tour of races the value of a variant. The index lacks them, as they depend on the change. */
+    /** Gives each tour of races the value of a variant in every other turn. The index lacks these tours. */
     private void varyRaces(TourVariant variant) {
-        List<Progress> races = tours.stream()
-                .filter(progress -> progress.tour.id.equals(Tour.RACES))
-                .toList();
-        for (int i = 0; i < races.size(); i += 2) {
-            Tour varied = races.get(i).tour.with(variant.setting(), variant.value());
-            tours.set(tours.indexOf(races.get(i)), new Progress(varied, false));
-        }
+        Map<Tour, Integer> turns = new HashMap<>();
+        tours.replaceAll(progress -> progress.tour.id.equals(Tour.RACES) && turns.merge(progress.tour, 1, Integer::sum) % 2 == 1
+                ? new Progress(progress.tour.with(variant.setting(), variant.value()), false)
+                : progress);
     }
 
     @Override
