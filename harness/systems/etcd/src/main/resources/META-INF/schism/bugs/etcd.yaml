@@ -217,12 +217,12 @@
   reproducer: etcd-stale-empty-txn.schedule
 
 - id: etcd-early-progress
-  reason: On a busy stream, a progress notification overtakes the confirmation and the backlog of a new watch
+  reason: On a busy stream, a progress notification overtakes the backlog of a new watch
   versions: [3.4, 3.5, 3.6, 3.7]
   match:
     - anomaly: wrong-response
       evidence: {defect: progress-before-confirmation}
-  workaround: apply a progress notification only to the watches that were confirmed before it
+  workaround: request progress only once all watches of a stream are confirmed, and create later ones on another stream
   standalone: findings/etcd-early-progress.sh
 
 - id: etcd-rejected-update-applied
