@@ -1,0 +1,114 @@
+package io.schism.etcd.internal.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.etcd.jetcd.api.ResponseHeader;
+import io.etcd.jetcd.api.WatchResponse;
+import io.schism.api.system.SteppedStore.Listener;
+import io.schism.api.system.SteppedStore.Watches;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.etcd.internal.client.SteppedEtcdStore.Receiver;
+import io.schism.etcd.internal.client.SteppedEtcdStore.Sender;
+import io.schism.etcd.internal.client.SteppedEtcdStore.Transport;
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.StoreException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Checks which watches get a progress notification, given the reorderings of etcd-early-progress. */
+class SteppedEtcdStoreTest {
+    private final ScriptedMember member = new ScriptedMember();
+    private final Watches stream = new SteppedEtcdStore(member, false, Set.of()).watches(new Node("n1"));
+
+    @Test
+    void withholdsANotificationFromAWatchThatWasCreatedAfterTheRequest() throws IOException {
+        List<Long> older = watch(1);
+        member.confirm(1);
+        stream.requestProgress();
+        List<Long> newer = watch(2);
+
+        member.confirm(2);
+        member.notifyProgress(5);
+
+        assertThat(older).containsExactly(5L);
+        assertThat(newer).isEmpty();
+    }
+
+    @Test
+    void deliversAnEarlyNotificationAfterANewRequest() throws IOException {
+        List<Long> older = watch(1);
+        member.confirm(1);
+        stream.requestProgress();
+        List<Long> newer = watch(2);
+        member.confirm(2);
+        member.notifyProgress(5);
+
+        stream.requestProgress();
+        member.notifyProgress(6);
+
+        assertThat(older).containsExactly(5L, 6L);
+        assertThat(newer).as("the checker sees progress without the backlog").containsExactly(6L);
+    }
+
+    @Test
+    void withholdsANotificationFromAWatchOnlyUntilItIsConfirmed() throws IOException {
+        List<Long> older = watch(1);
+        member.confirm(1);
+        List<Long> newer = watch(2);
+        stream.requestProgress();
+        stream.requestProgress();
+
+        member.notifyProgress(5);
+        member.confirm(2);
+        member.notifyProgress(6);
+
+        assertThat(older).containsExactly(5L, 6L);
+        assertThat(newer).containsExactly(6L);
+    }
+
+    /** Creates a watch from a past revision, and returns a list that collects the revisions of its responses. */
+    private List<Long> watch(long id) throws IOException {
+        List<Long> revisions = new ArrayList<>();
+        stream.create(id, new Changes(2, false), new Listener() {
+            @Override
+            public void received(StoreResponse response) {
+                revisions.add(response.revision());
+            }
+
+            @Override
+            public void failed(StoreException error) {
+                throw error;
+            }
+        });
+        return revisions;
+    }
+
+    /** Ignores requests, and sends the responses of a test on the latest call. */
+    private static final class ScriptedMember implements Transport {
+        private final List<Receiver> calls = new ArrayList<>();
+
+        @Override
+        public Sender call(Node node, String method, Receiver receiver) {
+            calls.add(receiver);
+            return (message, last) -> {};
+        }
+
+        void confirm(long id) throws IOException {
+            send(WatchResponse.newBuilder().setWatchId(id).setCreated(true));
+        }
+
+        void notifyProgress(long revision) throws IOException {
+            send(WatchResponse.newBuilder()
+                    .setWatchId(GrpcWatchStream.ALL_WATCHES)
+                    .setHeader(ResponseHeader.newBuilder().setRevision(revision)));
+        }
+
+        private void send(WatchResponse.Builder response) throws IOException {
+            calls.get(calls.size() - 1).received(response.build().toByteArray());
+        }
+    }
+}
