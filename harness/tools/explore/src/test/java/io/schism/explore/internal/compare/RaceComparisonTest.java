@@ -9,10 +9,12 @@ import io.schism.explore.internal.compare.BuildComparison.NewFailure;
 import io.schism.explore.internal.compare.BuildComparison.Summary;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
+import io.schism.explore.internal.process.Preemption.Arrival;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.search.Deadline;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.EpisodeSource;
+import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.results.ReferenceEvidence;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
@@ -28,10 +30,9 @@ import org.junit.jupiter.api.Test;
 /** Compares a build that has a race with references that never reach the place at which its thread is parked. */
 class RaceComparisonTest {
     private static final String SITE = "RacyStore$Racer.readEarly:readLock";
-    private static final List<ScheduleStep> RACE = Stream.of(
-                    "park n1 " + SITE, "write n1", "write n1", "unpark n1 " + SITE, "heal")
-            .map(ScheduleStep::parse)
-            .toList();
+    private static final String PARK = "park n1 " + SITE;
+    private static final String UNPARK = "unpark n1 " + SITE;
+    private static final List<ScheduleStep> RACE = steps(PARK, "write n1", "write n1", UNPARK, "heal");
 
     /** Exceeds the mutations that the reference must play before a race can be new. */
     private static final int EPISODES = 100;
@@ -95,6 +96,30 @@ class RaceComparisonTest {
 
         assertThat(outcome.found()).isEmpty();
         assertThat(outcome.summary().oldEpisodes()).isOne();
+    }
+
+    @Test
+    void aReplayThatRepeatsOneOfTwoParksAtAPlaceHasMissedTheOther() throws IOException {
+        try (EpisodePool tested = new EpisodePool(store("window"), Optional.empty(), 1);
+                Reference reference = new Reference(store("race"), Optional.empty(), Map.of(), Map.of())) {
+            tested.open(Optional.empty());
+            reference.open(1);
+            Episode twice = tested.runFresh(
+                    SHAPE, Stepper.Script.of(steps(PARK, "write n1", PARK, "write n1", UNPARK, "heal")));
+            Episode once = tested.runFresh(SHAPE, Stepper.Script.of(RACE));
+            Hit hit = Hit.of(twice, twice.violations().get(0));
+            Arrival place = once.parks().get(0).stop().arrival();
+            assertThat(twice.parks()).map(park -> park.stop().arrival()).containsExactly(place, place);
+
+            assertThat(once.parksMissedOf(twice, hit.step()))
+                    .containsExactly(twice.parks().get(1));
+            assertThat(OtherWindows.of(hit, reference, once).orElseThrow()).isNotEmpty();
+            assertThat(OtherWindows.of(hit, reference, twice).orElseThrow()).isEmpty();
+        }
+    }
+
+    private static List<ScheduleStep> steps(String... lines) {
+        return Stream.of(lines).map(ScheduleStep::parse).toList();
     }
 
     private Outcome compareWith(String referenceFlaw) throws IOException {
