@@ -92,7 +92,8 @@ public final class Debugger {
     }
 
     void writeWord(long address, long value) throws IOException {
-        ByteBuffer word = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(0, value);
+        ByteBuffer word =
+                ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(0, value);
         // After an exit, the kernel accepts no bytes without an error, which the file's own method would retry forever.
         if (memory.getChannel().write(word, address) != Long.BYTES) {
             throw new IOException("process " + tracer.pid() + " has ended at a breakpoint");

@@ -77,8 +77,7 @@ final class OtherWindows {
         };
         var unused = reference.run(original, script(recorder, List.of()), () -> true);
         return passed.stream()
-                .sorted(Comparator.comparing((String site) -> !isAtChange(site))
-                        .thenComparingInt(this::depthOf))
+                .sorted(Comparator.comparing((String site) -> !isAtChange(site)).thenComparingInt(this::depthOf))
                 .limit(MAX_SITES)
                 .map(this::parkingAt)
                 .toList();

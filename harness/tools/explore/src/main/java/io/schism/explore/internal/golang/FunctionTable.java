@@ -79,7 +79,8 @@ final class FunctionTable {
         }
         // An external linker puts code and data of the C library at the start of the sections.
         return funcdataIn(module.get(), constants.get())
-                .map(funcdata -> new FunctionTable(program, table.get(), module.get().get(0), funcdata));
+                .map(funcdata ->
+                        new FunctionTable(program, table.get(), module.get().get(0), funcdata));
     }
 
     /**

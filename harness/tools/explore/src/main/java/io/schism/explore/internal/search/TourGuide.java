@@ -186,9 +186,10 @@ public final class TourGuide implements SearchGuide {
     /** Gives each tour of races the value of a variant in every other turn. The index lacks these tours. */
     private void varyRaces(TourVariant variant) {
         Map<Tour, Integer> turns = new HashMap<>();
-        tours.replaceAll(progress -> progress.tour.id.equals(Tour.RACES) && turns.merge(progress.tour, 1, Integer::sum) % 2 == 1
-                ? new Progress(progress.tour.with(variant.setting(), variant.value()), false)
-                : progress);
+        tours.replaceAll(progress ->
+                progress.tour.id.equals(Tour.RACES) && turns.merge(progress.tour, 1, Integer::sum) % 2 == 1
+                        ? new Progress(progress.tour.with(variant.setting(), variant.value()), false)
+                        : progress);
     }
 
     @Override
