@@ -276,6 +276,9 @@ public final class SteppedEtcdStore implements SteppedStore {
                 watch.listener().failed(GrpcWatchStream.cancelled(message));
                 // Until the client cancels a compacted watch, etcd reports no progress on its stream.
                 cancel(id);
+            } else if (unconfirmed.contains(id)) {
+                // The official client discards these events too, so the checker reports them as missed.
+                return;
             } else if (watch != null
                     && (!message.getCreated() || watch.request().from() == 0)) {
                 if (watch.request().watched() == null) {

@@ -2,6 +2,9 @@ package io.schism.etcd.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.WatchResponse;
 import io.schism.api.system.SteppedStore.Listener;
@@ -19,7 +22,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Checks which watches get a progress notification, given the reorderings of etcd-early-progress. */
+/** Checks which watches get a response, given the reorderings of etcd-early-progress. */
 class SteppedEtcdStoreTest {
     private final ScriptedMember member = new ScriptedMember();
     private final Watches stream = new SteppedEtcdStore(member, false, Set.of()).watches(new Node("n1"));
@@ -70,6 +73,17 @@ class SteppedEtcdStoreTest {
         assertThat(newer).containsExactly(6L);
     }
 
+    @Test
+    void discardsTheEventsThatPrecedeTheConfirmationOfTheirWatch() throws IOException {
+        List<Long> revisions = watch(1);
+
+        member.deliver(1, 2);
+        member.confirm(1);
+        member.deliver(1, 3);
+
+        assertThat(revisions).containsExactly(3L);
+    }
+
     /** Creates a watch from a past revision, and returns a list that collects the revisions of its responses. */
     private List<Long> watch(long id) throws IOException {
         List<Long> revisions = new ArrayList<>();
@@ -99,6 +113,16 @@ class SteppedEtcdStoreTest {
 
         void confirm(long id) throws IOException {
             send(WatchResponse.newBuilder().setWatchId(id).setCreated(true));
+        }
+
+        void deliver(long id, long revision) throws IOException {
+            send(WatchResponse.newBuilder()
+                    .setWatchId(id)
+                    .setHeader(ResponseHeader.newBuilder().setRevision(revision))
+                    .addEvents(Event.newBuilder()
+                            .setKv(KeyValue.newBuilder()
+                                    .setKey(ByteString.copyFromUtf8("k00"))
+                                    .setModRevision(revision))));
         }
 
         void notifyProgress(long revision) throws IOException {
