@@ -70,6 +70,9 @@ public interface SteppedStore {
         /** Ends a watch, whose listener is not called again. */
         void cancel(long id) throws IOException;
 
+        /** Ends all these watches by closing their stream, which is not used again. */
+        void close() throws IOException;
+
         /** Asks the node to report the progress of all these watches. Needs {@link Feature#PROGRESS}. */
         void requestProgress() throws IOException;
 

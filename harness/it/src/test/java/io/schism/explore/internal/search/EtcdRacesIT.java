@@ -68,6 +68,18 @@ class EtcdRacesIT {
         assertThat(episode.result().verdict()).isEqualTo(Verdict.VALID);
     }
 
+    @Test
+    void closingAWatchStreamReachesTheServerAndLeavesTheNextOneWorking() throws IOException {
+        String watch = "request n1 changes {\"from\":2}";
+
+        Episode episode = play(
+                watch, "park n1 mvcc.watchStream.Close:Lock", "cancel n1 stream", "unpark n1", watch, "write n1", "settle");
+
+        assertThat(episode.parks()).hasSize(1);
+        assertThat(episode.lines().get(5).reaction()).hasValue("watch delivers revisions [2]; write 1 succeeds");
+        assertThat(episode.result().verdict()).isEqualTo(Verdict.VALID);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void theTourParksGoroutinesInAChangedFunctionOfACorrectBuild(int voters) throws IOException {
@@ -79,7 +91,7 @@ class EtcdRacesIT {
                 .get(0);
 
         Episode episode = pool.runFresh(
-                new ClusterShape(voters, 0, false, settings, new EpisodeKind(EpisodeWorkload.STORE, true)),
+                shapeOf(voters),
                 cluster -> tour.play(cluster, new SplittableRandom(1), false));
 
         assertThat(episode.parks())
@@ -90,6 +102,10 @@ class EtcdRacesIT {
 
     private Episode play(String... lines) throws IOException {
         List<ScheduleStep> steps = Stream.of(lines).map(ScheduleStep::parse).toList();
-        return pool.runFresh(new ClusterShape(1, 0, false, pool.settingSpace().usual()), Stepper.Script.of(steps));
+        return pool.runFresh(shapeOf(1), Stepper.Script.of(steps));
+    }
+
+    private ClusterShape shapeOf(int voters) {
+        return new ClusterShape(voters, 0, false, pool.settingSpace().usual(), new EpisodeKind(EpisodeWorkload.STORE, true));
     }
 }

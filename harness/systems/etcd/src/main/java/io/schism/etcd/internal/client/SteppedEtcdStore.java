@@ -56,6 +56,9 @@ public final class SteppedEtcdStore implements SteppedStore {
     public interface Sender {
         /** Sends a serialized message. */
         void send(byte[] message, boolean last) throws IOException;
+
+        /** Cancels the call, as a client does when its context ends. Its receiver is not called again. */
+        void cancel() throws IOException;
     }
 
     /** The server's half of a call. */
@@ -228,6 +231,14 @@ public final class SteppedEtcdStore implements SteppedStore {
             open.remove(id);
             send(WatchRequest.newBuilder()
                     .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)));
+        }
+
+        @Override
+        public void close() throws IOException {
+            open.clear();
+            if (sender != null) {
+                sender.cancel();
+            }
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.schism.etcd.internal.client.SteppedEtcdStore.Receiver;
@@ -75,11 +76,22 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
                 .add("te", "trailers");
         metadata.forEach((name, value) -> headers.add(name.toLowerCase(Locale.ROOT), value));
         var unusedHeaders = http.encoder().writeHeaders(context, stream, headers, 0, false, context.newPromise());
-        return (message, last) -> {
-            ByteBuf framed = Unpooled.wrappedBuffer(
-                    ByteBuffer.allocate(PREFIX_BYTES).putInt(1, message.length).array(), message);
-            var unused = http.encoder().writeData(context, stream, framed, 0, last, context.newPromise());
-            flush();
+        return new Sender() {
+            @Override
+            public void send(byte[] message, boolean last) throws IOException {
+                ByteBuf framed = Unpooled.wrappedBuffer(
+                        ByteBuffer.allocate(PREFIX_BYTES).putInt(1, message.length).array(), message);
+                var unused = http.encoder().writeData(context, stream, framed, 0, last, context.newPromise());
+                flush();
+            }
+
+            @Override
+            public void cancel() throws IOException {
+                if (calls.remove(stream) != null) {
+                    var unused = http.resetStream(context, stream, Http2Error.CANCEL.code(), context.newPromise());
+                    flush();
+                }
+            }
         };
     }
 

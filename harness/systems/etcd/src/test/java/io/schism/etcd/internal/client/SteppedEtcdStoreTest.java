@@ -108,7 +108,13 @@ class SteppedEtcdStoreTest {
         @Override
         public Sender call(Node node, String method, Receiver receiver) {
             calls.add(receiver);
-            return (message, last) -> {};
+            return new Sender() {
+                @Override
+                public void send(byte[] message, boolean last) {}
+
+                @Override
+                public void cancel() {}
+            };
         }
 
         void confirm(long id) throws IOException {

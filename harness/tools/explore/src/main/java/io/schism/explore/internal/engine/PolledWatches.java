@@ -29,6 +29,11 @@ final class PolledWatches implements SteppedStore.Watches {
         open.remove(id);
     }
 
+    @Override
+    public void close() {
+        open.clear();
+    }
+
     /** Does nothing, because each poll reports its progress. */
     @Override
     public void requestProgress() {}

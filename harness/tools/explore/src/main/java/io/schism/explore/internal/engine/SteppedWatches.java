@@ -182,6 +182,13 @@ final class SteppedWatches {
         watch.stream.cancel(watch.process);
     }
 
+    /** Ends the scheduled watches of a node. Its next watch opens a new stream. */
+    void closeStream(Node node) throws IOException {
+        open.removeAll(scheduledAt(node));
+        stream(node).close();
+        streams.remove(node);
+    }
+
     void requestProgress(Node node) throws IOException {
         at(node).forEach(watch -> watch.notified = false);
         stream(node).requestProgress();

@@ -181,12 +181,7 @@ public final class StoreClients {
             if (!watchesAt(name)) {
                 return false;
             }
-            SteppedWatches.Watch oldest = watches.scheduledAt(name).get(0);
-            cluster.prompt(
-                    node,
-                    step.kind() == StepKind.CANCEL
-                            ? () -> watches.cancel(oldest)
-                            : () -> watches.requestProgress(name));
+            cluster.prompt(node, () -> controlWatches(name, step));
             return true;
         }
         StoreRequest request = step.request().get();
@@ -202,6 +197,17 @@ public final class StoreClients {
             var unused = execute(node, request);
         }
         return true;
+    }
+
+    private void controlWatches(Node node, ScheduleStep step) throws IOException {
+        if (step.kind() == StepKind.PROGRESS) {
+            watches.requestProgress(node);
+        } else if (step.argument().equals("stream")) {
+            watches.closeStream(node);
+        } else if (watchesAt(node)) {
+            // Catching up with the shared clock may have ended the last watch.
+            watches.cancel(watches.scheduledAt(node).get(0));
+        }
     }
 
     /** Values and lease IDs must be unique, a lease must have been granted, and the list must stay intact. */

@@ -40,8 +40,8 @@ public enum StepKind {
     RETRY(1, "[a-z-]+ \\{.*\\}", "put {\"key\":\"k00\",\"value\":\"v1\"}"),
     /** Asks A to report the progress of its watches. */
     PROGRESS(1),
-    /** Cancels the oldest watch at A. */
-    CANCEL(1),
+    /** Cancels the oldest watch at A; with {@code stream}, closes the stream of its watches instead. */
+    CANCEL(1, "(stream)?", "stream"),
     /** Kills and restarts A. */
     CRASH(1),
     /** Like {@link #CRASH}, but A's disk also loses what is not synced. A may have been stopped. */

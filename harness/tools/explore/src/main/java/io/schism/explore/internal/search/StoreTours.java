@@ -71,6 +71,7 @@ final class StoreTours extends TourPolicy {
             watch(ALL, first);
             drainWatchStream();
             overtakeWatches(first + BURST_OF_WRITES);
+            closeCrowdedStream();
         }
     }
 
@@ -134,6 +135,15 @@ final class StoreTours extends TourPolicy {
             }
         }
         request(new Compact(compacted));
+        drainWatchStream();
+    }
+
+    /** The write finds more watches than the stream buffers responses, so some are blocked when it closes. */
+    private void closeCrowdedStream() throws IOException {
+        request(new Put("k00", "crowded"));
+        watch(ALL, delivered());
+        cluster.apply(StoreTraffic.closeStream(leader()));
+        request(new Put("k00", "closed"));
         drainWatchStream();
     }
 

@@ -139,7 +139,7 @@ final class StoreTraffic {
             policy.apply(
                     cluster.shape().kind().sharedClock() && policy.chance(0.6) ? StepKind.PAUSE : StepKind.TICK, node);
         } else if (store.watchesAt(node) && policy.chance(0.2)) {
-            policy.apply(policy.chance(0.2) ? StepKind.CANCEL : StepKind.PROGRESS, node);
+            attendToWatches(node);
         } else if (policy.chance(retries)) {
             SteppedNode receiver = policy.anyNode(0.9, SteppedNode::leads);
             for (WriteState state : WriteState.values()) {
@@ -147,6 +147,14 @@ final class StoreTraffic {
             }
         } else {
             send(node, policy.anyOf(families));
+        }
+    }
+
+    private void attendToWatches(Node node) throws IOException {
+        if (policy.chance(0.05)) {
+            cluster.apply(closeStream(node));
+        } else {
+            policy.apply(policy.chance(0.2) ? StepKind.CANCEL : StepKind.PROGRESS, node);
         }
     }
 
@@ -178,6 +186,11 @@ final class StoreTraffic {
     static ScheduleStep fullRead(Node node, boolean local) {
         return ScheduleStep.of(StepKind.REQUEST, node)
                 .with(RequestText.format(new Get(KeyRange.from("k"), 0, 0, null, Part.ENTRIES, local)));
+    }
+
+    /** Returns the step in which a client drops its watches without cancelling them. */
+    static ScheduleStep closeStream(Node node) {
+        return ScheduleStep.of(StepKind.CANCEL, node).with("stream");
     }
 
     /** Sends a request, delivers the messages that follow, and returns whether the request applied. */

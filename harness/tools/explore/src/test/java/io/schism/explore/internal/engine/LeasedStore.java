@@ -189,6 +189,11 @@ public final class LeasedStore extends ToyStore {
         }
 
         @Override
+        public void close() {
+            watches.clear();
+        }
+
+        @Override
         public void requestProgress() {
             if (!flaw.equals("deaf")) {
                 watches.values().forEach(watch -> watch.received(new WatchResponse(events.size(), List.of())));
