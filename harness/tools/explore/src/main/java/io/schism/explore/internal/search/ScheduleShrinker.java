@@ -77,6 +77,7 @@ public final class ScheduleShrinker {
         }
         simplify(this::singleOperations);
         var unusedSuffix = indexOfFailing(suffixes());
+        var unusedRaces = indexOfFailing(withLastRace());
         var unusedMessages = indexOfFailing(withoutMessages());
         var unusedStages = indexOfFailing(sinceSettling());
         for (ShrinkTrial before = null; !current.equals(before) && proceed.getAsBoolean(); ) {
@@ -139,6 +140,21 @@ public final class ScheduleShrinker {
             trials.add(startingAfter(current.items().size() - kept));
         }
         return trials;
+    }
+
+    /**
+     * A tour has many races, of which mostly the last one matters. It may need the data of all earlier steps, which a
+     * single node replays far more quickly.
+     */
+    private List<ShrinkTrial> withLastRace() {
+        List<Item> parks = current.items().stream()
+                .filter(item -> item.step().kind() == StepKind.PARK)
+                .toList();
+        if (parks.isEmpty() || !current.shape().kind().store()) {
+            return List.of();
+        }
+        ShrinkTrial lastRace = current.without(parks.subList(0, parks.size() - 1)::contains);
+        return List.of(lastRace.onOneNode(), lastRace);
     }
 
     /**
