@@ -26,6 +26,9 @@ final class OtherWindows {
     /** Bounds the effort for one {@code park} step. A server passes far more sites in one step. */
     private static final int MAX_SITES = 32;
 
+    /** Bounds the effort for a schedule that there was no time to shrink, since no time limit ends these trials. */
+    private static final int MAX_TOTAL_STEPS = 40_000;
+
     private final List<ScheduleStep> steps;
     private final Episode.Park park;
     private final Reference reference;
@@ -50,8 +53,8 @@ final class OtherWindows {
     /**
      * Returns the variations for each park that a replay did not repeat. Plays the reference to list its sites.
      *
-     * @return empty if such a thread parked in an {@code unpark} step, whose sites cannot be listed, or if the
-     *     reference passes no site in that step
+     * @return empty if such a thread parked in an {@code unpark} step, whose sites cannot be listed, if the reference
+     *     passes no site in that step, or if the variations would take too long
      */
     static Optional<List<Stepper.Script>> of(Hit hit, Reference reference, Episode replay) throws IOException {
         List<Stepper.Script> scripts = new ArrayList<>();
@@ -61,10 +64,10 @@ final class OtherWindows {
                 return Optional.empty();
             }
             List<Stepper.Script> ofPark = windows.scripts(hit.episode());
-            if (ofPark.isEmpty()) {
+            scripts.addAll(ofPark);
+            if (ofPark.isEmpty() || scripts.size() * windows.steps.size() > MAX_TOTAL_STEPS) {
                 return Optional.empty();
             }
-            scripts.addAll(ofPark);
         }
         return Optional.of(scripts);
     }
