@@ -73,7 +73,13 @@ class EtcdRacesIT {
         String watch = "request n1 changes {\"from\":2}";
 
         Episode episode = play(
-                watch, "park n1 mvcc.watchStream.Close:Lock", "cancel n1 stream", "unpark n1", watch, "write n1", "settle");
+                watch,
+                "park n1 mvcc.watchStream.Close:Lock",
+                "cancel n1 stream",
+                "unpark n1",
+                watch,
+                "write n1",
+                "settle");
 
         assertThat(episode.parks()).hasSize(1);
         assertThat(episode.lines().get(5).reaction()).hasValue("watch delivers revisions [2]; write 1 succeeds");
@@ -90,9 +96,7 @@ class EtcdRacesIT {
                         Set.of(new SourceFunction("lease/lessor", "Revoke")))
                 .get(0);
 
-        Episode episode = pool.runFresh(
-                shapeOf(voters),
-                cluster -> tour.play(cluster, new SplittableRandom(1), false));
+        Episode episode = pool.runFresh(shapeOf(voters), cluster -> tour.play(cluster, new SplittableRandom(1), false));
 
         assertThat(episode.parks())
                 .map(park -> park.stop().name())
@@ -106,6 +110,7 @@ class EtcdRacesIT {
     }
 
     private ClusterShape shapeOf(int voters) {
-        return new ClusterShape(voters, 0, false, pool.settingSpace().usual(), new EpisodeKind(EpisodeWorkload.STORE, true));
+        return new ClusterShape(
+                voters, 0, false, pool.settingSpace().usual(), new EpisodeKind(EpisodeWorkload.STORE, true));
     }
 }

@@ -80,7 +80,10 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
             @Override
             public void send(byte[] message, boolean last) throws IOException {
                 ByteBuf framed = Unpooled.wrappedBuffer(
-                        ByteBuffer.allocate(PREFIX_BYTES).putInt(1, message.length).array(), message);
+                        ByteBuffer.allocate(PREFIX_BYTES)
+                                .putInt(1, message.length)
+                                .array(),
+                        message);
                 var unused = http.encoder().writeData(context, stream, framed, 0, last, context.newPromise());
                 flush();
             }
