@@ -18,9 +18,9 @@ import jnr.ffi.annotations.Out;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Traces the main thread of one process with ptrace(2), and its other threads once it has a {@link Debugger}. The kernel
- * kills the process when the tracing thread ends, so it never outlives the harness. All calls must come from the thread
- * that created the instance.
+ * Traces the main thread of one process with ptrace(2), and its other threads once it has a {@link Debugger}. The
+ * kernel kills the process when the tracing thread ends, so it never outlives the harness. All calls must come from the
+ * thread that created the instance.
  */
 public final class Tracer {
     static final int SIGTRAP = 5;

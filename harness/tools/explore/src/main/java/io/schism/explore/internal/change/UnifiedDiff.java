@@ -26,8 +26,9 @@ public final class UnifiedDiff {
     /** A declaration, in a line of the hunk or after the numbers in its header. */
     private static final Pattern FUNCTION = Pattern.compile("(?:^|@@ )func (?:\\([^)]*\\) )?(\\w+)");
 
-    private static final Pattern SYNCHRONIZATION = Pattern.compile(
-            "\\.(R?Lock|R?Unlock|Wait|Load|Store|CompareAndSwap)\\(|\\batomic\\.|<-|^\\s*(go |select |(defer )?close\\()");
+    private static final Pattern SYNCHRONIZATION =
+            Pattern.compile("\\.(R?Lock|R?Unlock|Wait|Load|Store|CompareAndSwap)\\(|\\batomic\\."
+                    + "|<-|^\\s*(go |select |(defer )?close\\()");
 
     private final Path path;
     private final List<SourceFunction> functions = new ArrayList<>();

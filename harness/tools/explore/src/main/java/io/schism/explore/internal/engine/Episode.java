@@ -170,7 +170,7 @@ public record Episode(
         return parksMissedOf(original, lastStep).isEmpty();
     }
 
-    /** Returns the parks in the first steps of another episode that it has not repeated. Each of its own repeats one. */
+    /** Returns the parks in the first steps of another episode that it has not repeated, counting each park. */
     public List<Park> parksMissedOf(Episode original, int lastStep) {
         List<Preemption.Arrival> unmatched = new ArrayList<>();
         parks.forEach(park -> unmatched.add(park.stop().arrival()));

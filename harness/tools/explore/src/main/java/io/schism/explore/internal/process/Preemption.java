@@ -58,8 +58,8 @@ public final class Preemption implements ThreadControl {
         boolean parksAt(String site, double weight);
 
         /**
-         * Returns the simple names of the functions in whose sites it is interested. It is asked about no other sites of
-         * a native server, but about all sites of a Java server.
+         * Returns the simple names of the functions in whose sites it is interested. It is asked about no other sites
+         * of a native server, but about all sites of a Java server.
          */
         default Set<String> scope() {
             return Set.of();

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Parks the goroutines of a small Go program, which starts a withdrawal of the whole balance every second. Each test has
- * a thread of its own, because stepping restricts the thread for good.
+ * Parks the goroutines of a small Go program, which starts a withdrawal of the whole balance every second. Each test
+ * has a thread of its own, because stepping restricts the thread for good.
  */
 @Tag("smoke")
 @Timeout(value = 300, threadMode = ThreadMode.SEPARATE_THREAD)
