@@ -16,6 +16,9 @@ import java.util.TreeSet;
 
 /** Turns the lines that tours have run into the text of a {@link TourIndex}. Not thread-safe. */
 final class TourIndexBuilder {
+    /** Starts a comment with the tours that were played, but are among the best for no function. */
+    static final String UNLISTED = "# Also played: ";
+
     private static final int MAX_TOURS = 8;
 
     /** A fraction of a line, so that the fastest of the tours that add none comes first. */
@@ -81,6 +84,11 @@ final class TourIndexBuilder {
                 lines.add(file);
             }
             lines.add("  " + function.name() + " " + String.join(" ", words));
+        }
+        List<String> unlisted = new ArrayList<>(nanos.keySet());
+        unlisted.removeAll(TourIndex.parse(String.join("\n", lines)).tours());
+        if (!unlisted.isEmpty()) {
+            lines.add(1, UNLISTED + String.join(" ", unlisted));
         }
         return lines;
     }

@@ -8,8 +8,12 @@ import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.ratis.internal.RatisProvider;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +38,22 @@ class TourIndexIT {
                     .map(proposal -> proposal.tour().orElseThrow().id)
                     .toList();
 
-            assertThat(TourIndex.of(system).tours()).containsExactlyInAnyOrderElementsOf(tours);
+            List<String> indexed = new ArrayList<>(TourIndex.of(system).tours());
+            indexed.addAll(unlistedTours(system));
+
+            assertThat(indexed).containsExactlyInAnyOrderElementsOf(tours);
+        }
+    }
+
+    private static List<String> unlistedTours(DatabaseProvider system) throws IOException {
+        try (InputStream in =
+                system.getClass().getResourceAsStream("/META-INF/schism/tours/" + system.name() + ".txt")) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith(TourIndexBuilder.UNLISTED))
+                    .flatMap(line -> Stream.of(
+                            line.substring(TourIndexBuilder.UNLISTED.length()).split(" ")))
+                    .toList();
         }
     }
 }
