@@ -1,5 +1,7 @@
 package io.schism.explore.internal.change;
 
+import static io.schism.explore.internal.golang.GoExecutable.varint;
+
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.spi.process.Subprocess;
 import io.schism.results.spi.file.DirectoryTree;
@@ -138,16 +140,5 @@ final class GoMetadata {
 
     private static UnifiedDiff.Place place(ByteBuffer data) {
         return new UnifiedDiff.Place(varint(data), varint(data));
-    }
-
-    private static int varint(ByteBuffer data) {
-        int value = 0;
-        for (int shift = 0; ; shift += 7) {
-            byte next = data.get();
-            value |= (next & 0x7f) << shift;
-            if (next >= 0) {
-                return value;
-            }
-        }
     }
 }

@@ -1,5 +1,7 @@
 package io.schism.explore.internal.golang;
 
+import static io.schism.explore.internal.golang.GoExecutable.varint;
+
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.util.ArrayList;
@@ -114,17 +116,6 @@ final class FunctionTable {
 
     private String nameAt(int offset) {
         return GoExecutable.stringAt(table, startOf(NAMES) + offset);
-    }
-
-    private static int varint(ByteBuffer data) {
-        int value = 0;
-        for (int shift = 0; ; shift += 7) {
-            byte next = data.get();
-            value |= (next & 0x7f) << shift;
-            if (next >= 0) {
-                return value;
-            }
-        }
     }
 
     /** The machine code of one function, with all that was inlined into it. */

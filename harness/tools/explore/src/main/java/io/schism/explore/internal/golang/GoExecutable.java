@@ -109,6 +109,18 @@ public final class GoExecutable {
         return file.slice(section.offset() + start, section.size() - start).order(ByteOrder.LITTLE_ENDIAN);
     }
 
+    /** Reads an unsigned integer in the variable-length encoding of Go's tables, and advances the buffer. */
+    public static int varint(ByteBuffer data) {
+        int value = 0;
+        for (int shift = 0; ; shift += 7) {
+            byte next = data.get();
+            value |= (next & 0x7f) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
+    }
+
     /** Reads a string that ends with a zero byte, with one character for each byte. */
     static String stringAt(ByteBuffer bytes, int start) {
         StringBuilder text = new StringBuilder();
