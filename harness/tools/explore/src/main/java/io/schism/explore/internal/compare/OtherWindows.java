@@ -121,12 +121,12 @@ final class OtherWindows {
         before.remove(trap);
         Set<String> scope = new HashSet<>(reference.editedFunctions());
         park.stop().arrival().stack().forEach(frame -> scope.add(frame.getMethodName()));
-        Chooser nowhere = (site, weight) -> false;
         return Stepper.Script.withSetup(SetupOptions.of(steps), cluster -> {
             Stepper.Script.of(before).play(cluster);
-            cluster.parkWhere(node -> node.name().equals(park.node()) ? Chooser.within(scope, parksAt) : nowhere);
+            cluster.parkWhere(
+                    node -> node.name().equals(park.node()) ? Chooser.within(scope, parksAt) : Chooser.NOWHERE);
             cluster.apply(steps.get(parking));
-            cluster.parkWhere(node -> nowhere);
+            cluster.parkWhere(node -> Chooser.NOWHERE);
             ReplayScript.lenient(rest, 0).play(cluster);
         });
     }

@@ -54,6 +54,9 @@ public final class Preemption implements ThreadControl {
 
     /** Decides where threads park although no site is armed. */
     public interface Chooser {
+        /** Parks no thread. */
+        Chooser NOWHERE = (site, weight) -> false;
+
         /** Returns whether a thread parks. The weight, from 0 to 1, estimates how likely a race is at this arrival. */
         boolean parksAt(String site, double weight);
 

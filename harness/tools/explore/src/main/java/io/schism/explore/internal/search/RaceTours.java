@@ -48,8 +48,6 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
     /** Enough for a snapshot of several chunks. */
     private static final int TICKS_TO_CATCH_UP = 3;
 
-    private static final Preemption.Chooser NOWHERE = (site, weight) -> false;
-
     /** False for a single voter, whose role never changes. */
     final boolean replicated;
 
@@ -151,7 +149,7 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
         cluster.parkWhere(choosers);
         operation.run();
         flow();
-        cluster.parkWhere(node -> NOWHERE);
+        cluster.parkWhere(node -> Preemption.Chooser.NOWHERE);
     }
 
     /** Draws without replacement. */
@@ -174,7 +172,7 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
                 passage.operation(),
                 node -> parkedNode().isEmpty() && (passage.atLeader() || !node.leads())
                         ? Preemption.Chooser.within(sites.scope(), target::equals)
-                        : NOWHERE);
+                        : Preemption.Chooser.NOWHERE);
         Optional<Node> parked = parkedNode();
         if (parked.isPresent()) {
             interrupt(parked.get());
