@@ -37,24 +37,24 @@ class GoPreemptionIT {
     private static final String MAIN = """
             package main
 
-            import ("fmt"; "os"; "runtime"; "time"; "example.org/bank/v2/ledger")
+            import ("fmt"; "os"; "runtime"; "time"; "example.org/bank/v2/teller")
 
             func main() {
-                account := &ledger.Account{Balance: 7.5}
+                account := &teller.Account{Balance: 7.5}
                 for id := 1; ; id++ {
                     time.Sleep(time.Second)
                     if id == 2 && os.Args[len(os.Args)-1] == "collect" {
                         runtime.GC()
                     } else if id == 2 && os.Args[len(os.Args)-1] == "fault" {
-                        ledger.Count(nil)
+                        teller.Count(nil)
                     }
-                    go func(id int) { fmt.Println(id, ledger.Serve(account)) }(id)
+                    go func(id int) { fmt.Println(id, teller.Serve(account)) }(id)
                 }
             }
             """;
 
-    private static final String LEDGER = """
-            package ledger
+    private static final String TELLER = """
+            package teller
 
             import ("log"; "sync"; "sync/atomic")
 
@@ -90,10 +90,10 @@ class GoPreemptionIT {
     /** Where Go's linker places a program. */
     private static final long FIRST_PAGE = 0x400000;
 
-    private static final String FIRST_LOCK = "ledger.Account.withdraw:Lock";
-    private static final String SECOND_LOCK = "ledger.Account.withdraw:Lock#2";
-    private static final String FIRST_UNLOCK = "ledger.Account.withdraw:Unlock";
-    private static final String RETURN = "ledger.Account.withdraw:return";
+    private static final String FIRST_LOCK = "teller.Account.withdraw:Lock";
+    private static final String SECOND_LOCK = "teller.Account.withdraw:Lock#2";
+    private static final String FIRST_UNLOCK = "teller.Account.withdraw:Unlock";
+    private static final String RETURN = "teller.Account.withdraw:return";
 
     @TempDir
     static Path builds;
@@ -177,7 +177,7 @@ class GoPreemptionIT {
 
         assertThat(original.stack())
                 .map(StackTraceElement::toString)
-                .containsExactly("ledger.Account.withdraw(ledger.go:23)", "ledger.Serve(ledger.go:13)");
+                .containsExactly("teller.Account.withdraw(teller.go:23)", "teller.Serve(teller.go:13)");
         assertThat(new GoSiteMapping().isSamePlace(arrivalAt(logging, FIRST_UNLOCK), original))
                 .isTrue();
         assertThat(new GoSiteMapping().isSamePlace(arrivalAt(racy, FIRST_UNLOCK), original))
@@ -197,7 +197,7 @@ class GoPreemptionIT {
     @Test
     void anInstructionThatFaultsUnderABreakpointPanics() throws IOException {
         try (Run run = new Run(correct, "fault")) {
-            assertThat(run.arm("ledger.Count:atomic", 1)).isTrue();
+            assertThat(run.arm("teller.Count:atomic", 1)).isTrue();
             run.tick();
             run.tick();
 
@@ -265,8 +265,8 @@ class GoPreemptionIT {
             return module.resolve("server");
         }
         Files.writeString(
-                Files.createDirectories(module.resolve("ledger")).resolve("ledger.go"),
-                LEDGER.replace("%s", afterCheck));
+                Files.createDirectories(module.resolve("teller")).resolve("teller.go"),
+                TELLER.replace("%s", afterCheck));
         Files.writeString(module.resolve("main.go"), MAIN);
         Files.writeString(module.resolve("go.mod"), "module example.org/bank/v2\ngo 1.20\n");
         return GoBuilds.build(module, flag);
