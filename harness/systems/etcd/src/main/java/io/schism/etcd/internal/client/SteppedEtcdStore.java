@@ -277,7 +277,7 @@ public final class SteppedEtcdStore implements SteppedStore {
             long id = message.getCreated() && !unconfirmed.isEmpty() ? unconfirmed.remove() : message.getWatchId();
             Watch watch = open.get(id);
             if (id == GrpcWatchStream.ALL_WATCHES) {
-                // A notification and a confirmation can overtake each other (etcd-early-progress).
+                // etcd can reorder a progress notification and a watch's creation response (etcd-early-progress).
                 open.forEach((each, covered) -> {
                     if (!unconfirmed.contains(each) && !unrequested.contains(each)) {
                         covered.listener().received(StoreRpcs.toWatchResponse(message, true));

@@ -45,7 +45,7 @@ final class Bystander {
     private Mode mode = Mode.SILENT;
     private Optional<Node> leader = Optional.empty();
 
-    /** The Raft messages to which all bystanders respond. */
+    /** How the bystanders react to Raft messages: to none, to all but appends, or as followers. */
     enum Mode {
         SILENT,
         /** They elect the member and confirm its leadership, but it can commit nothing. */

@@ -6,7 +6,7 @@ import io.schism.explore.internal.process.Preemption.Trap;
 
 /** Maps the places at which the threads of a source have parked to a target that runs other code. Thread-safe. */
 public sealed interface SiteMapping permits SiteAlignment, CallbackMapping, GoSiteMapping {
-    /** How many callers must agree for two threads to be at the same place. More distant edits are tolerated. */
+    /** How many of the innermost callers must match for two threads to count as parked at the same place. */
     int COMPARED_CALLERS = 3;
 
     /** Translates a site at which no thread of the source is known to have parked. */

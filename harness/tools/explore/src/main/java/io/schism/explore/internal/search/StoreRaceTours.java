@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 
 /** The tour of races for a server with its own store. It adds leases, watches and maintenance. Single-use. */
 final class StoreRaceTours extends RaceTours {
-    /** A drawn request takes only some of the paths of its family. */
+    /** How often an operation is repeated, since one random request or pause may not reach the changed code. */
     private static final int DRAWS = 4;
 
     /** The share of the store's requests that a parked thread of a single voter meets. */
