@@ -1,9 +1,9 @@
 package io.schism.linux.spi.clock;
 
+import io.schism.linux.internal.proc.ProcessMemory;
 import io.schism.linux.spi.clock.ClockParameters.LinearSkew;
 import io.schism.linux.spi.clock.TargetProcess.AddressRange;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HexFormat;
@@ -30,7 +30,7 @@ public final class FrozenClock implements AutoCloseable {
 
     private static final int END_OF_JUMP = 10;
 
-    private final RandomAccessFile memory;
+    private final ProcessMemory memory;
     private final long parameters;
     private final long counter;
 
@@ -45,13 +45,11 @@ public final class FrozenClock implements AutoCloseable {
         AddressRange range = LocalProcess.vdsoOf(pid);
         // The process cannot write to its vDSO. The kernel ends the stack with a null word, to which nothing points.
         counter = LocalProcess.stackOf(pid).end() - Long.BYTES;
-        memory = new RandomAccessFile("/proc/" + pid + "/mem", "rw");
+        memory = new ProcessMemory(pid);
         try {
-            byte[] mapped = new byte[Math.toIntExact(range.end() - range.start())];
-            memory.seek(range.start());
-            memory.readFully(mapped);
+            byte[] mapped = memory.read(range.start(), Math.toIntExact(range.end() - range.start()));
             parameters = range.start() + patch(mapped, pinDraws);
-            var unused = LocalProcess.write(memory, range.start(), mapped);
+            var unused = memory.writeUnlessExited(range.start(), mapped);
             set(nanos);
         } catch (IOException | IllegalArgumentException e) {
             memory.close();
@@ -85,7 +83,7 @@ public final class FrozenClock implements AutoCloseable {
     public void set(long nanos) throws IOException {
         LinearSkew wall = new LinearSkew(nanos, 0, STANDSTILL, LinearSkew.NO_COUNTER);
         LinearSkew monotonic = new LinearSkew(nanos, 0, STANDSTILL, counter);
-        var unused = LocalProcess.write(memory, parameters, new ClockParameters(wall, monotonic).encode());
+        var unused = memory.writeUnlessExited(parameters, new ClockParameters(wall, monotonic).encode());
     }
 
     @Override

@@ -1,9 +1,8 @@
 package io.schism.linux.spi.clock;
 
 import io.schism.api.spi.process.Subprocess;
+import io.schism.linux.internal.proc.ProcessMemory;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -66,20 +65,15 @@ final class LocalProcess implements TargetProcess {
 
     @Override
     public byte[] read(long address, int length) throws IOException {
-        byte[] bytes = new byte[length];
-        try (RandomAccessFile memory = new RandomAccessFile(proc.resolve("mem").toFile(), "r")) {
-            memory.seek(address);
-            memory.readFully(bytes);
+        try (ProcessMemory memory = new ProcessMemory(pid)) {
+            return memory.read(address, length);
         }
-        return bytes;
     }
 
     @Override
     public void write(long address, byte[] bytes) throws IOException {
-        try (RandomAccessFile memory = new RandomAccessFile(proc.resolve("mem").toFile(), "rw")) {
-            if (!write(memory, address, bytes)) {
-                throw new IOException("the process has exited");
-            }
+        try (ProcessMemory memory = new ProcessMemory(pid)) {
+            memory.write(address, bytes);
         }
     }
 
@@ -166,27 +160,5 @@ final class LocalProcess implements TargetProcess {
     @Override
     public String toString() {
         return "process " + pid;
-    }
-
-    /**
-     * Writes to {@code /proc/PID/mem}, and returns false if the process has exited. The kernel then accepts 0 bytes
-     * without an error, which {@link RandomAccessFile#write} would retry forever.
-     */
-    static boolean write(RandomAccessFile memory, long address, byte[] bytes) throws IOException {
-        ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        // A pending interrupt would close the channel, and keep a fault from being healed.
-        boolean interrupted = Thread.interrupted();
-        try {
-            while (buffer.hasRemaining()) {
-                if (memory.getChannel().write(buffer, address + buffer.position()) == 0) {
-                    return false;
-                }
-            }
-            return true;
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
     }
 }

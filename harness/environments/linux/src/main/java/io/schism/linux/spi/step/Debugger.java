@@ -1,8 +1,8 @@
 package io.schism.linux.spi.step;
 
+import io.schism.linux.internal.proc.ProcessMemory;
 import java.io.File;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashMap;
@@ -17,14 +17,14 @@ import java.util.Set;
  * reported during {@link SteppedProcess#awaitIdle}. All calls must come from the thread that started the process.
  */
 public final class Debugger {
-    private static final int INT3 = 0xcc;
+    private static final byte INT3 = (byte) 0xcc;
 
     /** SIGILL, SIGBUS, SIGFPE and SIGSEGV, with which an instruction fails however often it is stepped. */
     private static final Set<Integer> FAULTS = Set.of(4, 7, 8, 11);
 
     private final Tracer tracer;
     private final Listener listener;
-    private final RandomAccessFile memory;
+    private final ProcessMemory memory;
 
     /** All threads but the main one, whose events the tracer polls. */
     private final Set<Integer> threads = new HashSet<>();
@@ -33,7 +33,7 @@ public final class Debugger {
     private final Set<Long> breakpoints = new HashSet<>();
 
     /** The first byte of each instruction that has ever had a breakpoint. */
-    private final Map<Long, Integer> originals = new HashMap<>();
+    private final Map<Long, Byte> originals = new HashMap<>();
 
     /** The threads that execute the instruction under a breakpoint, and its address. */
     private final Map<Integer, Long> stepping = new HashMap<>();
@@ -52,7 +52,7 @@ public final class Debugger {
     Debugger(Tracer tracer, Listener listener) throws IOException {
         this.tracer = tracer;
         this.listener = listener;
-        memory = new RandomAccessFile("/proc/" + tracer.pid() + "/mem", "rw");
+        memory = new ProcessMemory(tracer.pid());
     }
 
     /** Attaches to the threads of an idle process. If that fails, some may be traced, and must still be polled. */
@@ -69,8 +69,7 @@ public final class Debugger {
     public void setBreakpoint(long address) throws IOException {
         if (breakpoints.add(address)) {
             if (!originals.containsKey(address)) {
-                memory.seek(address);
-                originals.put(address, memory.readUnsignedByte());
+                originals.put(address, memory.read(address, 1)[0]);
             }
             write(address, INT3);
         }
@@ -85,19 +84,13 @@ public final class Debugger {
 
     /** Returns the 64-bit word at an address. */
     public long readWord(long address) throws IOException {
-        byte[] word = new byte[Long.BYTES];
-        memory.seek(address);
-        memory.readFully(word);
-        return ByteBuffer.wrap(word).order(ByteOrder.LITTLE_ENDIAN).getLong();
+        return ByteBuffer.wrap(memory.read(address, Long.BYTES)).order(ByteOrder.LITTLE_ENDIAN).getLong();
     }
 
     void writeWord(long address, long value) throws IOException {
         ByteBuffer word =
                 ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(0, value);
-        // After an exit, the kernel accepts no bytes without an error, which the file's own method would retry forever.
-        if (memory.getChannel().write(word, address) != Long.BYTES) {
-            throw new IOException("process " + tracer.pid() + " has ended at a breakpoint");
-        }
+        memory.write(address, word.array());
     }
 
     /** Returns whether the listener has left a thread at its breakpoint. */
@@ -193,9 +186,8 @@ public final class Debugger {
         write(address, Objects.requireNonNull(originals.get(address)));
     }
 
-    private void write(long address, int value) throws IOException {
-        memory.seek(address);
-        memory.write(value);
+    private void write(long address, byte value) throws IOException {
+        var unused = memory.writeUnlessExited(address, value);
     }
 
     private void findThreads() {

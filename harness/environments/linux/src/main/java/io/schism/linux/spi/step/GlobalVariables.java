@@ -1,7 +1,7 @@
 package io.schism.linux.spi.step;
 
+import io.schism.linux.internal.proc.ProcessMemory;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -16,11 +16,10 @@ final class GlobalVariables {
 
     /** Sets a 64-bit variable of a process that is stopped at its {@code exec}, if exactly one has the given value. */
     static void replace(int pid, long initial, long replacement) throws IOException {
-        Path process = Path.of("/proc", Integer.toString(pid));
-        try (RandomAccessFile memory =
-                new RandomAccessFile(process.resolve("mem").toFile(), "rw")) {
+        Path maps = Path.of("/proc", Integer.toString(pid), "maps");
+        try (ProcessMemory memory = new ProcessMemory(pid)) {
             List<Long> addresses = new ArrayList<>();
-            for (String mapping : Files.readAllLines(process.resolve("maps"), StandardCharsets.ISO_8859_1)) {
+            for (String mapping : Files.readAllLines(maps, StandardCharsets.ISO_8859_1)) {
                 // Initialized data is a private, writable mapping of a file: START-END rw-p OFFSET DEVICE INODE PATH
                 if (mapping.contains(" rw-p ") && mapping.contains(" /")) {
                     String[] range = mapping.split("[- ]", 3);
@@ -28,8 +27,7 @@ final class GlobalVariables {
                 }
             }
             if (addresses.size() == 1) {
-                memory.seek(addresses.get(0));
-                memory.write(ByteBuffer.allocate(Long.BYTES)
+                memory.write(addresses.get(0), ByteBuffer.allocate(Long.BYTES)
                         .order(ByteOrder.nativeOrder())
                         .putLong(replacement)
                         .array());
@@ -37,10 +35,8 @@ final class GlobalVariables {
         }
     }
 
-    private static List<Long> find(long value, RandomAccessFile memory, long start, long end) throws IOException {
-        byte[] bytes = new byte[Math.toIntExact(end - start)];
-        memory.seek(start);
-        memory.readFully(bytes);
+    private static List<Long> find(long value, ProcessMemory memory, long start, long end) throws IOException {
+        byte[] bytes = memory.read(start, Math.toIntExact(end - start));
         long[] words = new long[bytes.length / Long.BYTES];
         ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).asLongBuffer().get(words);
         List<Long> addresses = new ArrayList<>();

@@ -1,7 +1,7 @@
 package io.schism.linux.spi.step;
 
+import io.schism.linux.internal.proc.ProcessMemory;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -332,11 +332,8 @@ public final class Tracer {
 
     /** Returns a copy of a part of the process's memory; empty if it is gone, or has not mapped that part. */
     Optional<byte[]> readMemory(long address, int length) {
-        try (RandomAccessFile memory = new RandomAccessFile("/proc/" + pid + "/mem", "r")) {
-            byte[] bytes = new byte[length];
-            memory.seek(address);
-            memory.readFully(bytes);
-            return Optional.of(bytes);
+        try (ProcessMemory memory = new ProcessMemory(pid)) {
+            return Optional.of(memory.read(address, length));
         } catch (IOException ended) {
             return Optional.empty();
         }
