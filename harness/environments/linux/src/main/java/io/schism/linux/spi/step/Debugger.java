@@ -120,7 +120,7 @@ public final class Debugger {
     /** Reports a stop to the listener, or lets the thread continue. */
     void handleStop(int thread, Tracer.Status status) throws IOException {
         if (thread == tracer.pid() && !followsMainThread) {
-            Tracer.followClones(thread);
+            tracer.followClones();
             followsMainThread = true;
         }
         if (status.cloned()) {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -78,6 +79,10 @@ public final class SteppedProcess implements AutoCloseable {
     private boolean pinDraws = true;
     private Map<Long, Long> variables = Map.of();
     private OptionalInt exitStatus = OptionalInt.empty();
+    private @Nullable Runnable exitHook;
+
+    /** While it closes its files, the main thread of an exiting process still seems to be in its last system call. */
+    private boolean exiting;
 
     private SteppedProcess(Tracer tracer, long nanos) {
         this.tracer = tracer;
@@ -201,7 +206,7 @@ public final class SteppedProcess implements AutoCloseable {
             clockMoved = false;
         }
         while (exitStatus.isEmpty()) {
-            boolean idle = clock != null && threads.idle(heldSyncs.getAsInt());
+            boolean idle = clock != null && !exiting && threads.idle(heldSyncs.getAsInt());
             // Look for a stop last, because a stopped thread seems to be in its last system call.
             if (!handle(tracer.poll(false))) {
                 if (idle && !clockMoved) {
@@ -315,15 +320,34 @@ public final class SteppedProcess implements AutoCloseable {
         variables = Map.copyOf(replacements);
     }
 
+    /**
+     * Sets an action that runs within {@link #awaitIdle} when the process is about to end, and can still
+     * {@linkplain #readMemory read its memory}. It may not run after a kill. Call this before the first
+     * {@link #awaitIdle}.
+     */
+    public void beforeExit(Runnable action) {
+        exitHook = action;
+    }
+
     /** Returns whether anything happened. */
     private boolean handle(Event event) throws IOException {
         if (event instanceof Event.Exit exit) {
             exitStatus = OptionalInt.of(exit.status());
+        } else if (event instanceof Event.Exiting) {
+            exiting = true;
+            try {
+                Objects.requireNonNull(exitHook).run();
+            } finally {
+                tracer.resume();
+            }
         } else if (event instanceof Event.Exec) {
             closeFiles();
             clock = new FrozenClock(tracer.pid(), nanos, pinDraws);
             for (Map.Entry<Long, Long> variable : variables.entrySet()) {
                 GlobalVariables.replace(tracer.pid(), variable.getKey(), variable.getValue());
+            }
+            if (exitHook != null) {
+                tracer.stopAtExit();
             }
             tracer.resume();
         }
@@ -365,8 +389,11 @@ public final class SteppedProcess implements AutoCloseable {
             tracer.kill();
         }
         while (exitStatus.isEmpty()) {
-            if (tracer.poll(true) instanceof Event.Exit exit) {
+            Event event = tracer.poll(true);
+            if (event instanceof Event.Exit exit) {
                 exitStatus = OptionalInt.of(exit.status());
+            } else if (event instanceof Event.Exiting) {
+                tracer.resume();
             }
         }
         closeFiles();

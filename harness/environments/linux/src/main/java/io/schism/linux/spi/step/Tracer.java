@@ -40,10 +40,12 @@ public final class Tracer {
     private static final int PTRACE_INTERRUPT = 0x4207;
     private static final int PTRACE_O_TRACECLONE = 0x8;
     private static final int PTRACE_O_TRACEEXEC = 0x10;
+    private static final int PTRACE_O_TRACEEXIT = 0x40;
     private static final int PTRACE_O_EXITKILL = 0x100000;
     private static final int OPTIONS = PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL;
     private static final int PTRACE_EVENT_CLONE = 3;
     private static final int PTRACE_EVENT_EXEC = 4;
+    private static final int PTRACE_EVENT_EXIT = 6;
     private static final int WNOHANG = 1;
     private static final int WALL = 0x40000000;
     private static final int PR_SET_SECCOMP = 22;
@@ -64,6 +66,7 @@ public final class Tracer {
     private static final Runtime NATIVE = Runtime.getRuntime(LIBC);
 
     private final int pid;
+    private int options = OPTIONS;
     private @Nullable Debugger debugger;
 
     /** The functions of the C library. Public only because jnr-ffi implements it. */
@@ -98,6 +101,9 @@ public final class Tracer {
 
         /** It has loaded a program, and is stopped before the first instruction until {@link #resume}. */
         record Exec() implements Event {}
+
+        /** It is about to end, and keeps its memory until {@link #resume}. See {@link #stopAtExit}. */
+        record Exiting() implements Event {}
 
         /** It has ended. After a signal, the status is 128 plus the signal's number. */
         record Exit(int status) implements Event {}
@@ -211,6 +217,8 @@ public final class Tracer {
             return othersChanged ? new Event.Signaled() : new Event.None();
         } else if (status.event() == PTRACE_EVENT_EXEC) {
             return new Event.Exec();
+        } else if (status.event() == PTRACE_EVENT_EXIT) {
+            return new Event.Exiting();
         } else if (debugger != null) {
             debugger.handleStop(pid, status);
         } else {
@@ -219,9 +227,24 @@ public final class Tracer {
         return new Event.Signaled();
     }
 
-    /** Continues after {@link Event.Exec}. */
+    /** Continues after {@link Event.Exec} or {@link Event.Exiting}. */
     public void resume() {
         resume(pid, 0);
+    }
+
+    /** Requests {@link Event.Exiting}, which the kernel may omit after a kill. The main thread must be stopped. */
+    void stopAtExit() {
+        enable(PTRACE_O_TRACEEXIT);
+    }
+
+    /** Also traces the threads that the main thread starts. It must be stopped. */
+    void followClones() {
+        enable(PTRACE_O_TRACECLONE);
+    }
+
+    private void enable(int option) {
+        options |= option;
+        var unused = LIBC.ptrace(PTRACE_SETOPTIONS, pid, 0, options);
     }
 
     /** Starts to trace all threads of an idle process. */
@@ -254,11 +277,6 @@ public final class Tracer {
     /** Traces a further thread, and all that it starts. */
     static void seizeWithClones(int thread) throws IOException {
         check(LIBC.ptrace(PTRACE_SEIZE, thread, 0, OPTIONS | PTRACE_O_TRACECLONE), thread);
-    }
-
-    /** Also traces the threads that a stopped one starts. */
-    static void followClones(int thread) {
-        var unused = LIBC.ptrace(PTRACE_SETOPTIONS, thread, 0, OPTIONS | PTRACE_O_TRACECLONE);
     }
 
     /** Makes a thread stop before its next instruction, without waiting for that. */

@@ -29,7 +29,6 @@ public final class GoChange implements CodeChange {
     private final boolean altersSynchronization;
     private int outsideBlocks;
     private volatile boolean sampled;
-    private volatile boolean lostCounters;
 
     private record CountedLine(int id, int counter) {}
 
@@ -73,12 +72,11 @@ public final class GoChange implements CodeChange {
         }
     }
 
-    /** Returns the ids of the lines that an idle process of the program has executed; none if it has ended. */
+    /** Returns the ids of the lines that an idle or exiting process has executed; none if it has ended. */
     public BitSet reachedBy(SteppedProcess process) {
         BitSet reached = new BitSet();
         Optional<byte[]> memory = process.readMemory(counters.address(), counters.length());
         if (memory.isEmpty()) {
-            lostCounters = true;
             return reached;
         }
         sampled = true;
@@ -123,9 +121,6 @@ public final class GoChange implements CodeChange {
         if (outsideBlocks > 0) {
             notes.add("not counted: " + Formats.count(outsideBlocks, "line")
                     + " without a counter, such as declarations");
-        }
-        if (lostCounters && reached.size() < lines.size()) {
-            notes.add("a line that ran only just before its node exited may be listed as missed");
         }
         return ChangedLine.coverage(List.copyOf(lines), reached, notes);
     }

@@ -75,8 +75,6 @@ final class GracefulRestart {
             cluster.threads.release(involved);
         }
         cluster.prompt(node, () -> {
-            // Its coverage counters end with the process.
-            cluster.changedLines.sample(List.of(node), stepper.length() + 1);
             node.terminating = true;
             process.terminate();
         });

@@ -6,6 +6,7 @@ import io.schism.explore.internal.change.JavaChange;
 import io.schism.explore.internal.process.ControlledProcess;
 import io.schism.explore.internal.process.ProbeRuntime;
 import io.schism.explore.internal.process.RewritingLoader;
+import io.schism.linux.spi.step.SteppedProcess;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
@@ -24,6 +25,10 @@ final class LineRecorder {
     private final Map<Integer, Integer> firstSteps = new HashMap<>();
     private final BitSet seen = new BitSet();
     private final BitSet inInitializers = new BitSet();
+
+    /** The lines of the native nodes that have exited since the last sample. */
+    private final BitSet atExit = new BitSet();
+
     private int nextSample;
 
     LineRecorder(CodeChange change) {
@@ -39,6 +44,13 @@ final class LineRecorder {
         }
     }
 
+    /** Prepares a native node that has been launched, because its counters end with its process. */
+    void instrument(SteppedProcess process) {
+        if (change instanceof GoChange go) {
+            process.beforeExit(() -> atExit.or(go.reachedBy(process)));
+        }
+    }
+
     /** Samples the nodes between two steps, if that is due. */
     void afterStep(Collection<SteppedNode> nodes, int step) {
         if (step >= nextSample) {
@@ -49,10 +61,12 @@ final class LineRecorder {
 
     /** Attributes the lines that nodes have newly executed to a step. Call this before killing a node. */
     void sample(Collection<SteppedNode> nodes, int step) {
-        BitSet lines = new BitSet();
+        BitSet lines = (BitSet) atExit.clone();
+        atExit.clear();
         runtimes.forEach(runtime -> runtime.drainTo(lines, inInitializers));
         for (SteppedNode node : nodes) {
-            if (change instanceof GoChange go && node.process instanceof ControlledProcess.Native running) {
+            if (change instanceof GoChange go && node.process instanceof ControlledProcess.Native running
+ && running.exitStatus().isEmpty()) {
                 lines.or(go.reachedBy(running.process()));
             }
         }

@@ -185,6 +185,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         SteppedProcess process = SteppedProcess.start(program, directory(), workspace.log(name), node.clock);
         process.replaceVariables(variables);
         busyLoops.watch(process);
+        changedLines.instrument(process);
         if (!setup.replayable()) {
             process.keepRandomTimeouts();
         }

@@ -10,12 +10,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,6 +87,37 @@ class GoChangeIT {
         assertThat(coverage.missed())
                 .containsExactly(new ChangeCoverage.SourceLines("example.org/store/server/v3/main.go", List.of(7, 9)));
         assertThat(coverage.note()).contains("tool/main.go", "1 line without a counter");
+    }
+
+    @Test
+    @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void readsTheCountersOfAProgramThatExits() throws IOException {
+        assertThat(missedAtExit(List.of("argument"), process -> {})).containsExactly(9, 12);
+    }
+
+    @Test
+    @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void readsTheCountersOfAProgramThatASignalEnds() throws IOException {
+        assertThat(missedAtExit(List.of(), SteppedProcess::terminate)).containsExactly(7, 9);
+    }
+
+    /** Returns the lines that are missed according to the counters at the program's exit alone. */
+    private List<Integer> missedAtExit(List<String> arguments, Consumer<SteppedProcess> whenIdle) throws IOException {
+        Path program = build("-cover");
+        GoChange change = (GoChange) GoChange.of(program, diff);
+        List<String> command = new ArrayList<>(List.of(program.toString()));
+        command.addAll(arguments);
+        Set<Integer> reached = new HashSet<>();
+        try (SteppedProcess process = SteppedProcess.start(
+                new LaunchSpec(command, Map.of()), directory, directory.resolve("log"), Duration.ofDays(1).toNanos())) {
+            process.beforeExit(() -> change.reachedBy(process).stream().forEach(reached::add));
+            process.awaitIdle(() -> 0);
+            whenIdle.accept(process);
+            process.awaitIdle(() -> 0);
+
+            assertThat(process.exitStatus()).isPresent();
+        }
+        return change.coverage(reached).missed().get(0).lines();
     }
 
     @Test
