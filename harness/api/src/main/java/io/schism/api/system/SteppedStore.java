@@ -55,6 +55,12 @@ public interface SteppedStore {
 
         /** Takes the error that ends the request or the watch. */
         void failed(StoreException error);
+
+        /**
+         * Notes that a progress notification was withheld from this watch, because a known bug of the system makes it
+         * meaningless there. A search reports how often that happened.
+         */
+        default void progressWithheld() {}
     }
 
     /** Watches that share a stream to one run of a node. */

@@ -279,7 +279,9 @@ public final class SteppedEtcdStore implements SteppedStore {
             if (id == GrpcWatchStream.ALL_WATCHES) {
                 // etcd can reorder a progress notification and a watch's creation response (etcd-early-progress).
                 open.forEach((each, covered) -> {
-                    if (!unconfirmed.contains(each) && !unrequested.contains(each)) {
+                    if (unconfirmed.contains(each) || unrequested.contains(each)) {
+                        covered.listener().progressWithheld();
+                    } else {
                         covered.listener().received(StoreRpcs.toWatchResponse(message, true));
                     }
                 });

@@ -27,6 +27,9 @@ class SteppedEtcdStoreTest {
     private final ScriptedMember member = new ScriptedMember();
     private final Watches stream = new SteppedEtcdStore(member, false, Set.of()).watches(new Node("n1"));
 
+    /** The ID of a watch for each notification that was withheld from it. */
+    private final List<Long> withheld = new ArrayList<>();
+
     @Test
     void withholdsANotificationFromAWatchThatWasCreatedAfterTheRequest() throws IOException {
         List<Long> older = watch(1);
@@ -39,6 +42,7 @@ class SteppedEtcdStoreTest {
 
         assertThat(older).containsExactly(5L);
         assertThat(newer).isEmpty();
+        assertThat(withheld).containsExactly(2L);
     }
 
     @Test
@@ -71,6 +75,7 @@ class SteppedEtcdStoreTest {
 
         assertThat(older).containsExactly(5L, 6L);
         assertThat(newer).containsExactly(6L);
+        assertThat(withheld).containsExactly(2L);
     }
 
     @Test
@@ -96,6 +101,11 @@ class SteppedEtcdStoreTest {
             @Override
             public void failed(StoreException error) {
                 throw error;
+            }
+
+            @Override
+            public void progressWithheld() {
+                withheld.add(id);
             }
         });
         return revisions;

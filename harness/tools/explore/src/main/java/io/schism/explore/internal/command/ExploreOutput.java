@@ -227,6 +227,9 @@ final class ExploreOutput {
                     Formats.count(totals.waived(), "check")
                             + " of administration, failover or invariants, because the leader changed or the cluster was free to refuse");
         }
+        if (totals.withheld() > 0) {
+            missed.add(Formats.count(totals.withheld(), "progress notification") + " for new watches, because of a known bug");
+        }
         if (totals.flooded() > 0) {
             missed.add("the rest of " + Formats.count(totals.flooded(), "episode")
                     + " in which a node with an internal error flooded its log");

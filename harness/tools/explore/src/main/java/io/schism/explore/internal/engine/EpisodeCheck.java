@@ -74,6 +74,7 @@ final class EpisodeCheck {
                         cluster.transitions.firstRequests(),
                         log.served,
                         log.repeated,
+                        log.withheld,
                         log.tasksLeft,
                         log.flooded),
                 log.milestones,

@@ -16,6 +16,7 @@ import java.util.Map;
  *     and its next message, by IDs such as {@code read-after-restart}
  * @param served how many requests succeeded that a step such as {@link StepKind#SERVE} required
  * @param repeated how many tasks of runbooks and checks of invariants did not pass at their first attempt
+ * @param withheld how often a known bug kept a progress notification from being checked for a new watch
  * @param tasksLeft how many tasks of a runbook had not begun when the episode ended in it
  * @param flooded whether it ended early, because a node with an internal error flooded its log
  */
@@ -28,5 +29,6 @@ public record EpisodeCounts(
         Map<String, Long> firstRequests,
         int served,
         int repeated,
+        int withheld,
         int tasksLeft,
         boolean flooded) {}

@@ -63,6 +63,9 @@ final class EpisodeLog {
     /** See {@link EpisodeCounts#repeated}. */
     int repeated;
 
+    /** See {@link EpisodeCounts#withheld}. */
+    int withheld;
+
     /** See {@link EpisodeCounts#tasksLeft}. */
     int tasksLeft;
 

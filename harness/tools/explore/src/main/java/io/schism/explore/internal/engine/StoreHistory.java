@@ -73,6 +73,11 @@ public final class StoreHistory {
             public void failed(StoreException error) {
                 arrivals.add(new Arrival(process, () -> failed.accept(error)));
             }
+
+            @Override
+            public void progressWithheld() {
+                log.withheld++;
+            }
         };
     }
 

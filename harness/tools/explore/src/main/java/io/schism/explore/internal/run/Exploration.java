@@ -357,7 +357,8 @@ public final class Exploration {
                         totals.shutdowns(),
                         totals.unsettled(),
                         totals.waived(),
-                        totals.flooded(),
+                        totals.withheld(),
+totals.flooded(),
                         inconclusive,
                         totals.cases(),
                         accepted));
@@ -373,6 +374,7 @@ public final class Exploration {
             long shutdowns,
             long unsettled,
             long waived,
+            long withheld,
             long flooded,
             InconclusiveEpisodes.Summary inconclusive,
             Map<String, Long> cases,

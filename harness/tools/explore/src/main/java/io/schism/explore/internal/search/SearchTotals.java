@@ -25,6 +25,7 @@ public final class SearchTotals {
     private final Map<String, Long> firstRequests = new TreeMap<>();
     private long served;
     private long repeated;
+    private long withheld;
     private long flooded;
     private long parked;
     private RequestOutcomes requestOutcomes = RequestOutcomes.NONE;
@@ -63,6 +64,7 @@ public final class SearchTotals {
         waived += counts.waived();
         served += counts.served();
         repeated += counts.repeated();
+        withheld += counts.withheld();
         flooded += counts.flooded() ? 1 : 0;
         parked += episode.parks().size();
         counts.firstRequests().forEach((id, count) -> firstRequests.merge(id, count, Long::sum));
@@ -173,6 +175,11 @@ public final class SearchTotals {
     /** Returns the sum of {@link EpisodeCounts#repeated}. */
     public synchronized long repeated() {
         return repeated;
+    }
+
+    /** Returns the sum of {@link EpisodeCounts#withheld}. */
+    public synchronized long withheld() {
+        return withheld;
     }
 
     /** Returns the number of episodes that a {@linkplain EpisodeCounts#flooded flooded} log ended early. */
