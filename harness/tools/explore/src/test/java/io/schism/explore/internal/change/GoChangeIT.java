@@ -101,6 +101,13 @@ class GoChangeIT {
         assertThat(missedAtExit(List.of(), SteppedProcess::terminate)).containsExactly(7, 9);
     }
 
+    /** A crash point kills its node in the middle of a step. */
+    @Test
+    @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void readsTheCountersOfAProgramThatIsKilled() throws IOException {
+        assertThat(missedAtExit(List.of(), SteppedProcess::signalKill)).containsExactly(7, 9);
+    }
+
     /** Returns the lines that are missed according to the counters at the program's exit alone. */
     private List<Integer> missedAtExit(List<String> arguments, Consumer<SteppedProcess> whenIdle) throws IOException {
         Path program = build("-cover");

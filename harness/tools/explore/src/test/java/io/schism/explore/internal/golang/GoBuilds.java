@@ -11,6 +11,9 @@ import java.time.Duration;
 
 /** Builds small Go programs as etcd's releases are built. */
 public final class GoBuilds {
+    /** The flag that links a program with the C compiler, as for one that uses cgo. */
+    public static final String EXTERNAL_LINKER = "-ldflags=-s -w -linkmode=external";
+
     private GoBuilds() {}
 
     /** Skips the test unless this machine can build and step such a program. */
@@ -26,8 +29,8 @@ public final class GoBuilds {
     /** Builds the module in a directory with one more flag, and returns the stripped program. */
     public static Path build(Path directory, String flag) throws IOException {
         ProcessBuilder go = new ProcessBuilder(
-                "go", "build", flag, "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", "server");
-        go.environment().put("CGO_ENABLED", "0");
+                "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", flag, "-o", "server");
+        go.environment().put("CGO_ENABLED", flag.equals(EXTERNAL_LINKER) ? "1" : "0");
         Subprocess.Result result = Subprocess.run(
                 Duration.ofMinutes(5), go.directory(directory.toFile()).redirectErrorStream(true));
         assertThat(result.exitCode()).as(result.output()).isZero();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.api.environment.LaunchSpec;
+import io.schism.api.spi.process.Subprocess;
 import io.schism.explore.internal.golang.GoBuilds;
 import io.schism.explore.internal.golang.GoSites;
 import io.schism.explore.internal.process.Preemption.Arrival;
@@ -117,6 +118,15 @@ class GoPreemptionIT {
     @Test
     void aGoroutineThatIsParkedInAWindowLosesTheRace() throws IOException {
         assertThat(raceAt(racy, SECOND_LOCK)).containsExactly("2 0", "1 -7.5");
+    }
+
+    /** The C runtime then precedes Go's own machine code. */
+    @Test
+    void parksAGoroutineOfAProgramThatWasLinkedExternally() throws IOException {
+        assumeTrue(Subprocess.run(Duration.ofMinutes(1), "sh", "-c", "command -v gcc").exitCode() == 0, "needs gcc");
+        Path external = build(builds.resolve("external"), WINDOW, GoBuilds.EXTERNAL_LINKER);
+
+        assertThat(raceAt(external, SECOND_LOCK)).containsExactly("2 0", "1 -7.5");
     }
 
     @Test
