@@ -1,5 +1,6 @@
 package io.schism.explore.internal.golang;
 
+import com.github.icedland.iced.x86.FlowControl;
 import com.github.icedland.iced.x86.Instruction;
 import com.github.icedland.iced.x86.Mnemonic;
 import com.github.icedland.iced.x86.OpKind;
@@ -159,8 +160,10 @@ public final class GoSites {
     private List<Site> sitesOf(String shortName, List<Function> parts) {
         Map<Operation, List<Long>> addresses = new LinkedHashMap<>();
         for (Function part : parts) {
-            for (Instruction instruction : instructionsOf(part)) {
-                operationOf(instruction, part, shortName)
+            List<Instruction> instructions = instructionsOf(part);
+            for (int i = 0; i < instructions.size(); i++) {
+                Instruction instruction = instructions.get(i);
+                operationOf(instructions.subList(i, instructions.size()), part, shortName)
                         .ifPresent(operation -> addresses
                                 .computeIfAbsent(operation, first -> new ArrayList<>())
                                 .add(instruction.getIP()));
@@ -182,13 +185,15 @@ public final class GoSites {
         return sites;
     }
 
-    private Optional<Operation> operationOf(Instruction instruction, Function part, String shortName) {
+    /** Returns the operation at the start of some code, if that is a site. */
+    private Optional<Operation> operationOf(List<Instruction> code, Function part, String shortName) {
+        Instruction instruction = code.get(0);
         boolean calls = instruction.getMnemonic() == Mnemonic.CALL;
         boolean returns = instruction.getMnemonic() == Mnemonic.RET;
         if (!calls && !returns && !isAtomic(instruction)) {
             return Optional.empty();
         }
-        List<Frame> frames = part.framesAt(instruction.getIP());
+        List<Frame> frames = calls || returns ? part.framesAt(instruction.getIP()) : framesOfAtomic(code, part);
         int own = (int) frames.stream()
                 .takeWhile(frame -> !shortName(frame.function()).equals(shortName))
                 .count();
@@ -205,6 +210,24 @@ public final class GoSites {
         return calleeOf(instruction)
                 .map(callee -> callOf(callee.name(), line))
                 .orElse(Optional.of(new Operation(INDIRECT_CALL, line)));
+    }
+
+    /**
+     * Returns the frames of the atomic instruction at the start of some code. Before Go 1.25, that of an inlined lock
+     * can be attributed to its caller, but the branch on its result still belongs to the lock.
+     */
+    private static List<Frame> framesOfAtomic(List<Instruction> code, Function part) {
+        List<Frame> frames = part.framesAt(code.get(0).getIP());
+        List<Frame> atBranch = code.stream()
+                .filter(instruction -> instruction.getFlowControl() != FlowControl.NEXT)
+                .findFirst()
+                .map(branch -> part.framesAt(branch.getIP()))
+                .orElse(frames);
+        int inlined = atBranch.size() - frames.size();
+        boolean isLock = inlined > 0
+                && atBranch.subList(inlined, atBranch.size()).equals(frames)
+                && SYNC_PACKAGES.matcher(atBranch.get(inlined - 1).function()).lookingAt();
+        return isLock ? atBranch : frames;
     }
 
     /** The slow path of an inlined lock is no site, because the atomic instruction before it is one. */
