@@ -185,13 +185,17 @@ class SteppedProcessIT {
         }
     }
 
-    /** Computes until its clock has passed {@link #CLOCK_NANOS}, and then creates a file. */
+    /**
+     * Computes until its clock has passed {@link #CLOCK_NANOS}, creates a file, and blocks. If it returned, the JVM
+     * would either exit or wait for its frozen clock, depending on what its other threads were doing.
+     */
     static final class Spinner {
-        public static void main(String[] arguments) throws IOException {
+        public static void main(String[] arguments) throws IOException, InterruptedException {
             while (System.currentTimeMillis() <= Duration.ofNanos(CLOCK_NANOS).toMillis()) {
                 Thread.onSpinWait();
             }
             Files.createFile(Path.of(arguments[0]));
+            Thread.currentThread().join();
         }
     }
 
