@@ -15,6 +15,7 @@ import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
+import io.schism.results.Incident.StallKind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,8 @@ final class ScheduleTrials {
 
     private static final Set<SystemFailure> TIMED_OUT =
             Set.of(SystemFailure.NO_PROGRESS, SystemFailure.BROKEN_INVARIANT);
+
+    private static final Anomaly MESSAGE_LOOP = SystemFailure.NO_PROGRESS.anomaly(StallKind.MESSAGE_LOOP.signature());
 
     private final EpisodePool tested;
     private final Reference reference;
@@ -155,6 +158,7 @@ final class ScheduleTrials {
         boolean endsEarly = left > 0 && 4 * left >= tasks.size();
         return new Abridgment(
                 hit.failure().anomaly().equals(BusyLoops.ANOMALY),
+                hit.failure().anomaly().equals(MESSAGE_LOOP),
                 endsEarly ? Map.of(last.subject(), tasks.subList(0, tasks.size() - left)) : Map.of());
     }
 

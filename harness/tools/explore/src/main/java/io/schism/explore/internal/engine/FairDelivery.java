@@ -2,6 +2,7 @@ package io.schism.explore.internal.engine;
 
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.explore.internal.engine.HeldMessages.Held;
+import io.schism.explore.internal.schedule.Abridgment;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.Map;
  */
 final class FairDelivery {
     private static final int MAX_BATCH = 500;
+    private static final int MAX_ABRIDGED_BATCH = 100;
     private static final int THROTTLED_BATCH = 6;
 
     /** A leader may respond to each heartbeat response with another heartbeat, until one of its timers fires. */
@@ -23,17 +25,20 @@ final class FairDelivery {
 
     private final Stepper stepper;
     private final HeldMessages messages;
-    private int batch = MAX_BATCH;
+    private final int maxBatch;
+    private int batch;
 
-    FairDelivery(Stepper stepper, HeldMessages messages) {
+    FairDelivery(Stepper stepper, HeldMessages messages, Abridgment abridgment) {
         this.stepper = stepper;
         this.messages = messages;
+        maxBatch = abridgment.shortExchanges() ? MAX_ABRIDGED_BATCH : MAX_BATCH;
+        batch = maxBatch;
     }
 
     /** Delivers messages until none is left or the batch is complete. Throttling delays only their consequences. */
     void drain() throws IOException {
         Map<List<Node>, Integer> heartbeats = new HashMap<>();
-        int limit = Math.min(MAX_BATCH, batch + messages.all().size());
+        int limit = Math.min(maxBatch, batch + messages.all().size());
         for (int i = 0; i < limit && !messages.all().isEmpty() && !stepper.ended(); i++) {
             Held next = messages.all().get(0);
             ScheduleStep delivery = messages.stepFor(next);
@@ -43,17 +48,17 @@ final class FairDelivery {
                 stepper.perform(delivery);
             }
         }
-        batch = messages.all().isEmpty() ? Math.min(MAX_BATCH, 2 * batch) : THROTTLED_BATCH;
+        batch = messages.all().isEmpty() ? Math.min(maxBatch, 2 * batch) : THROTTLED_BATCH;
     }
 
     /** Lifts the throttling for one batch, in case the exchange is a long transfer and not a loop. */
     void unthrottle() {
-        batch = MAX_BATCH;
+        batch = maxBatch;
     }
 
     /** A small batch must end an echo too, or that would pass for a message loop. */
     private int maxEchoes() {
-        return batch < MAX_BATCH ? 1 : MAX_ECHOES;
+        return batch < maxBatch ? 1 : MAX_ECHOES;
     }
 
     private static boolean isHeartbeat(Held held) {

@@ -118,9 +118,10 @@ final class FairRounds {
     /** Returns whether an endless exchange of messages has ended the rounds early. */
     boolean loops() {
         boolean flooded = count() >= MAX_CONGESTED_ROUNDS && cluster.messages.sent() - sentBefore >= MAX_MESSAGES;
+        boolean abridged = stepper.shape().abridgment().shortExchanges() && 2 * congestedRounds > count();
         boolean timersHaveFired = count()
                 > TIMEOUTS_BEFORE_LOOP * cluster.servers.electionTimeout().dividedBy(cluster.servers.tick());
-        return count() < MAX_ROUNDS && (((futile || flooded) && timersHaveFired) || stepper.performed() >= budget);
+        return count() < MAX_ROUNDS && (((futile || flooded || abridged) && timersHaveFired) || stepper.performed() >= budget);
     }
 
     /** Returns the number of rounds so far. */

@@ -9,11 +9,12 @@ import java.util.Map;
  * failure in it is never reported or saved, unless it recurs in full. Immutable.
  *
  * @param shortCpuLimit whether a native node gets only a fraction of its CPU limit
+ * @param shortExchanges whether an exchange of messages counts as a loop after a fraction of its usual steps
  * @param runbooks by the name of a runbook, its first tasks, after which it ends
  */
-public record Abridgment(boolean shortCpuLimit, Map<String, List<Task>> runbooks) {
+public record Abridgment(boolean shortCpuLimit, boolean shortExchanges, Map<String, List<Task>> runbooks) {
     /** Leaves nothing out. */
-    public static final Abridgment NONE = new Abridgment(false, Map.of());
+    public static final Abridgment NONE = new Abridgment(false, false, Map.of());
 
     public Abridgment {
         runbooks = Map.copyOf(runbooks);

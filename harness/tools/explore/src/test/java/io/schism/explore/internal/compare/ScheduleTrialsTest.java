@@ -10,6 +10,7 @@ import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.Abridgment;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The tested build stalls in the first task of each runbook. */
 class ScheduleTrialsTest {
     private final List<Episode> playedInFull = new ArrayList<>();
 
@@ -43,18 +43,43 @@ class ScheduleTrialsTest {
     }
 
     @Test
+    void theTrialsOfAMessageLoopAreShort() throws IOException {
+        ScheduleTrials.Result result = compareBuilds("resending", "none", "read n1", "write n1", "settle");
+
+        assertThat(result.sample().showsRise()).isTrue();
+        assertThat(result.shrunk().steps()).map(ScheduleStep::toString).containsExactly("write n1", "settle");
+        assertThat(result.shrunk().episode().counts().steps().get(StepKind.DELIVER)).isGreaterThan(5_000);
+        assertThat(playedInFull).hasSize(1);
+    }
+
+    /** A timer ends the exchange of the reference, but only after an abridged trial has taken it for a loop. */
+    @Test
+    void aBriefLoopOfTheReferenceDoesNotHideAnEndlessOne() throws IOException {
+        ScheduleTrials.Result result = compareBuilds("resending", "resending-briefly", "write n1", "settle");
+
+        assertThat(result.reproduced()).isFalse();
+        assertThat(result.sample().showsRise()).isTrue();
+        assertThat(playedInFull).hasSizeGreaterThan(1);
+    }
+
+    @Test
     void aRunbookThatStartsWithOtherTasksIsNotAbridged() {
-        Abridgment abridgment = new Abridgment(false, Map.of("cleanup", tasks("vacuum")));
+        Abridgment abridgment = new Abridgment(false, false, Map.of("cleanup", tasks("vacuum")));
 
         assertThat(abridgment.select("cleanup", tasks("vacuum", "sweep"))).isEqualTo(tasks("vacuum"));
         assertThat(abridgment.select("cleanup", tasks("sweep", "vacuum"))).hasSize(2);
         assertThat(abridgment.select("other", tasks("vacuum", "sweep"))).hasSize(2);
     }
 
+    /** The tested build stalls in the first task of each runbook. */
     private ScheduleTrials.Result compare(String... steps) throws IOException {
-        PrimaryBackup system = store("failing-admin");
+        return compareBuilds("failing-admin", "none", steps);
+    }
+
+    private ScheduleTrials.Result compareBuilds(String flaw, String referenceFlaw, String... steps) throws IOException {
+        PrimaryBackup system = store(flaw);
         try (EpisodePool tested = new EpisodePool(system, Optional.empty(), 1);
-                Reference reference = new Reference(store("none"), Optional.empty(), Map.of(), Map.of())) {
+                Reference reference = new Reference(store(referenceFlaw), Optional.empty(), Map.of(), Map.of())) {
             tested.open(Optional.empty());
             reference.open(3);
             Episode episode = tested.runFresh(
