@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -163,6 +164,21 @@ final class SteppedGrpc {
         return raft.map(message -> message.type().id()).orElse("timeout-now");
     }
 
+    /**
+     * Rejects a null message, which gRPC cannot serialize. The stack trace starts at the caller, because an error that
+     * a frame of the harness throws never counts against the server.
+     */
+    private static Message requireMessage(@Nullable Object message) {
+        if (message != null) {
+            return (Message) message;
+        }
+        NullPointerException misuse = new NullPointerException("the message of a gRPC call is null");
+        misuse.setStackTrace(Stream.of(misuse.getStackTrace())
+                .dropWhile(frame -> frame.getClassName().startsWith(SteppedGrpc.class.getName()))
+                .toArray(StackTraceElement[]::new));
+        throw misuse;
+    }
+
     private final class Outgoing<Q, R> extends ClientCall<Q, R> {
         private final long id = ++lastCall;
         private final MethodDescriptor<Q, R> method;
@@ -203,7 +219,7 @@ final class SteppedGrpc {
             if (!outgoing.containsKey(id)) {
                 return;
             }
-            Message body = (Message) request;
+            Message body = requireMessage(request);
             var header = (RaftRpcRequestProto)
                     body.getField(body.getDescriptorForType().findFieldByName("serverRequest"));
             if (ScriptedPeer.receives(header)) {
@@ -351,10 +367,11 @@ final class SteppedGrpc {
 
         @Override
         public void sendMessage(R response) {
+            Message body = requireMessage(response);
             if (last) {
-                buffered = (Message) response;
+                buffered = body;
             } else {
-                send((Message) response, false);
+                send(body, false);
             }
         }
 

@@ -1,6 +1,7 @@
 package io.schism.ratis.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import io.schism.api.system.EmbeddedNode;
 import io.schism.ratis.internal.raft.PeerIds;
@@ -86,6 +87,34 @@ class SteppedGrpcTest {
         deliverAll();
 
         assertThat(received).containsExactly(StartLeaderElectionReplyProto.getDefaultInstance(), Status.Code.INTERNAL);
+    }
+
+    @Test
+    void aNullRequestIsAnErrorOfItsSender() {
+        var stub = RaftServerProtocolServiceGrpc.newFutureStub(grpc.new PeerChannel()).withExecutor(Runnable::run);
+
+        assertThatNullPointerException().isThrownBy(() -> stub.startLeaderElection(null)).matches(SteppedGrpcTest::startsInGrpc);
+    }
+
+    @Test
+    void aNullResponseIsAnErrorOfItsSender() {
+        var service = new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {
+            @Override
+            public void startLeaderElection(
+                    StartLeaderElectionRequestProto request, StreamObserver<StartLeaderElectionReplyProto> responses) {
+                responses.onNext(null);
+            }
+        };
+        grpc.addService(service.bindService());
+        var unused = RaftServerProtocolServiceGrpc.newFutureStub(grpc.new PeerChannel())
+                .withExecutor(Runnable::run)
+                .startLeaderElection(StartLeaderElectionRequestProto.getDefaultInstance());
+
+        assertThatNullPointerException().isThrownBy(this::deliverAll).matches(SteppedGrpcTest::startsInGrpc);
+    }
+
+    private static boolean startsInGrpc(Throwable error) {
+        return error.getStackTrace()[0].getClassName().startsWith(Status.class.getPackageName());
     }
 
     private void deliverAll() throws IOException {
