@@ -27,7 +27,7 @@ final class OtherWindows {
     private static final int MAX_SITES = 32;
 
     /** Bounds the effort for a schedule that there was no time to shrink, since no time limit ends these trials. */
-    private static final int MAX_TOTAL_STEPS = 40_000;
+    static final int MAX_TOTAL_STEPS = 40_000;
 
     private final List<ScheduleStep> steps;
     private final Episode.Park park;

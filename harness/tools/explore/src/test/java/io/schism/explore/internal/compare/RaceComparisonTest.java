@@ -19,6 +19,8 @@ import io.schism.results.ReferenceEvidence;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -116,6 +118,28 @@ class RaceComparisonTest {
                     .containsExactly(twice.parks().get(1));
             assertThat(OtherWindows.of(hit, reference, once).orElseThrow()).isNotEmpty();
             assertThat(OtherWindows.of(hit, reference, twice).orElseThrow()).isEmpty();
+        }
+    }
+
+    @Test
+    void aScheduleThatIsTooLongHasNoOtherWindows() throws IOException {
+        try (EpisodePool tested = new EpisodePool(store("window"), Optional.empty(), 1);
+                Reference reference = new Reference(store("race"), Optional.empty(), Map.of(), Map.of())) {
+            tested.open(Optional.empty());
+            reference.open(1);
+            Episode race = tested.runFresh(SHAPE, Stepper.Script.of(RACE));
+            Episode replay = reference.replay(race).episode();
+            int windows = OtherWindows.of(Hit.of(race, race.violations().get(0)), reference, replay)
+                    .orElseThrow()
+                    .size();
+            List<ScheduleStep> padded = new ArrayList<>(RACE);
+            padded.addAll(
+                    RACE.size() - 1,
+                    Collections.nCopies(OtherWindows.MAX_TOTAL_STEPS / windows, ScheduleStep.parse("tick n1")));
+            Episode longRace = tested.runFresh(SHAPE, Stepper.Script.of(padded));
+
+            assertThat(OtherWindows.of(Hit.of(longRace, longRace.violations().get(0)), reference, replay))
+                    .isEmpty();
         }
     }
 
