@@ -84,7 +84,9 @@ public final class Debugger {
 
     /** Returns the 64-bit word at an address. */
     public long readWord(long address) throws IOException {
-        return ByteBuffer.wrap(memory.read(address, Long.BYTES)).order(ByteOrder.LITTLE_ENDIAN).getLong();
+        return ByteBuffer.wrap(memory.read(address, Long.BYTES))
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .getLong();
     }
 
     void writeWord(long address, long value) throws IOException {

@@ -27,10 +27,12 @@ final class GlobalVariables {
                 }
             }
             if (addresses.size() == 1) {
-                memory.write(addresses.get(0), ByteBuffer.allocate(Long.BYTES)
-                        .order(ByteOrder.nativeOrder())
-                        .putLong(replacement)
-                        .array());
+                memory.write(
+                        addresses.get(0),
+                        ByteBuffer.allocate(Long.BYTES)
+                                .order(ByteOrder.nativeOrder())
+                                .putLong(replacement)
+                                .array());
             }
         }
     }

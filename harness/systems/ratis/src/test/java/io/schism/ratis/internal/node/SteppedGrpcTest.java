@@ -91,9 +91,12 @@ class SteppedGrpcTest {
 
     @Test
     void aNullRequestIsAnErrorOfItsSender() {
-        var stub = RaftServerProtocolServiceGrpc.newFutureStub(grpc.new PeerChannel()).withExecutor(Runnable::run);
+        var stub = RaftServerProtocolServiceGrpc.newFutureStub(grpc.new PeerChannel())
+                .withExecutor(Runnable::run);
 
-        assertThatNullPointerException().isThrownBy(() -> stub.startLeaderElection(null)).matches(SteppedGrpcTest::startsInGrpc);
+        assertThatNullPointerException()
+                .isThrownBy(() -> stub.startLeaderElection(null))
+                .matches(SteppedGrpcTest::startsInGrpc);
     }
 
     @Test

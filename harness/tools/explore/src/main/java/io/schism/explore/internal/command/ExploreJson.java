@@ -87,7 +87,7 @@ record ExploreJson(
                     totals.unsettled(),
                     totals.waived(),
                     totals.withheld(),
-totals.flooded(),
+                    totals.flooded(),
                     totals.parked(),
                     totals.firstRequests(),
                     totals.served(),

@@ -228,7 +228,8 @@ final class ExploreOutput {
                             + " of administration, failover or invariants, because the leader changed or the cluster was free to refuse");
         }
         if (totals.withheld() > 0) {
-            missed.add(Formats.count(totals.withheld(), "progress notification") + " for new watches, because of a known bug");
+            missed.add(Formats.count(totals.withheld(), "progress notification")
+                    + " for new watches, because of a known bug");
         }
         if (totals.flooded() > 0) {
             missed.add("the rest of " + Formats.count(totals.flooded(), "episode")

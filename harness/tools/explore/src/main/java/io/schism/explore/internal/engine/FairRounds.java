@@ -121,7 +121,8 @@ final class FairRounds {
         boolean abridged = stepper.shape().abridgment().shortExchanges() && 2 * congestedRounds > count();
         boolean timersHaveFired = count()
                 > TIMEOUTS_BEFORE_LOOP * cluster.servers.electionTimeout().dividedBy(cluster.servers.tick());
-        return count() < MAX_ROUNDS && (((futile || flooded || abridged) && timersHaveFired) || stepper.performed() >= budget);
+        return count() < MAX_ROUNDS
+                && (((futile || flooded || abridged) && timersHaveFired) || stepper.performed() >= budget);
     }
 
     /** Returns the number of rounds so far. */

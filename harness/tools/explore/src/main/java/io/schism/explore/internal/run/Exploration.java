@@ -358,7 +358,7 @@ public final class Exploration {
                         totals.unsettled(),
                         totals.waived(),
                         totals.withheld(),
-totals.flooded(),
+                        totals.flooded(),
                         inconclusive,
                         totals.cases(),
                         accepted));

@@ -116,7 +116,10 @@ class GoChangeIT {
         command.addAll(arguments);
         Set<Integer> reached = new HashSet<>();
         try (SteppedProcess process = SteppedProcess.start(
-                new LaunchSpec(command, Map.of()), directory, directory.resolve("log"), Duration.ofDays(1).toNanos())) {
+                new LaunchSpec(command, Map.of()),
+                directory,
+                directory.resolve("log"),
+                Duration.ofDays(1).toNanos())) {
             process.beforeExit(() -> change.reachedBy(process).stream().forEach(reached::add));
             process.awaitIdle(() -> 0);
             whenIdle.accept(process);

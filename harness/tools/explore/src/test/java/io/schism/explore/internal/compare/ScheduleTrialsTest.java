@@ -48,7 +48,8 @@ class ScheduleTrialsTest {
 
         assertThat(result.sample().showsRise()).isTrue();
         assertThat(result.shrunk().steps()).map(ScheduleStep::toString).containsExactly("write n1", "settle");
-        assertThat(result.shrunk().episode().counts().steps().get(StepKind.DELIVER)).isGreaterThan(5_000);
+        assertThat(result.shrunk().episode().counts().steps().get(StepKind.DELIVER))
+                .isGreaterThan(5_000);
         assertThat(playedInFull).hasSize(1);
     }
 

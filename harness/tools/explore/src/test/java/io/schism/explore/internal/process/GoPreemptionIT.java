@@ -123,7 +123,11 @@ class GoPreemptionIT {
     /** The C runtime then precedes Go's own machine code. */
     @Test
     void parksAGoroutineOfAProgramThatWasLinkedExternally() throws IOException {
-        assumeTrue(Subprocess.run(Duration.ofMinutes(1), "sh", "-c", "command -v gcc").exitCode() == 0, "needs gcc");
+        assumeTrue(
+                Subprocess.run(Duration.ofMinutes(1), "sh", "-c", "command -v gcc")
+                                .exitCode()
+                        == 0,
+                "needs gcc");
         Path external = build(builds.resolve("external"), WINDOW, GoBuilds.EXTERNAL_LINKER);
 
         assertThat(raceAt(external, SECOND_LOCK)).containsExactly("2 0", "1 -7.5");
