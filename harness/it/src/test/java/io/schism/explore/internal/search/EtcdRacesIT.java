@@ -3,6 +3,7 @@ package io.schism.explore.internal.search;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.internal.NeedsEtcd;
@@ -13,6 +14,9 @@ import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.EpisodeKind;
 import io.schism.explore.internal.schedule.EpisodeWorkload;
 import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.results.Failure;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,6 +107,33 @@ class EtcdRacesIT {
                 .map(park -> park.stop().name())
                 .contains("lease.lessor.Revoke:Lock", "lease.lessor.Revoke:Unlock#2");
         assertThat(episode.result().verdict()).as(episode.result().reason()).isEqualTo(Verdict.VALID);
+    }
+
+    /** The goal stands for a failure that needs all three writes and a parked goroutine. */
+    @Test
+    void shrinkingTriesTheLastRaceOnOneNodeFirst() throws IOException {
+        List<ScheduleStep> steps = Stream.of(
+                        "write n2", PARK_APPLY, "write n1", "unpark n1", PARK_APPLY, "write n1", "unpark n1")
+                .map(ScheduleStep::parse)
+                .toList();
+        Failure failure = new Failure("seeded", Anomaly.of("race"), "", 1, "seeded");
+        AtomicBoolean reproduced = new AtomicBoolean();
+        ScheduleShrinker.Goal goal = trial -> {
+            reproduced.set(trial.counts().steps().getOrDefault(StepKind.WRITE, 0L) == 3
+                    && !trial.parks().isEmpty());
+            return reproduced.get()
+                    ? Optional.of(new Hit(trial, failure, trial.steps().size()))
+                    : Optional.empty();
+        };
+        Hit original = new Hit(pool.runFresh(shapeOf(3), Stepper.Script.of(steps)), failure, steps.size());
+
+        Episode shrunk = ScheduleShrinker.shrink(pool, original, goal, () -> !reproduced.get())
+                .episode();
+
+        assertThat(shrunk.shape().voters()).isOne();
+        assertThat(shrunk.steps())
+                .map(ScheduleStep::toString)
+                .containsExactly("write n1", "write n1", PARK_APPLY, "write n1", "unpark n1");
     }
 
     private Episode play(String... lines) throws IOException {
