@@ -65,9 +65,7 @@ final class LineRecorder {
         atExit.clear();
         runtimes.forEach(runtime -> runtime.drainTo(lines, inInitializers));
         for (SteppedNode node : nodes) {
-            if (change instanceof GoChange go
-                    && node.process instanceof ControlledProcess.Native running
-                    && running.exitStatus().isEmpty()) {
+            if (change instanceof GoChange go && node.process instanceof ControlledProcess.Native running) {
                 lines.or(go.reachedBy(running.process()));
             }
         }
