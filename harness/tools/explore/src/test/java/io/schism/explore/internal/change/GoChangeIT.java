@@ -21,6 +21,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +96,7 @@ class GoChangeIT {
         assertThat(missedAtExit(List.of("argument"), process -> {})).containsExactly(9, 12);
     }
 
+    @Tag("smoke")
     @Test
     @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void readsTheCountersOfAProgramThatASignalEnds() throws IOException {
@@ -108,7 +110,7 @@ class GoChangeIT {
         assertThat(missedAtExit(List.of(), SteppedProcess::signalKill)).containsExactly(7, 9);
     }
 
-    /** Returns the lines that are missed according to the counters at the program's exit alone. */
+    /** Runs the program, reads its coverage counters only at its exit, and returns the lines that never ran. */
     private List<Integer> missedAtExit(List<String> arguments, Consumer<SteppedProcess> whenIdle) throws IOException {
         Path program = build("-cover");
         GoChange change = (GoChange) GoChange.of(program, diff);
