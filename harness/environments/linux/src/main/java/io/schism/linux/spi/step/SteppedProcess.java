@@ -81,7 +81,7 @@ public final class SteppedProcess implements AutoCloseable {
     private OptionalInt exitStatus = OptionalInt.empty();
     private @Nullable Runnable exitHook;
 
-    /** While it closes its files, the main thread of an exiting process still seems to be in its last system call. */
+    /** Set at the exit stop. From then on, {@code /proc} shows a stale system call, which would look like idleness. */
     private boolean exiting;
 
     private SteppedProcess(Tracer tracer, long nanos) {

@@ -11,7 +11,7 @@ import java.time.Duration;
 
 /** Builds small Go programs as etcd's releases are built. */
 public final class GoBuilds {
-    /** The flag that links a program with the C compiler, as for one that uses cgo. */
+    /** The build flag that selects the external linker, which Go uses for programs with cgo. */
     public static final String EXTERNAL_LINKER = "-ldflags=-s -w -linkmode=external";
 
     private GoBuilds() {}
