@@ -6,6 +6,7 @@ import io.schism.api.system.LockStep;
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.Tolerance;
 import io.schism.explore.internal.search.EpisodePool;
 import java.io.IOException;
 import java.util.Map;
@@ -47,7 +48,7 @@ class StoreToursIT {
         Episode episode = play(tour, Map.of());
 
         assertThat(episode.failures()).isEmpty();
-        assertThat(episode.counts().unsettled()).isZero();
+        assertThat(episode.counts().of(Tolerance.UNSETTLED)).isZero();
         assertThat(episode.lines()).anyMatch(played -> played.toString().matches(line + ".*"));
     }
 

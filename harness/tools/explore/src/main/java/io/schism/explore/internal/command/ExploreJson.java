@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.engine.Tolerance;
 import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.InconclusiveEpisodes;
 import io.schism.explore.internal.run.Investigation;
@@ -70,28 +71,18 @@ record ExploreJson(
     record Exercised(
             long storeEpisodes,
             long sharedClockEpisodes,
-            long unsettled,
-            long waived,
-            long withheld,
-            long flooded,
             long parked,
             Map<String, Long> firstRequests,
             long served,
-            long repeated,
             Map<String, Long> storeCases,
             Map<String, Long> cases) {
         static Exercised of(SearchTotals totals) {
             return new Exercised(
                     totals.storeEpisodes(),
                     totals.sharedClockEpisodes(),
-                    totals.unsettled(),
-                    totals.waived(),
-                    totals.withheld(),
-                    totals.flooded(),
                     totals.parked(),
                     totals.firstRequests(),
                     totals.served(),
-                    totals.repeated(),
                     totals.workloadCases(),
                     totals.cases());
         }
@@ -101,6 +92,7 @@ record ExploreJson(
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record Caveats(
             Map<String, Long> accepted,
+            Map<String, Long> tolerated,
             int unconfirmed,
             InconclusiveEpisodes.Summary inconclusive,
             @Nullable String disksUnsupportedReason,
@@ -108,6 +100,7 @@ record ExploreJson(
         static Caveats of(Exploration.Result result) {
             return new Caveats(
                     result.accepted(),
+                    Tolerance.byId(result.totals().tolerated()),
                     result.unconfirmed(),
                     result.inconclusive(),
                     result.disksUnsupportedReason().orElse(null),

@@ -3,6 +3,7 @@ package io.schism.explore.internal.command;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.engine.MemberTransitions.MemberTransition;
+import io.schism.explore.internal.engine.Tolerance;
 import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.InconclusiveEpisodes;
 import io.schism.explore.internal.run.Investigation;
@@ -218,31 +219,7 @@ final class ExploreOutput {
         totals.firstGap()
                 .ifPresent(gap -> missed.add("the rules in " + Formats.count(totals.partlyChecked(), "episode") + " ("
                         + gap.replaceFirst("^after [^,]*, ", "") + ")"));
-        if (totals.unsettled() > 0) {
-            missed.add(Formats.count(totals.unsettled(), "check")
-                    + " of progress or lease expiry, for lack of a stable leader");
-        }
-        if (totals.waived() > 0) {
-            missed.add(
-                    Formats.count(totals.waived(), "check")
-                            + " of administration, failover or invariants, because the leader changed or the cluster was free to refuse");
-        }
-        if (totals.withheld() > 0) {
-            missed.add(Formats.count(totals.withheld(), "progress notification")
-                    + " for new watches, because of a known bug");
-        }
-        if (totals.flooded() > 0) {
-            missed.add("the rest of " + Formats.count(totals.flooded(), "episode")
-                    + " in which a node with an internal error flooded its log");
-        }
-        if (totals.ioErrors() > 0) {
-            missed.add("exits and stalls after " + Formats.count(totals.ioErrors(), "I/O error")
-                    + ", until that node restarted");
-        }
-        if (totals.shutdowns() > 0) {
-            missed.add(
-                    Formats.count(totals.shutdowns(), "shutdown") + " of added nodes, which did not count as crashes");
-        }
+        missed.addAll(Tolerance.describe(totals.tolerated()));
         output.row("skipped", String.join("; ", missed));
     }
 

@@ -49,7 +49,7 @@ final class ElectionCheck {
         } else if (cluster.membership.mayHavePriorities()
                 || stepper.shape().kind().sharedClock()) {
             // A preferred voter has a veto, and on a shared clock no follower can time out alone.
-            cluster.log.waived++;
+            cluster.log.tolerate(Tolerance.WAIVED);
             return;
         }
         SteppedNode leader = SteppedNode.leaderAmong(voters).orElseThrow();
@@ -75,7 +75,9 @@ final class ElectionCheck {
             if (stepper.ended()) {
                 return;
             } else if (candidate.leads()) {
-                cluster.log.waived += rejected ? 0 : 1;
+                if (!rejected) {
+                    cluster.log.tolerate(Tolerance.WAIVED);
+                }
                 return;
             }
             if (votes.size() >= supporters.size() && ++ignored == MAX_IGNORED_MAJORITIES) {
@@ -89,7 +91,7 @@ final class ElectionCheck {
                 return;
             }
         }
-        cluster.log.waived++;
+        cluster.log.tolerate(Tolerance.WAIVED);
     }
 
     /** Delivers the messages of one campaign, rejections before grants, and returns who granted its last request. */

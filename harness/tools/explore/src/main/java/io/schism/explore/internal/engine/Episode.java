@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * An episode that has ended and been checked. In its history and trace, the time in whole seconds is the number of the
@@ -190,7 +191,8 @@ public record Episode(
 
     /** Returns whether it has skipped no kind of progress check more often than another episode. */
     public boolean checkedProgressLike(Episode original) {
-        return counts.unsettled() <= original.counts.unsettled() && counts.waived() <= original.counts.waived();
+        return Stream.of(Tolerance.UNSETTLED, Tolerance.WAIVED)
+                .allMatch(kind -> counts.of(kind) <= original.counts.of(kind));
     }
 
     /** Returns why the episode proves nothing beyond its violations: it got stuck, or a checker reached no verdict. */

@@ -5,7 +5,6 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.CombinedChecker;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -68,15 +67,10 @@ final class EpisodeCheck {
                 new EpisodeCounts(
                         steps,
                         log.elections(),
-                        log.shutdowns,
-                        log.unsettled,
-                        log.waived,
                         cluster.transitions.firstRequests(),
                         log.served,
-                        log.repeated,
-                        log.withheld,
                         log.tasksLeft,
-                        log.flooded),
+                        Map.copyOf(log.tolerated)),
                 log.milestones,
                 log.observations,
                 log.powerFailures,
@@ -96,24 +90,8 @@ final class EpisodeCheck {
         List<Evidence> evidence = Stream.concat(cluster.nonfatalFailures.stream(), cluster.failures.stream())
                 .map(Incident.Failed::evidence)
                 .toList();
-        int shutdowns = cluster.log.shutdowns;
-        String excused =
-                shutdowns == 0 ? "" : ", apart from " + Formats.count(shutdowns, "shutdown") + " of added nodes";
-        if (cluster.log.unsettled > 0) {
-            excused += "; " + Formats.count(cluster.log.unsettled, "check")
-                    + " of progress or lease expiry reached no verdict";
-        }
-        if (cluster.log.waived > 0) {
-            excused += "; " + Formats.count(cluster.log.waived, "check")
-                    + " of administration, failover or invariants reached no verdict";
-        }
-        long impairments = cluster.nodes().stream()
-                .mapToLong(node -> node.impairedLog.size())
-                .sum();
-        if (impairments > 0) {
-            excused +=
-                    "; " + Formats.count(impairments, "period") + " between an I/O error and a restart did not count";
-        }
+        List<String> skipped = Tolerance.describe(cluster.log.tolerated);
+        String excused = skipped.isEmpty() ? "" : "; skipped " + String.join("; ", skipped);
         return evidence.isEmpty()
                 ? CheckResult.valid(Episode.SYSTEM_CHECKER, "no crash or stall was observed" + excused)
                 : Episode.invalid(Episode.SYSTEM_CHECKER, evidence);

@@ -16,6 +16,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.results.Incident;
 import io.schism.results.RoleChange;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -42,8 +43,8 @@ final class EpisodeLog {
     final List<NodeActivity> observations = new ArrayList<>();
     final List<FaultPeriod> powerFailures = new ArrayList<>();
 
-    /** See {@link Episode#shutdowns}. */
-    int shutdowns;
+    /** See {@link EpisodeCounts#tolerated}. */
+    final Map<Tolerance, Long> tolerated = new EnumMap<>(Tolerance.class);
 
     /** See {@link Episode#stuck}. */
     Optional<Episode.Stuck> stuck = Optional.empty();
@@ -51,26 +52,11 @@ final class EpisodeLog {
     /** Why the writes of a node could not be decoded. The episode is then unknown, unless it has a violation. */
     Optional<String> undecodable = Optional.empty();
 
-    /** See {@link Episode#unsettled}. */
-    int unsettled;
-
-    /** See {@link Episode#waived}. */
-    int waived;
-
-    /** See {@link Episode#served}. */
+    /** See {@link EpisodeCounts#served}. */
     int served;
-
-    /** See {@link EpisodeCounts#repeated}. */
-    int repeated;
-
-    /** See {@link EpisodeCounts#withheld}. */
-    int withheld;
 
     /** See {@link EpisodeCounts#tasksLeft}. */
     int tasksLeft;
-
-    /** See {@link EpisodeCounts#flooded}. */
-    boolean flooded;
 
     /**
      * Whether a leader may serve reads without confirming its leadership. Only the history can then show a wrong read.
@@ -82,6 +68,16 @@ final class EpisodeLog {
     private int step;
     private long time;
     private int elections;
+
+    /** Counts one use of a tolerance. */
+    void tolerate(Tolerance tolerance) {
+        tolerated.merge(tolerance, 1L, Long::sum);
+    }
+
+    /** Returns how often a tolerance has been used so far. */
+    long count(Tolerance tolerance) {
+        return tolerated.getOrDefault(tolerance, 0L);
+    }
 
     /** Returns the time of a new event. */
     long now() {

@@ -77,6 +77,7 @@ final class FileFaults {
         node.trigger.takeFailed().ifPresent(operation -> {
             if (!node.impaired) {
                 node.impairedLog.put(Math.max(node.stepLogOffset, node.logOffset), Long.MAX_VALUE);
+                log.tolerate(Tolerance.IMPAIRED);
             }
             node.impaired = true;
             log.reacted("fails to " + operation.kind().id());

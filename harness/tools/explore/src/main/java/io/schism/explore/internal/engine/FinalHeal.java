@@ -157,7 +157,7 @@ final class FinalHeal {
                         rounds.lagOf(node, StallKind.MEMBER), List.of(node), node + " did not apply a new write");
             }
         } else if (cluster.membership.lastVoterLacksQuorum()) {
-            cluster.log.unsettled++;
+            cluster.log.tolerate(Tolerance.UNSETTLED);
         } else if (running.size() > 1 && stepper.running().stream().noneMatch(SteppedNode::leads)) {
             rounds.reportStall(StallKind.NO_LEADER, running, "no node became a working leader");
         } else {

@@ -40,12 +40,12 @@ final class InvariantCheck {
         }
         Optional<SteppedNode> leader = settling.leader();
         if (leader.isEmpty()) {
-            cluster.log.waived++;
+            cluster.log.tolerate(Tolerance.WAIVED);
             return;
         }
         List<Broken> broken = inspectMembersOf(leader.get());
         if (!broken.isEmpty()) {
-            cluster.log.repeated++;
+            cluster.log.tolerate(Tolerance.REPEATED);
             awaitRepair(leader.get(), broken);
         }
     }
@@ -56,7 +56,9 @@ final class InvariantCheck {
         FairRounds rounds = new FairRounds(stepper, cluster);
         while (!broken.isEmpty() && rounds.count() < MAX_ROUNDS) {
             if (!rounds.next() || !stillLeads(leader, term)) {
-                cluster.log.waived += stepper.ended() ? 0 : 1;
+                if (!stepper.ended()) {
+                    cluster.log.tolerate(Tolerance.WAIVED);
+                }
                 return;
             }
             List<Broken> earlier = broken;

@@ -50,7 +50,7 @@ final class LeaderChecks {
             return;
         } else if (cluster.membership.mayHavePriorities() && !cluster.guarantees.contains(Guarantee.PRE_VOTES)) {
             // A candidate awaits the preferred voter for a whole timeout, in which a rival usually raises the term.
-            cluster.log.waived++;
+            cluster.log.tolerate(Tolerance.WAIVED);
             return;
         }
         SteppedNode isolated = SteppedNode.leaderAmong(voters).orElseThrow();

@@ -46,7 +46,9 @@ final class NodeExits {
                 && cluster.startsBeforeAddition()
                 && (node.removalRequested || !cluster.voters.contains(node.name()))) {
             // It believes that it is no member, which a new one may wrongly conclude. It can join again.
-            log.shutdowns += node.removalRequested ? 0 : 1;
+            if (!node.removalRequested) {
+                log.tolerate(Tolerance.SHUTDOWN);
+            }
             log.milestone(node.name() + " shut itself down");
             node.rejoins = true;
         } else {

@@ -79,7 +79,7 @@ public final class Runbook {
         if (voters.isEmpty()) {
             return;
         } else if (!canRun(tasks, cluster.servers, voters.size())) {
-            cluster.log.waived++;
+            cluster.log.tolerate(Tolerance.WAIVED);
             return;
         }
         for (Task task : stepper.shape().abridgment().select(name, tasks)) {
@@ -126,7 +126,9 @@ public final class Runbook {
         if (attempt(task, attempts)) {
             return;
         }
-        cluster.log.repeated += maxAttempts(task) > 1 ? 1 : 0;
+        if (maxAttempts(task) > 1) {
+            cluster.log.tolerate(Tolerance.REPEATED);
+        }
         FairRounds rounds =
                 partitioned.isPresent() ? FairRounds.duringPartition(stepper) : new FairRounds(stepper, cluster);
         while ((attempts.size() < maxAttempts(task) || isPending(attempts)) && rounds.next()) {

@@ -102,7 +102,7 @@ final class Settling {
         Optional<SteppedNode> leader = leader();
         List<SteppedNode> voters = leader.isEmpty() ? List.of() : cluster.membership.healthyVoters(leader.get());
         if (voters.size() < minimum) {
-            cluster.log.waived++;
+            cluster.log.tolerate(Tolerance.WAIVED);
             return List.of();
         }
         return voters;
@@ -114,9 +114,9 @@ final class Settling {
     }
 
     private boolean settle(boolean checksReads) throws IOException {
-        int unsettled = cluster.log.unsettled;
+        long unsettled = cluster.log.count(Tolerance.UNSETTLED);
         run(checksReads);
-        return !stepper.ended() && cluster.log.unsettled == unsettled;
+        return !stepper.ended() && cluster.log.count(Tolerance.UNSETTLED) == unsettled;
     }
 
     private OwedRequests requestsOf(ScheduleStep step, SteppedNode leader) throws IOException {
@@ -160,7 +160,9 @@ final class Settling {
             silentLeader = leader.filter(node -> !node.leads());
             if (leader.get().state().term() != term) {
                 // Passing now does not show that the stall would have ended, so it must not clear a reference.
-                cluster.log.waived += stalledRounds >= LONG_STALL_ROUNDS ? 1 : 0;
+                if (stalledRounds >= LONG_STALL_ROUNDS) {
+                    cluster.log.tolerate(Tolerance.WAIVED);
+                }
                 term = leader.get().state().term();
                 stableSince = rounds.count();
                 reads.clear();
@@ -179,7 +181,7 @@ final class Settling {
             }
             if (stalls.isEmpty()) {
                 if (administration.isPresent() && !administration.get().completed() && !stepper.ended()) {
-                    cluster.log.waived++;
+                    cluster.log.tolerate(Tolerance.WAIVED);
                 }
                 if (leader.get().running()) {
                     long now = cluster.log.now();
@@ -196,7 +198,7 @@ final class Settling {
         if (stalls.isEmpty()
                 || rounds.count() - stableSince < requiredStability(rounds)
                 || cluster.membership.lastVoterLacksQuorum()) {
-            cluster.log.unsettled++;
+            cluster.log.tolerate(Tolerance.UNSETTLED);
         } else {
             for (Stall stall : stalls) {
                 StallKind kind = stall.kind() == StallKind.LAGGING_MEMBER

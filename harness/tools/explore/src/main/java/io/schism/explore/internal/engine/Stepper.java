@@ -234,7 +234,7 @@ public final class Stepper {
 
     /** Returns whether a check of progress has reached no verdict. */
     public boolean failedToSettle() {
-        return cluster.log.unsettled > 0;
+        return cluster.log.count(Tolerance.UNSETTLED) > 0;
     }
 
     /** Returns the number of steps so far, including those within others. */
@@ -269,7 +269,7 @@ public final class Stepper {
         Optional<Line> line = applied ? Optional.of(cluster.log.endStep(step)) : Optional.empty();
         cluster.transitions.notifyListener();
         if (watchesLogs && !ended() && cluster.internalErrors.floodsLog()) {
-            cluster.log.flooded = true;
+            cluster.log.tolerate(Tolerance.FLOODED);
             apply(ScheduleStep.of(StepKind.CHECK_LOGS));
         }
         return line;

@@ -82,7 +82,9 @@ final class StoreAudit {
         for (StoreRequest request : store.takeRejectedReads()) {
             SteppedNode node = leaderOrFirst();
             if (!servesRead(node)) {
-                cluster.log.unsettled += stepper.ended() ? 0 : 1;
+                if (!stepper.ended()) {
+                    cluster.log.tolerate(Tolerance.UNSETTLED);
+                }
                 return;
             }
             Optional<StoreException> rejection = execute(node, request).rejection;
@@ -163,7 +165,9 @@ final class StoreAudit {
             round();
         }
         // A new leader restarts every TTL, and one that serves no read shows no lease.
-        cluster.log.unsettled += stepper.ended() ? 0 : 1;
+        if (!stepper.ended()) {
+            cluster.log.tolerate(Tolerance.UNSETTLED);
+        }
     }
 
     /**

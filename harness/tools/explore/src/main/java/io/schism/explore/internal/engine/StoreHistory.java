@@ -76,7 +76,7 @@ public final class StoreHistory {
 
             @Override
             public void progressWithheld() {
-                log.withheld++;
+                log.tolerate(Tolerance.WITHHELD);
             }
         };
     }

@@ -13,6 +13,7 @@ import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.engine.StoreLimits;
+import io.schism.explore.internal.engine.Tolerance;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.ExtraSteps;
@@ -354,11 +355,7 @@ public final class Exploration {
                         totals.elections(),
                         totals.operations(),
                         totals.steps(StepKind.CRASH, StepKind.POWER),
-                        totals.shutdowns(),
-                        totals.unsettled(),
-                        totals.waived(),
-                        totals.withheld(),
-                        totals.flooded(),
+                        Tolerance.byId(totals.tolerated()),
                         inconclusive,
                         totals.cases(),
                         accepted));
@@ -371,13 +368,8 @@ public final class Exploration {
             long elections,
             long operations,
             long restarts,
-            long shutdowns,
-            long unsettled,
-            long waived,
-            long withheld,
-            long flooded,
+            Map<String, Long> tolerated,
             InconclusiveEpisodes.Summary inconclusive,
             Map<String, Long> cases,
-
             Map<String, Long> accepted) {}
 }

@@ -7,6 +7,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.EpisodeCounts;
+import io.schism.explore.internal.engine.Tolerance;
 import io.schism.explore.internal.schedule.EpisodeWorkload;
 import io.schism.explore.internal.schedule.StepKind;
 import java.util.EnumMap;
@@ -23,19 +24,13 @@ public final class SearchTotals {
 
     private final Map<String, Long> workloadCases = new TreeMap<>();
     private final Map<String, Long> firstRequests = new TreeMap<>();
+    private final Map<Tolerance, Long> tolerated = new EnumMap<>(Tolerance.class);
     private long served;
-    private long repeated;
-    private long withheld;
-    private long flooded;
     private long parked;
     private RequestOutcomes requestOutcomes = RequestOutcomes.NONE;
     private long installs;
     private long episodes;
     private long elections;
-    private long shutdowns;
-    private long ioErrors;
-    private long unsettled;
-    private long waived;
     private long operations;
     private long storeEpisodes;
     private long sharedClockEpisodes;
@@ -56,16 +51,8 @@ public final class SearchTotals {
         }
         EpisodeCounts counts = episode.counts();
         elections += counts.elections();
-        shutdowns += counts.shutdowns();
-        ioErrors += episode.steps().stream()
-                .filter(step -> step.kind() == StepKind.FAIL_AT)
-                .count();
-        unsettled += counts.unsettled();
-        waived += counts.waived();
         served += counts.served();
-        repeated += counts.repeated();
-        withheld += counts.withheld();
-        flooded += counts.flooded() ? 1 : 0;
+        counts.tolerated().forEach((tolerance, count) -> tolerated.merge(tolerance, count, Long::sum));
         parked += episode.parks().size();
         counts.firstRequests().forEach((id, count) -> firstRequests.merge(id, count, Long::sum));
         operations += episode.history().invocations();
@@ -147,44 +134,14 @@ public final class SearchTotals {
         return elections;
     }
 
-    /** Returns the number of {@linkplain Episode#shutdowns shutdowns} that did not count as crashes. */
-    public synchronized long shutdowns() {
-        return shutdowns;
+    /** Returns the sums of {@link EpisodeCounts#tolerated}. */
+    public synchronized Map<Tolerance, Long> tolerated() {
+        return Map.copyOf(tolerated);
     }
 
-    /** Returns the number of {@code fail-at} steps. */
-    public synchronized long ioErrors() {
-        return ioErrors;
-    }
-
-    /** Returns the number of checks that {@linkplain Episode#unsettled reached no verdict}. */
-    public synchronized long unsettled() {
-        return unsettled;
-    }
-
-    /** Returns the sum of {@link Episode#waived}. */
-    public synchronized long waived() {
-        return waived;
-    }
-
-    /** Returns the sums of {@link Episode#firstRequests}. */
+    /** Returns the sums of {@link EpisodeCounts#firstRequests}. */
     public synchronized Map<String, Long> firstRequests() {
         return new TreeMap<>(firstRequests);
-    }
-
-    /** Returns the sum of {@link EpisodeCounts#repeated}. */
-    public synchronized long repeated() {
-        return repeated;
-    }
-
-    /** Returns the sum of {@link EpisodeCounts#withheld}. */
-    public synchronized long withheld() {
-        return withheld;
-    }
-
-    /** Returns the number of episodes that a {@linkplain EpisodeCounts#flooded flooded} log ended early. */
-    public synchronized long flooded() {
-        return flooded;
     }
 
     /** Returns how often a thread or a goroutine was parked. */

@@ -69,7 +69,7 @@ class InternalErrorsTest {
             assertThat(episode.failures()).hasSize(failures);
             SearchTotals totals = new SearchTotals();
             totals.add(episode);
-            assertThat(totals.flooded()).isEqualTo(failures);
+            assertThat(totals.tolerated().getOrDefault(Tolerance.FLOODED, 0L)).isEqualTo(failures);
         }
     }
 

@@ -71,7 +71,7 @@ class SettlingTest {
         SearchTotals totals = new SearchTotals();
         totals.add(run(new PrimaryBackup(), 3, flaw, steps));
 
-        assertThat(totals.unsettled()).isEqualTo(expected);
+        assertThat(totals.tolerated().getOrDefault(Tolerance.UNSETTLED, 0L)).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -95,8 +95,8 @@ class SettlingTest {
         SearchTotals totals = new SearchTotals();
         totals.add(run(new PrimaryBackup(), 3, flaw, steps));
 
-        assertThat(totals.waived()).isEqualTo(expected);
-        assertThat(totals.unsettled()).isZero();
+        assertThat(totals.tolerated().getOrDefault(Tolerance.WAIVED, 0L)).isEqualTo(expected);
+        assertThat(totals.tolerated().getOrDefault(Tolerance.UNSETTLED, 0L)).isZero();
     }
 
     @ParameterizedTest
@@ -115,7 +115,7 @@ class SettlingTest {
         Episode brief = run(new PrimaryBackup(), 3, "resending-briefly", "write n1; settle");
 
         assertThat(failures("resending-briefly", "write n1; settle")).isEmpty();
-        assertThat(brief.counts().unsettled()).isZero();
+        assertThat(brief.counts().of(Tolerance.UNSETTLED)).isZero();
         assertThat(brief.counts().steps().get(StepKind.DELIVER)).isBetween(500L, 2_000L);
     }
 
@@ -229,11 +229,11 @@ class SettlingTest {
         assertThat(failures("tidying", "check-invariants")).isEmpty();
         assertThat(run(new PrimaryBackup(), 3, "tidying", "check-invariants")
                         .counts()
-                        .repeated())
+                        .of(Tolerance.REPEATED))
                 .isOne();
         assertThat(run(new PrimaryBackup(), 3, "none", "check-invariants")
                         .counts()
-                        .repeated())
+                        .of(Tolerance.REPEATED))
                 .isZero();
     }
 
@@ -247,11 +247,11 @@ class SettlingTest {
     void countsATaskThatItRepeats() throws IOException {
         assertThat(run(new PrimaryBackup(), 3, "failing-admin", "runbook vacuum")
                         .counts()
-                        .repeated())
+                        .of(Tolerance.REPEATED))
                 .isOne();
         assertThat(run(new PrimaryBackup(), 3, "none", "runbook vacuum")
                         .counts()
-                        .repeated())
+                        .of(Tolerance.REPEATED))
                 .isZero();
     }
 
@@ -266,7 +266,7 @@ class SettlingTest {
 
         assertThat(run(system, 3, "none", "prefer n1 n3; check-failover")
                         .counts()
-                        .waived())
+                        .of(Tolerance.WAIVED))
                 .isOne();
         assertThat(failures(system, "none", "prefer n1 n3; prefer n1 n3; check-failover"))
                 .containsOnly("no-progress (no failover)");

@@ -53,7 +53,7 @@ class SteppedClusterTest {
         Episode episode = run(ScheduleStep.of(StepKind.REMOVE, N1, N1), ScheduleStep.of(StepKind.READ, N1));
 
         assertThat(episode.failures()).isEmpty();
-        assertThat(episode.counts().shutdowns()).isZero();
+        assertThat(episode.counts().of(Tolerance.SHUTDOWN)).isZero();
     }
 
     @Test
@@ -61,7 +61,7 @@ class SteppedClusterTest {
         Episode episode = run(ScheduleStep.of(StepKind.ADD_VOTER, N1, N2), ScheduleStep.of(StepKind.READ, N2));
 
         assertThat(episode.failures()).isEmpty();
-        assertThat(episode.counts().shutdowns()).isOne();
+        assertThat(episode.counts().of(Tolerance.SHUTDOWN)).isOne();
     }
 
     @ParameterizedTest

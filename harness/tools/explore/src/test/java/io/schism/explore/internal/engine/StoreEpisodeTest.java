@@ -124,8 +124,8 @@ class StoreEpisodeTest {
 
     @Test
     void countsAnAuditOfLeasesWhoseReadGetsNoResponse() throws IOException {
-        assertThat(play("unreadable", STEPS).counts().unsettled()).isOne();
-        assertThat(play("none", STEPS).counts().unsettled()).isZero();
+        assertThat(play("unreadable", STEPS).counts().of(Tolerance.UNSETTLED)).isOne();
+        assertThat(play("none", STEPS).counts().of(Tolerance.UNSETTLED)).isZero();
     }
 
     @Test

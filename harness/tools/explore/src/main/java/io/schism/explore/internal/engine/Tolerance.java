@@ -1,0 +1,65 @@
+package io.schism.explore.internal.engine;
+
+import io.schism.checkers.spi.Formats;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A case that an episode excused or could not check. Each is counted, because a bug can hide behind it. {@code
+ * docs/tolerances.md} has their bounds.
+ */
+public enum Tolerance {
+    /** A check of progress or lease expiry reached no verdict. */
+    UNSETTLED("unsettled", "check", "%s of progress or lease expiry, for lack of a stable leader"),
+
+    /** A step such as {@code administer} settled, but a correct cluster in that state could have failed it. */
+    WAIVED(
+            "waived",
+            "check",
+            "%s of administration, failover or invariants, because the leader changed or the cluster was free to"
+                    + " refuse"),
+
+    /** A task of a runbook or a check of an invariant did not pass at its first attempt. */
+    REPEATED("repeated", "time", "the first attempt of a runbook task or an invariant, %s"),
+
+    /** A known bug kept a progress notification from being checked for a new watch. */
+    WITHHELD("withheld", "progress notification", "%s for new watches, because of a known bug"),
+
+    /** The episode ended early, because a node with an internal error flooded its log. */
+    FLOODED("flooded", "episode", "the rest of %s in which a node with an internal error flooded its log"),
+
+    /** A node had its first I/O error since its latest start. */
+    IMPAIRED("impaired", "I/O error", "exits and stalls after %s, until that node restarted"),
+
+    /** An added node shut itself down although its removal was not requested. */
+    SHUTDOWN("shutdowns", "shutdown", "%s of added nodes, which did not count as crashes");
+
+    private final String id;
+    private final String noun;
+    private final String template;
+
+    Tolerance(String id, String noun, String template) {
+        this.id = id;
+        this.noun = noun;
+        this.template = template;
+    }
+
+    /** Returns the count of every tolerance by its key in JSON, including those that are zero. */
+    public static Map<String, Long> byId(Map<Tolerance, Long> counts) {
+        Map<String, Long> all = new LinkedHashMap<>();
+        for (Tolerance tolerance : values()) {
+            all.put(tolerance.id, counts.getOrDefault(tolerance, 0L));
+        }
+        return all;
+    }
+
+    /** Returns a noun phrase for each tolerance that was used, which says what was left unchecked. */
+    public static List<String> describe(Map<Tolerance, Long> counts) {
+        return Stream.of(values())
+                .filter(counts::containsKey)
+                .map(used -> used.template.formatted(Formats.count(counts.getOrDefault(used, 0L), used.noun)))
+                .toList();
+    }
+}
