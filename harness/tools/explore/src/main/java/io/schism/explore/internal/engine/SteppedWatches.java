@@ -13,9 +13,12 @@ import io.schism.workloads.client.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -33,6 +36,12 @@ final class SteppedWatches {
 
     /** The revision of the latest event that each node has delivered since its start. */
     private final Map<Node, Long> latestEvents = new HashMap<>();
+
+    /** The nodes that have shown since their start that they serve watches, which a learner does not. */
+    private final Set<Node> serving = new HashSet<>();
+
+    /** The error of the first watch that each of those nodes has ended, other than for a compaction. */
+    private final Map<Node, StoreException> interruptions = new HashMap<>();
 
     private long delivered;
 
@@ -70,6 +79,7 @@ final class SteppedWatches {
 
         private void received(StoreResponse response) {
             List<Entry> events = ((WatchResponse) response).changes();
+            serving.add(node);
             if (start == 0) {
                 start = response.revision() + 1;
                 next = start;
@@ -99,8 +109,15 @@ final class SteppedWatches {
         }
 
         private void failed(StoreException error) {
-            open.remove(this);
+            boolean wasOpen = open.remove(this);
             compacted = error.kind() == StoreException.Kind.COMPACTED;
+            if (wasOpen && !compacted) {
+                if (serving.contains(node)) {
+                    interruptions.putIfAbsent(node, error);
+                } else {
+                    log.tolerate(Tolerance.ENDED_WATCH);
+                }
+            }
             react(compacted ? "is compacted" : "ends");
             Changes poll = poll();
             Map<String, Object> value = new LinkedHashMap<>(poll.json());
@@ -167,6 +184,16 @@ final class SteppedWatches {
         observers.values().retainAll(open);
     }
 
+    /** Notes that a node has served a request that a learner rejects, so that it must accept watches too. */
+    void expectService(Node node) {
+        serving.add(node);
+    }
+
+    /** Returns and forgets the error with which a node that serves watches has ended one since its start. */
+    Optional<StoreException> takeInterruption(Node node) {
+        return Optional.ofNullable(interruptions.remove(node));
+    }
+
     void create(Node node, Changes request) throws IOException {
         create(new Watch(node, request, false, stream(node)));
     }
@@ -213,5 +240,7 @@ final class SteppedWatches {
         streams.remove(node);
         observers.remove(node);
         latestEvents.remove(node);
+        serving.remove(node);
+        interruptions.remove(node);
     }
 }

@@ -66,15 +66,47 @@ final class StoreAudit {
             round();
         }
         for (Map.Entry<SteppedNode, Call> read : reads.entrySet()) {
+            checkInterruption(read.getKey());
             if (read.getValue().response.isPresent()) {
-                awaitWatches(read.getKey(), read.getValue().response.get().revision());
-                verifyHash(read.getKey(), (GetResult) read.getValue().response.get());
-                readAtCompaction(read.getKey());
-                // Both are linearizable, so they show what the node has lost.
-                var unused = execute(read.getKey(), has(Feature.LEASE_LISTS) ? new ListLeases(0) : new Get(ALL));
+                inspect(read.getKey(), (GetResult) read.getValue().response.get());
+            } else if (!stepper.ended()) {
+                cluster.log.tolerate(Tolerance.UNAUDITED);
             }
         }
         repeatRejectedReads();
+    }
+
+    private void inspect(SteppedNode node, GetResult data) throws IOException {
+        awaitWatches(node, data.revision());
+        verifyHash(node, data);
+        readAtCompaction(node);
+        // Both are linearizable, so they show what the node has lost.
+        if (!has(Feature.LEASE_LISTS)) {
+            var unused = execute(node, new Get(ALL));
+        } else if (execute(node, new ListLeases(0)).response.isPresent()) {
+            store.watches.expectService(node.name());
+        }
+    }
+
+    /**
+     * Requires that a member has ended no watch since its start. The checker accepts any error, because a client of a
+     * real cluster can lose its connection.
+     */
+    private void checkInterruption(SteppedNode node) {
+        Optional<StoreException> error = store.watches.takeInterruption(node.name());
+        if (error.isPresent() && node.impaired) {
+            cluster.log.tolerate(Tolerance.ENDED_WATCH);
+        } else if (error.isPresent()) {
+            store.history.violated(
+                    Anomaly.of("watch-cancelled-wrongly"),
+                    node.name(),
+                    "Watch cancelled wrongly: " + node.name() + " ended a watch with \"" + printable(error.get())
+                            + "\", although it kept running as a member");
+        }
+    }
+
+    private static String printable(StoreException error) {
+        return CrashReport.printable(String.valueOf(error.getMessage()));
     }
 
     /** A failed read proves nothing to the checker, so an option that always fails would go unnoticed. */
@@ -94,8 +126,7 @@ final class StoreAudit {
                         Anomaly.of("valid-read-rejected"),
                         node.name(),
                         "Valid read rejected: " + request + " on " + node.name() + " failed with \""
-                                + CrashReport.printable(
-                                        String.valueOf(rejection.get().getMessage()))
+                                + printable(rejection.get())
                                 + "\", between two linearizable reads that succeeded");
                 return;
             }

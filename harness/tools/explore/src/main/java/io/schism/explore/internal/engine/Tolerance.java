@@ -27,6 +27,12 @@ public enum Tolerance {
     /** A known bug kept a progress notification from being checked for a new watch. */
     WITHHELD("withheld", "progress notification", "%s for new watches, because of a known bug"),
 
+    /** A watch ended at a node that had not served one yet, as a learner never does, or that had an I/O error. */
+    ENDED_WATCH("endedWatches", "watch error", "%s at learners, new members or nodes with an I/O error"),
+
+    /** A member did not serve a local read after {@code settle} or {@code heal}, as a joining one does not. */
+    UNAUDITED("unaudited", "audit", "%s of a member's store and watches, because it served no read"),
+
     /** The episode ended early, because a node with an internal error flooded its log. */
     FLOODED("flooded", "episode", "the rest of %s in which a node with an internal error flooded its log"),
 

@@ -77,6 +77,8 @@ public final class LeasedStore extends ToyStore {
     /** Each key is written once, and each lease has at most one key and a TTL of 3 s. */
     private static final class State implements SteppedStore, SteppedStore.Watches {
         private static final Duration TTL = Duration.ofSeconds(3);
+        private static final StoreException UNAVAILABLE =
+                new StoreException(StoreException.Kind.UNAVAILABLE, "no watches now", null);
 
         private final SteppedCluster cluster;
         private final String flaw;
@@ -100,6 +102,10 @@ public final class LeasedStore extends ToyStore {
                     change(Entry.deletion(entry.key(), events.size() + 1L));
                 }
             }
+            if (flaw.equals("dropping") && cluster.elapsed() > 0) {
+                watches.values().forEach(watch -> watch.failed(UNAVAILABLE));
+                watches.clear();
+            }
             return false;
         }
 
@@ -112,6 +118,9 @@ public final class LeasedStore extends ToyStore {
         @Override
         public void execute(Node node, long id, StoreRequest request, Listener listener) {
             if (flaw.equals("unreadable") && request.equals(new Get(KeyRange.from("!")))) {
+                return;
+            }
+            if (flaw.equals("no-local-reads") && request instanceof Get get && get.serializable()) {
                 return;
             }
             if (flaw.equals("no-transactions") && request instanceof StoreRequest.Txn) {
@@ -156,7 +165,9 @@ public final class LeasedStore extends ToyStore {
 
         @Override
         public void create(long id, Changes watch, Listener listener) {
-            if (watch.from() == 0) {
+            if (flaw.equals("watchless") || (flaw.equals("joining") && hiccups++ == 0)) {
+                listener.failed(UNAVAILABLE);
+            } else if (watch.from() == 0) {
                 watches.put(id, listener);
                 // A late confirmation names the revision of the next write, which the watch delivers too.
                 listener.received(new WatchResponse(events.size() + (flaw.equals("late") ? 1L : 0L), List.of()));

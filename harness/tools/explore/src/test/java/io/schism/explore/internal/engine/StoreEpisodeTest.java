@@ -111,6 +111,23 @@ class StoreEpisodeTest {
     }
 
     @Test
+    void aMemberMayEndAWatchOnlyBeforeItHasServed() throws IOException {
+        String steps = """
+            request n1 put {"key":"a","value":"v1"}
+            tick n1
+            settle
+            settle
+            """;
+        Anomaly cancelled = Anomaly.of("watch-cancelled-wrongly");
+
+        assertThat(play("dropping", steps).violations()).contains(new Occurrence(3, cancelled));
+        assertThat(play("watchless", steps).violations()).containsExactly(new Occurrence(4, cancelled));
+        Episode joining = play("joining", steps);
+        assertThat(joining.violations()).isEmpty();
+        assertThat(joining.counts().of(Tolerance.ENDED_WATCH)).isOne();
+    }
+
+    @Test
     void onlyAWriteThatChangesAKeyTwiceMayBeRejectedAsInvalid() throws IOException {
         String steps = """
             request n1 txn {"then":[["put",{"key":"a","value":"v1"}],["put",{"key":"a","value":"v2"}]]}
@@ -126,6 +143,13 @@ class StoreEpisodeTest {
     void countsAnAuditOfLeasesWhoseReadGetsNoResponse() throws IOException {
         assertThat(play("unreadable", STEPS).counts().of(Tolerance.UNSETTLED)).isOne();
         assertThat(play("none", STEPS).counts().of(Tolerance.UNSETTLED)).isZero();
+    }
+
+    @Test
+    void countsTheAuditsOfAMemberThatServesNoLocalRead() throws IOException {
+        assertThat(play("no-local-reads", STEPS).counts().of(Tolerance.UNAUDITED))
+                .isEqualTo(2);
+        assertThat(play("none", STEPS).counts().tolerated()).isEmpty();
     }
 
     @Test
