@@ -143,6 +143,9 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
                 String type = flaw.endsWith("null") ? "NullPointerException" : "IllegalStateException";
                 System.err.println("WARN java.lang." + type + ": gap\n\tat toy." + flaw + ".append(Log.java:1)");
             }
+            if (flaw.startsWith("misuse")) {
+                System.err.println("WARN java.lang.IllegalStateException: gap\n\tat io.schism.Index.add(Index.java:1)");
+            }
             if (flaw.endsWith("flood")) {
                 System.err.print("WARN retrying\n".repeat(10_000));
             }

@@ -108,21 +108,40 @@ public final class InternalErrors {
     private void checkLogs() throws IOException {
         Set<String> seen = new HashSet<>();
         for (SteppedNode node : cluster.nodes()) {
-            in(node.started ? cluster.fileFaults.unimpairedOutput(node) : "").forEach((signature, report) -> {
+            allIn(node.started ? cluster.fileFaults.unimpairedOutput(node) : "").forEach((signature, report) -> {
                 if (seen.add(signature)) {
-                    cluster.failures.add(cluster.log.failure(
-                            SystemFailure.INTERNAL_ERROR,
-                            signature,
-                            node.name(),
-                            node.name() + " logged " + report.message() + " in " + report.frame(),
-                            report.lines()));
+                    report(node.name(), signature, report);
                 }
             });
         }
     }
 
-    /** Returns the first error of each signature, which consists of its type and the method that threw it. */
+    private void report(Node node, String signature, CrashReport error) {
+        if (isOfHarness(error)) {
+            cluster.log.tolerate(Tolerance.HARNESS_ERROR);
+            return;
+        }
+        cluster.failures.add(cluster.log.failure(
+                SystemFailure.INTERNAL_ERROR,
+                signature,
+                node,
+                node + " logged " + error.message() + " in " + error.frame(),
+                error.lines()));
+    }
+
+    private static boolean isOfHarness(CrashReport error) {
+        return error.frame().startsWith(HARNESS);
+    }
+
+    /** Like {@link #allIn}, without the errors that Schism's own code has thrown. */
     static Map<String, CrashReport> in(String log) {
+        Map<String, CrashReport> errors = allIn(log);
+        errors.values().removeIf(InternalErrors::isOfHarness);
+        return errors;
+    }
+
+    /** Returns the first error of each signature, which consists of its type and the method that threw it. */
+    private static Map<String, CrashReport> allIn(String log) {
         Map<String, CrashReport> errors = new LinkedHashMap<>();
         List<String> lines = log.lines().toList();
         for (int i = 0; i + 1 < lines.size(); i++) {
@@ -138,14 +157,17 @@ public final class InternalErrors {
                         .limit(MAX_FRAMES)
                         .forEach(trace::add);
                 CrashReport.in(trace)
-                        .filter(report ->
-                                report.frame().contains(".") && !report.frame().startsWith(HARNESS))
-                        .ifPresent(report -> errors.putIfAbsent(
-                                new SystemFailure.Signature(thrown.group(1), methodOf(report.frame())).toString(),
-                                report));
+                        .filter(report -> report.frame().contains("."))
+                        .ifPresent(report -> errors.putIfAbsent(signatureOf(thrown.group(1), report), report));
             }
         }
         return errors;
+    }
+
+    /** A frame of the harness keeps its package, so that it cannot hide a server's method of the same name. */
+    private static String signatureOf(String type, CrashReport error) {
+        return new SystemFailure.Signature(type, isOfHarness(error) ? error.frame() : methodOf(error.frame()))
+                .toString();
     }
 
     /** Returns whether both anomalies are internal errors that differ at most in the method that threw them. */

@@ -88,6 +88,9 @@ final class SteppedWatches {
                 // A write can fall between the creation of the watch and its confirmation. The checker rejects the
                 // events of earlier writes, because they precede the start of the poll.
                 next = Math.min(next, Math.max(appliedBefore + 1, events.get(0).modRevision()));
+                if (next < start) {
+                    log.tolerate(Tolerance.EARLY_WATCH);
+                }
             }
             events.forEach(event -> latestEvents.merge(node, event.modRevision(), Math::max));
             notified |= events.isEmpty();

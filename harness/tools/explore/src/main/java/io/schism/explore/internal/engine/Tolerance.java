@@ -27,6 +27,9 @@ public enum Tolerance {
     /** A known bug kept a progress notification from being checked for a new watch. */
     WITHHELD("withheld", "progress notification", "%s for new watches, because of a known bug"),
 
+    /** A watch without a start revision delivered a write that fell between its creation and its confirmation. */
+    EARLY_WATCH("earlyWatches", "time", "the confirmed revision of a watch that a write had overtaken, %s"),
+
     /** A watch ended at a node that had not served one yet, as a learner never does, or that had an I/O error. */
     ENDED_WATCH("endedWatches", "watch error", "%s at learners, new members or nodes with an I/O error"),
 
@@ -35,6 +38,12 @@ public enum Tolerance {
 
     /** The episode ended early, because a node with an internal error flooded its log. */
     FLOODED("flooded", "episode", "the rest of %s in which a node with an internal error flooded its log"),
+
+    /**
+     * A node logged a kind of programming error whose innermost frame outside the JDK is Schism's. It is a bug in the
+     * harness, or a misuse of a library that the harness replaces.
+     */
+    HARNESS_ERROR("harnessErrors", "logged exception", "%s that Schism's own code threw inside a node"),
 
     /** A node had its first I/O error since its latest start. */
     IMPAIRED("impaired", "I/O error", "exits and stalls after %s, until that node restarted"),

@@ -74,6 +74,22 @@ class InternalErrorsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"none, 0, 0", "misuse, 1, 0", "misuse_twice, 1, 1"})
+    void countsAnErrorOfTheHarnessAndReportsOneOfTheServerBesideIt(String flaw, int counted, int failures)
+            throws IOException {
+        try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
+            pool.open(Optional.empty());
+            Episode episode = pool.runFresh(new ClusterShape(1, 0, false, Map.of("flaw", flaw)), cluster -> {
+                cluster.apply(ScheduleStep.parse("write n1"));
+                cluster.apply(ScheduleStep.parse("check-logs"));
+            });
+
+            assertThat(episode.counts().of(Tolerance.HARNESS_ERROR)).isEqualTo(counted);
+            assertThat(episode.failures()).hasSize(failures);
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"org.example.Server, true", "io.schism.Adapter, false"})
     void aFailedAssertionAtTheFirstStartIsABugUnlessTheAdapterRaisedIt(String type, boolean bug) {
         List<String> log =

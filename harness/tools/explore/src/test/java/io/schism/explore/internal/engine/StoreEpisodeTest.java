@@ -81,7 +81,9 @@ class StoreEpisodeTest {
             """;
 
         assertThat(play("replaying", steps).violations()).contains(new Occurrence(2, Anomaly.EVENTS_OUT_OF_ORDER));
-        assertThat(play("late", steps).violations()).isEmpty();
+        Episode late = play("late", steps);
+        assertThat(late.violations()).isEmpty();
+        assertThat(late.counts().of(Tolerance.EARLY_WATCH)).isOne();
         assertThat(play("none", steps).violations()).isEmpty();
     }
 
