@@ -303,6 +303,13 @@ class LockStepIT {
     }
 
     @Test
+    void expiresAPileOfLeasesOnTimeAfterAnElection() throws IOException {
+        NeedsEtcd.version("3.7");
+
+        run(0, "replay " + schedule("voters=3", "runbook pile-up\nheal") + " --binary 3.7");
+    }
+
+    @Test
     void keepsItsDataBesideBoundaryValues() throws IOException {
         NeedsEtcd.version("3.7");
 

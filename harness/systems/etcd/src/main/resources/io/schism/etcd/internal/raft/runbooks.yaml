@@ -2604,3 +2604,45 @@
           refused: true
     - name: after-damage
       each: [put]
+
+# A new leader spreads the expiry of 1,000 or more leases over several seconds, so that their revocations leave room for
+# other requests.
+- name: pile-up
+  not-with: [wal-dir]
+  since-minor: 6
+  tasks:
+    - partitioned:
+        - name: start-for-many-leases
+          start: alone
+          flags: [--snapshot-count=100000]
+        - name: grant-leases-that-pile-up
+          post: lease/grant
+          body: {ID: $N, TTL: 1000}
+          times: 1010
+          expect: '"header"|already exists'
+        - name: grant-leases-after-pile-up
+          post: lease/grant
+          body: {ID: 9999$N, TTL: 2000}
+          times: 3
+          expect: '"header"|already exists'
+        - name: promote-lessor-with-many-leases
+          start: scratch
+          flags: [--snapshot-count=100000]
+        - name: before-spread-leases-expire
+          each: [put]
+        - name: expire-no-spread-lease-early
+          post: lease/leases
+          after-seconds: 980
+          expect: '"leases":\[(?:\{"ID":"\d+"},?){1013}+]'
+        - name: expire-spread-leases
+          post: lease/leases
+          after-seconds: 40
+          expect: '"leases":\[(\{"ID":"9999\d"},?){3}]'
+        - name: keep-ttl-of-leases-after-pile-up
+          post: lease/timetolive
+          body: {ID: 9999$N}
+          times: 3
+          expect: '"TTL":"9\d\d"'
+        - restart
+    - name: after-pile-up
+      each: [put]

@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +85,24 @@ class EtcdRunbooksTest {
                         .error())
                 .as("a rejection after it has been accepted")
                 .isPresent();
+    }
+
+    @Test
+    void detectsOneLeaseOfAPileThatExpiresEarlyOrLate() {
+        EtcdRunbooks.Check before = task("expire-no-spread-lease-early");
+        EtcdRunbooks.Check after = task("expire-spread-leases");
+
+        assertThat(client.verify(before, leaseList(1_010)).error()).isEmpty();
+        assertThat(client.verify(before, leaseList(1_009)).error()).isPresent();
+        assertThat(client.verify(after, leaseList(0)).error()).isEmpty();
+        assertThat(client.verify(after, leaseList(1)).error()).isPresent();
+    }
+
+    /** Returns a response that lists some leases of the pile, and the three that outlive it. */
+    private static String leaseList(int piled) {
+        return IntStream.concat(IntStream.rangeClosed(1, piled), IntStream.of(99_991, 99_992, 99_993))
+                .mapToObj(id -> "{\"ID\":\"" + id + "\"}")
+                .collect(Collectors.joining(",", "{\"leases\":[", "]}"));
     }
 
     @Test
