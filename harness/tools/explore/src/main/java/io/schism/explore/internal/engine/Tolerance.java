@@ -22,13 +22,13 @@ public enum Tolerance {
                     + " refuse"),
 
     /** A task of a runbook or a check of an invariant did not pass at its first attempt. */
-    REPEATED("repeated", "time", "the first attempt of a runbook task or an invariant, %s"),
+    REPEATED("repeated", "failed first attempt", "%s of runbook tasks or invariants"),
 
     /** A known bug kept a progress notification from being checked for a new watch. */
     WITHHELD("withheld", "progress notification", "%s for new watches, because of a known bug"),
 
     /** A watch without a start revision delivered a write that fell between its creation and its confirmation. */
-    EARLY_WATCH("earlyWatches", "time", "the confirmed revision of a watch that a write had overtaken, %s"),
+    EARLY_WATCH("earlyWatches", "watch confirmation", "the revision in %s that a write had overtaken"),
 
     /** A watch ended at a node that had not served one yet, as a learner never does, or that had an I/O error. */
     ENDED_WATCH("endedWatches", "watch error", "%s at learners, new members or nodes with an I/O error"),
