@@ -206,6 +206,9 @@ public final class LeasedStore extends ToyStore {
 
         @Override
         public void requestProgress() {
+            if (flaw.equals("withholding") && hiccups++ == 0) {
+                watches.values().stream().limit(1).forEach(Listener::progressWithheld);
+            }
             if (!flaw.equals("deaf")) {
                 watches.values().forEach(watch -> watch.received(new WatchResponse(events.size(), List.of())));
             }

@@ -155,6 +155,11 @@ class StoreEpisodeTest {
     }
 
     @Test
+    void countsAProgressNotificationThatTheClientWithholds() throws IOException {
+        assertThat(play("withholding", STEPS).counts().tolerated()).isEqualTo(Map.of(Tolerance.WITHHELD, 1L));
+    }
+
+    @Test
     void measuresATtlOnTheClockAndNamesTheStep() throws IOException {
         assertThat(play("unrenewed", STEPS).result().reason()).contains("at 10.000 s", "at least 2.00 s of its TTL");
     }
