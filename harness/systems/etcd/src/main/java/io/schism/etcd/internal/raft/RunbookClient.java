@@ -139,7 +139,7 @@ final class RunbookClient {
         variables.put("ID", Long.toUnsignedString(id));
         variables.put("URL", EtcdDriver.peerUrl(receiver));
         if (check.body().contains("$LARGE")) {
-            variables.put("LARGE", GatewayCall.base64("x".repeat(LARGE_BYTES)));
+            variables.computeIfAbsent("LARGE", name -> GatewayCall.base64("x".repeat(LARGE_BYTES)));
         }
         altered = check.wrongHash();
         seemsCorrupt = altered == WrongHash.NONE ? Optional.empty() : seemsCorrupt.or(() -> Optional.of(receiver));
@@ -248,9 +248,14 @@ final class RunbookClient {
         return new Response(Optional.empty(), List.of());
     }
 
+    /** Avoids {@link Matcher#replaceAll}, which scans each replacement and so is slow for a large value. */
     private String expand(String text) {
-        return VARIABLE.matcher(text)
-                .replaceAll(name -> Matcher.quoteReplacement(variables.getOrDefault(name.group(1), name.group())));
+        StringBuilder expanded = new StringBuilder();
+        int end = 0;
+        for (Matcher name = VARIABLE.matcher(text); name.find(); end = name.end()) {
+            expanded.append(text, end, name.start()).append(variables.getOrDefault(name.group(1), name.group()));
+        }
+        return expanded.append(text, end, text.length()).toString();
     }
 
     /** Returns a member's HTTP response as its peer gets it: with a wrong hash or revision, if a task asks for that. */
