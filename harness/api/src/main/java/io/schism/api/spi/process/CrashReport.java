@@ -34,10 +34,13 @@ public record CrashReport(Severity severity, String message, String frame, List<
     private static final int MAX_MESSAGE_LENGTH = 300;
     private static final int MAX_SIGNATURE_LENGTH = 100;
 
-    /** Finds the last words of Go and the JVM, and the fatal levels of zap, logrus, capnslog and klog. */
-    private static final Pattern FATAL =
-            Pattern.compile("^(panic: |fatal error: |Terminating due to |# A fatal error |F\\d{4} )"
-                    + "|\"level\":\"(fatal|panic)\"|\\blevel=(fatal|panic)\\b|^\\S+ \\S+ C \\| ");
+    /** Matches the start of the last words of Go and the JVM, and of a fatal entry of klog or capnslog. */
+    private static final Pattern FATAL_START =
+            Pattern.compile("panic: |fatal error: |Terminating due to |# A fatal error |F\\d{4} |\\S++ \\S++ C \\| ");
+
+    /** Finds the fatal levels of zap and logrus. */
+    private static final Pattern FATAL_LEVEL =
+            Pattern.compile("\"level\":\"(fatal|panic)\"|\\blevel=(fatal|panic)\\b");
 
     /** Matches the line in which a language runtime reports a fatal error. */
     private static final Pattern REASON = Pattern.compile(
@@ -91,7 +94,7 @@ public record CrashReport(Severity severity, String message, String frame, List<
             if (line.isEmpty() || Character.isWhitespace(line.charAt(0))) {
                 continue;
             }
-            if (FATAL.matcher(line).find()) {
+            if (isFatal(line)) {
                 return Optional.of(at(i, Severity.FATAL, lines));
             }
             if (error >= 0 || messages > MAX_MESSAGES_AFTER_ERROR) {
@@ -108,6 +111,12 @@ public record CrashReport(Severity severity, String message, String frame, List<
             return Optional.of(at(error, Severity.ERROR, lines));
         }
         return last < 0 ? Optional.empty() : Optional.of(at(last, Severity.NONE, lines));
+    }
+
+    /** This sees every line of a log, so it avoids searching most of them with a regular expression. */
+    private static boolean isFatal(String line) {
+        return FATAL_START.matcher(line).lookingAt()
+                || ((line.contains("fatal") || line.contains("panic")) && FATAL_LEVEL.matcher(line).find());
     }
 
     /** Returns whether a line of a log is the one in which a language runtime names an error or an exception. */
