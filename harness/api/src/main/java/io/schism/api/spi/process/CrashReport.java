@@ -39,8 +39,7 @@ public record CrashReport(Severity severity, String message, String frame, List<
             Pattern.compile("panic: |fatal error: |Terminating due to |# A fatal error |F\\d{4} |\\S++ \\S++ C \\| ");
 
     /** Finds the fatal levels of zap and logrus. */
-    private static final Pattern FATAL_LEVEL =
-            Pattern.compile("\"level\":\"(fatal|panic)\"|\\blevel=(fatal|panic)\\b");
+    private static final Pattern FATAL_LEVEL = Pattern.compile("\"level\":\"(fatal|panic)\"|\\blevel=(fatal|panic)\\b");
 
     /** Matches the line in which a language runtime reports a fatal error. */
     private static final Pattern REASON = Pattern.compile(
@@ -116,7 +115,8 @@ public record CrashReport(Severity severity, String message, String frame, List<
     /** This sees every line of a log, so it avoids searching most of them with a regular expression. */
     private static boolean isFatal(String line) {
         return FATAL_START.matcher(line).lookingAt()
-                || ((line.contains("fatal") || line.contains("panic")) && FATAL_LEVEL.matcher(line).find());
+                || ((line.contains("fatal") || line.contains("panic"))
+                        && FATAL_LEVEL.matcher(line).find());
     }
 
     /** Returns whether a line of a log is the one in which a language runtime names an error or an exception. */
