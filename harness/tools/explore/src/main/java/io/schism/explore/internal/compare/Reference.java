@@ -57,6 +57,9 @@ public final class Reference implements AutoCloseable {
     private final Map<Episode, Future<Optional<Replay>>> prefetched =
             Collections.synchronizedMap(new IdentityHashMap<>());
 
+    /** At most one entry. The trials, the reproducer and the report of a failure all need the same replay. */
+    private final Map<Episode, Replay> latest = new IdentityHashMap<>();
+
     /**
      * The replay of an episode, which the observers have not yet received.
      *
@@ -318,10 +321,18 @@ public final class Reference implements AutoCloseable {
     private Replay observedReplay(Episode episode) throws IOException {
         Future<Optional<Replay>> started = prefetched.get(episode);
         Optional<Replay> ready = started == null ? Optional.empty() : EpisodePool.await(started);
-        Replay replay = ready.isPresent()
-                ? ready.get()
-                : playExactly(episode, () -> true).orElseThrow();
+        Replay replay = ready.isPresent() ? ready.get() : latestOrNewReplay(episode);
         replay.played().forEach(observer);
+        return replay;
+    }
+
+    private Replay latestOrNewReplay(Episode episode) throws IOException {
+        Replay replay = latest.get(episode);
+        if (replay == null) {
+            replay = playExactly(episode, () -> true).orElseThrow();
+            latest.clear();
+            latest.put(episode, replay);
+        }
         return replay;
     }
 
