@@ -77,6 +77,7 @@ public class PrimaryBackup extends ToyStore {
         private long term = 1;
         private int ticks;
         private int inspections;
+        private int rejections;
         private int requests;
 
         private record State(List<byte[]> log, Set<String> members) {}
@@ -221,7 +222,9 @@ public class PrimaryBackup extends ToyStore {
                 members.remove(remove.member().name());
             } else if (flaw.equals("greedy")) {
                 members.remove("n3");
-            } else if (request instanceof Request.Transfer || flaw.equals("failing-admin")) {
+            } else if (request instanceof Request.Transfer
+                    || flaw.equals("failing-admin")
+                    || (flaw.equals("slow-admin") && ++rejections < 20)) {
                 throw new UnsupportedOperationException();
             }
             return flaw.equals("mute-admin") ? new CompletableFuture<>() : CompletableFuture.completedFuture(true);

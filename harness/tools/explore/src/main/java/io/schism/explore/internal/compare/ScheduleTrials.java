@@ -50,6 +50,8 @@ final class ScheduleTrials {
 
     private static final Anomaly MESSAGE_LOOP = SystemFailure.NO_PROGRESS.anomaly(StallKind.MESSAGE_LOOP.signature());
 
+    private static final Anomaly STALLED_TASK = SystemFailure.NO_PROGRESS.anomaly(StallKind.RUNBOOK.signature());
+
     private final EpisodePool tested;
     private final Reference reference;
     private final Catalog catalog;
@@ -156,10 +158,12 @@ final class ScheduleTrials {
         List<Task> tasks = Runbook.tasksOf(last, tested.servers(episode.shape().settings()));
         // Skipping fewer tasks would not pay for the replays in full.
         boolean endsEarly = left > 0 && 4 * left >= tasks.size();
+        boolean stalled = hit.failure().anomaly().equals(STALLED_TASK) && !tasks.isEmpty();
         return new Abridgment(
                 hit.failure().anomaly().equals(BusyLoops.ANOMALY),
                 hit.failure().anomaly().equals(MESSAGE_LOOP),
-                endsEarly ? Map.of(last.subject(), tasks.subList(0, tasks.size() - left)) : Map.of());
+                endsEarly || stalled ? Map.of(last.subject(), tasks.subList(0, tasks.size() - left)) : Map.of(),
+                stalled);
     }
 
     private boolean passesOnReference(Hit hit) throws IOException {

@@ -7,6 +7,7 @@ import io.schism.api.system.LockStep.Task.Option;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
+import io.schism.explore.internal.schedule.Abridgment;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
@@ -28,6 +29,9 @@ public final class Runbook {
 
     /** Outlasts the background work for which a task may wait, such as a change of the storage version. */
     private static final int MAX_ATTEMPTS = 30;
+
+    /** The rounds of the stalled task in an {@link Abridgment}. A correct server completes most tasks in none. */
+    private static final int ABRIDGED_ROUNDS = 10;
 
     /** With three voters, a partition leaves exactly a quorum, which determines the responses. */
     private static final int VOTERS_OF_PARTITION = 3;
@@ -82,14 +86,17 @@ public final class Runbook {
             cluster.log.tolerate(Tolerance.WAIVED);
             return;
         }
-        for (Task task : stepper.shape().abridgment().select(name, tasks)) {
+        Abridgment abridgment = stepper.shape().abridgment();
+        List<Task> selected = abridgment.select(name, tasks);
+        for (int i = 0; i < selected.size(); i++) {
+            Task task = selected.get(i);
             if (!needsPartition(task)) {
                 endPartition();
             }
             if (stepper.ended()) {
                 cluster.log.tasksLeft++;
             } else {
-                complete(task);
+                complete(task, i == selected.size() - 1 && abridgment.shortensLastOf(name, selected));
             }
         }
         endPartition();
@@ -121,7 +128,7 @@ public final class Runbook {
     }
 
     /** A runbook that ended halfway could leave the cluster unavailable, so it continues under any leader. */
-    private void complete(Task task) throws IOException {
+    private void complete(Task task, boolean abridged) throws IOException {
         List<Invocation> attempts = new ArrayList<>();
         if (attempt(task, attempts)) {
             return;
@@ -131,7 +138,9 @@ public final class Runbook {
         }
         FairRounds rounds =
                 partitioned.isPresent() ? FairRounds.duringPartition(stepper) : new FairRounds(stepper, cluster);
-        while ((attempts.size() < maxAttempts(task) || isPending(attempts)) && rounds.next()) {
+        while ((attempts.size() < maxAttempts(task) || isPending(attempts))
+                && !(abridged && rounds.count() == ABRIDGED_ROUNDS)
+                && rounds.next()) {
             if (rounds.attempts()) {
                 rounds.elect();
                 if (attempt(task, attempts)) {

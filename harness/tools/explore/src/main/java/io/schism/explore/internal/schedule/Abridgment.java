@@ -11,10 +11,12 @@ import java.util.Map;
  * @param shortCpuLimit whether a native node gets only a fraction of its CPU limit
  * @param shortExchanges whether an exchange of messages counts as a loop after a fraction of its usual steps
  * @param runbooks by the name of a runbook, its first tasks, after which it ends
+ * @param shortLastTask whether the last of those tasks counts as stalled after a fraction of its usual rounds
  */
-public record Abridgment(boolean shortCpuLimit, boolean shortExchanges, Map<String, List<Task>> runbooks) {
+public record Abridgment(
+        boolean shortCpuLimit, boolean shortExchanges, Map<String, List<Task>> runbooks, boolean shortLastTask) {
     /** Leaves nothing out. */
-    public static final Abridgment NONE = new Abridgment(false, false, Map.of());
+    public static final Abridgment NONE = new Abridgment(false, false, Map.of(), false);
 
     public Abridgment {
         runbooks = Map.copyOf(runbooks);
@@ -24,5 +26,10 @@ public record Abridgment(boolean shortCpuLimit, boolean shortExchanges, Map<Stri
     public List<Task> select(String runbook, List<Task> tasks) {
         List<Task> first = runbooks.getOrDefault(runbook, tasks);
         return first.size() < tasks.size() && tasks.subList(0, first.size()).equals(first) ? first : tasks;
+    }
+
+    /** Returns whether the last of the {@linkplain #select selected} tasks of a runbook gets fewer rounds. */
+    public boolean shortensLastOf(String runbook, List<Task> selected) {
+        return shortLastTask && selected.equals(runbooks.get(runbook));
     }
 }

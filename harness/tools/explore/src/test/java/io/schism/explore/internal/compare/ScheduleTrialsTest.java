@@ -43,6 +43,24 @@ class ScheduleTrialsTest {
     }
 
     @Test
+    void theTrialsOfAStalledTaskAreShort() throws IOException {
+        ScheduleTrials.Result result = compare("runbook vacuum");
+
+        assertThat(result.sample().showsRise()).isTrue();
+        assertThat(result.shrunk().episode().shape().abridgment()).isEqualTo(Abridgment.NONE);
+        assertThat(playedInFull).hasSize(1);
+    }
+
+    @Test
+    void aSlowTaskOfTheReferenceDoesNotHideAStalledOne() throws IOException {
+        ScheduleTrials.Result result = compareBuilds("failing-admin", "slow-admin", "runbook vacuum");
+
+        assertThat(result.reproduced()).isFalse();
+        assertThat(result.sample().showsRise()).isTrue();
+        assertThat(playedInFull).hasSizeGreaterThan(1);
+    }
+
+    @Test
     void theTrialsOfAMessageLoopAreShort() throws IOException {
         ScheduleTrials.Result result = compareBuilds("resending", "none", "read n1", "write n1", "settle");
 
@@ -65,7 +83,7 @@ class ScheduleTrialsTest {
 
     @Test
     void aRunbookThatStartsWithOtherTasksIsNotAbridged() {
-        Abridgment abridgment = new Abridgment(false, false, Map.of("cleanup", tasks("vacuum")));
+        Abridgment abridgment = new Abridgment(false, false, Map.of("cleanup", tasks("vacuum")), false);
 
         assertThat(abridgment.select("cleanup", tasks("vacuum", "sweep"))).isEqualTo(tasks("vacuum"));
         assertThat(abridgment.select("cleanup", tasks("sweep", "vacuum"))).hasSize(2);
@@ -105,7 +123,13 @@ class ScheduleTrialsTest {
 
             @Override
             public Map<String, List<Task>> runbooks() {
-                return Map.of("cleanup", tasks("vacuum", "sweep"), "catch-up", tasks("vacuum", "catch-up"));
+                return Map.of(
+                        "vacuum",
+                        tasks("vacuum"),
+                        "cleanup",
+                        tasks("vacuum", "sweep"),
+                        "catch-up",
+                        tasks("vacuum", "catch-up"));
             }
         };
     }
