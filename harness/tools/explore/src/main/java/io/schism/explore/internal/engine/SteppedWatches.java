@@ -115,7 +115,8 @@ final class SteppedWatches {
             boolean wasOpen = open.remove(this);
             compacted = error.kind() == StoreException.Kind.COMPACTED;
             if (wasOpen && !compacted) {
-                if (serving.contains(node)) {
+                // A polled watch is Schism's own, so its end says nothing about the system.
+                if (serving.contains(node) && !(stream instanceof PolledWatches)) {
                     interruptions.putIfAbsent(node, error);
                 } else {
                     log.tolerate(Tolerance.ENDED_WATCH);

@@ -222,6 +222,9 @@ public final class StoreClients {
             return grant.lease() != 0
                     && calls.stream()
                             .noneMatch(call -> call.request instanceof Grant other && other.lease() == grant.lease());
+        } else if (part instanceof Changes watch && watch.watched() != null) {
+            // etcd rejects a watch of an empty range.
+            return watch.watched().keys().contains(watch.watched().keys().first());
         } else if (part instanceof Compact compact) {
             return compact.at() > 0;
         } else if (part instanceof Revoke revoke) {

@@ -30,8 +30,11 @@ public enum Tolerance {
     /** A watch without a start revision delivered a write that fell between its creation and its confirmation. */
     EARLY_WATCH("earlyWatches", "watch confirmation", "the revision in %s that a write had overtaken"),
 
-    /** A watch ended at a node that had not served one yet, as a learner never does, or that had an I/O error. */
-    ENDED_WATCH("endedWatches", "watch error", "%s at learners, new members or nodes with an I/O error"),
+    /**
+     * A watch ended at a node that had not served one yet, as a learner never does, or that had an I/O error. Or it was
+     * one that Schism emulates for a library.
+     */
+    ENDED_WATCH("endedWatches", "watch error", "%s at nodes that were not required to serve watches"),
 
     /** A member did not serve a local read after {@code settle} or {@code heal}, as a joining one does not. */
     UNAUDITED("unaudited", "audit", "%s of a member's store and watches, because it served no read"),

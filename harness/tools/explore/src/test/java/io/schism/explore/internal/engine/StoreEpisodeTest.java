@@ -171,6 +171,7 @@ class StoreEpisodeTest {
         request n1 put {"key":"b","value":"v1"}
         request n1 renew {"lease":7}
         request n1 get {"key":"a","at":9}
+        request n1 changes {"key":"b","to":"a","from":1}
         request n1 delete {"key":"a","to":"z"}
         retry n1 put {"key":"c","value":"v2"}
         pause n1
