@@ -251,11 +251,12 @@ final class RunbookClient {
     /** Avoids {@link Matcher#replaceAll}, which scans each replacement and so is slow for a large value. */
     private String expand(String text) {
         StringBuilder expanded = new StringBuilder();
-        int end = 0;
-        for (Matcher name = VARIABLE.matcher(text); name.find(); end = name.end()) {
-            expanded.append(text, end, name.start()).append(variables.getOrDefault(name.group(1), name.group()));
+        int copied = 0;
+        for (Matcher name = VARIABLE.matcher(text); name.find(); copied = name.end()) {
+            expanded.append(text.substring(copied, name.start()))
+                    .append(variables.getOrDefault(name.group(1), name.group()));
         }
-        return expanded.append(text, end, text.length()).toString();
+        return expanded.append(text.substring(copied)).toString();
     }
 
     /** Returns a member's HTTP response as its peer gets it: with a wrong hash or revision, if a task asks for that. */

@@ -58,7 +58,7 @@ public final class Reference implements AutoCloseable {
             Collections.synchronizedMap(new IdentityHashMap<>());
 
     /** At most one entry. The trials, the reproducer and the report of a failure all need the same replay. */
-    private final Map<Episode, Replay> latest = new IdentityHashMap<>();
+    private final IdentityHashMap<Episode, Replay> latest = new IdentityHashMap<>();
 
     /**
      * The replay of an episode, which the observers have not yet received.
