@@ -34,7 +34,7 @@ public record CrashReport(Severity severity, String message, String frame, List<
     private static final int MAX_MESSAGE_LENGTH = 300;
     private static final int MAX_SIGNATURE_LENGTH = 100;
 
-    /** Matches the start of the last words of Go and the JVM, and of a fatal entry of klog or capnslog. */
+    /** Matches the prefix of a Go panic, a JVM crash, or a fatal log entry of klog or capnslog. */
     private static final Pattern FATAL_START =
             Pattern.compile("panic: |fatal error: |Terminating due to |# A fatal error |F\\d{4} |\\S++ \\S++ C \\| ");
 

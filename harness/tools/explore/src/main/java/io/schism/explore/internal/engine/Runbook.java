@@ -30,7 +30,7 @@ public final class Runbook {
     /** Outlasts the background work for which a task may wait, such as a change of the storage version. */
     private static final int MAX_ATTEMPTS = 30;
 
-    /** The rounds of the stalled task in an {@link Abridgment}. A correct server completes most tasks in none. */
+    /** How many rounds an {@link Abridgment} allows the stalled task. Most tasks succeed at their first attempt. */
     private static final int ABRIDGED_ROUNDS = 10;
 
     /** With three voters, a partition leaves exactly a quorum, which determines the responses. */

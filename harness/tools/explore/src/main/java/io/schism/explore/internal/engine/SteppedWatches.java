@@ -40,7 +40,7 @@ final class SteppedWatches {
     /** The nodes that have shown since their start that they serve watches, which a learner does not. */
     private final Set<Node> serving = new HashSet<>();
 
-    /** The error of the first watch that each of those nodes has ended, other than for a compaction. */
+    /** For each node in {@link #serving}, the first error that ended one of its watches, except "compacted". */
     private final Map<Node, StoreException> interruptions = new HashMap<>();
 
     private long delivered;

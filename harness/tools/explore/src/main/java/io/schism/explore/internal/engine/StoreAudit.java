@@ -80,7 +80,7 @@ final class StoreAudit {
         awaitWatches(node, data.revision());
         verifyHash(node, data);
         readAtCompaction(node);
-        // Both are linearizable, so they show what the node has lost.
+        // Either request is linearizable, so the checker can detect lost writes or leases in its response.
         if (!has(Feature.LEASE_LISTS)) {
             var unused = execute(node, new Get(ALL));
         } else if (execute(node, new ListLeases(0)).response.isPresent()) {
