@@ -12,6 +12,7 @@ import io.schism.linux.spi.step.SteppedProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -34,10 +35,17 @@ public final class GoPreemption implements ThreadControl {
     private final Map<Goroutine, String> parked = new LinkedHashMap<>();
     private final List<Stop> stops = new ArrayList<>();
 
-    /** The sites that the chooser has yet to see in this step. */
-    private final Set<String> offered = new HashSet<>();
+    /** The sites of the latest {@link #scope}, by name. */
+    private final Map<String, Site> inScope = new HashMap<>();
 
+    /** The sites that have had an arrival since they were last offered. All others in scope have their breakpoints. */
+    private final Set<String> visited = new HashSet<>();
+
+    private Set<String> scope = Set.of();
+
+    /** The chooser of this step; null unless it has a scope. */
     private @Nullable Chooser chooser;
+
     private @Nullable Goroutines goroutines;
 
     /** Reads the sites of programs. */
@@ -68,19 +76,24 @@ public final class GoPreemption implements ThreadControl {
 
     @Override
     public void beginStep(@Nullable Chooser newChooser) throws IOException {
-        chooser = newChooser;
-        offered.clear();
-        if (newChooser == null || newChooser.scope().isEmpty()) {
+        chooser = newChooser == null || newChooser.scope().isEmpty() ? null : newChooser;
+        Optional<GoSites> sites = chooser == null ? Optional.empty() : programs.sitesOf(process.executable());
+        if (chooser == null || sites.isEmpty()) {
             return;
         }
-        Optional<GoSites> sites = programs.sitesOf(process.executable());
-        if (sites.isPresent()) {
-            for (String function : newChooser.scope()) {
-                List<Site> inScope = sites.get().inFunctionsNamed(function);
-                inScope.forEach(site -> offered.add(site.name()));
-                watch(sites.get(), inScope);
+        if (chooser.scope().equals(scope)) {
+            // A large change has thousands of sites, of which a step visits few.
+            visited.retainAll(inScope.keySet());
+            watch(sites.get(), visited.stream().map(inScope::get).toList());
+        } else {
+            scope = chooser.scope();
+            inScope.clear();
+            for (String function : scope) {
+                sites.get().inFunctionsNamed(function).forEach(site -> inScope.put(site.name(), site));
             }
+            watch(sites.get(), inScope.values());
         }
+        visited.clear();
     }
 
     @Override
@@ -108,7 +121,7 @@ public final class GoPreemption implements ThreadControl {
         return taken;
     }
 
-    private void watch(GoSites all, List<Site> sites) throws IOException {
+    private void watch(GoSites all, Collection<Site> sites) throws IOException {
         for (Site site : sites) {
             if (goroutines == null) {
                 goroutines = new Goroutines(process, all, this::arrived);
@@ -124,7 +137,7 @@ public final class GoPreemption implements ThreadControl {
             parked.put(goroutine, site.name());
             stops.add(stop.get());
         }
-        offered.remove(site.name());
+        visited.add(site.name());
         if (goroutines != null && !armed.containsKey(site.name())) {
             goroutines.ignore(site);
         }
@@ -142,7 +155,8 @@ public final class GoPreemption implements ThreadControl {
     }
 
     private Optional<Stop> askChooser(Goroutine goroutine, Site site) throws IOException {
-        return chooser != null && offered.contains(site.name()) && chooser.parksAt(site.name(), Preemption.WRITE)
+        boolean offered = inScope.containsKey(site.name()) && !visited.contains(site.name());
+        return chooser != null && offered && chooser.parksAt(site.name(), Preemption.WRITE)
                 ? Optional.of(new Stop(site.name(), arrivalOf(goroutine, site), true, 0, List.of()))
                 : Optional.empty();
     }
