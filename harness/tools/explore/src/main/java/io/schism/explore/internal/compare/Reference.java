@@ -197,7 +197,7 @@ public final class Reference implements AutoCloseable {
 
     /** Returns whether the program still has the digest that it had when it was selected. */
     public boolean intact() {
-        return description.equals(pool.describe(defaults));
+        return pool.intact() && description.equals(pool.describe(defaults));
     }
 
     /** Returns the violations that the reference has in the steps of an episode. */

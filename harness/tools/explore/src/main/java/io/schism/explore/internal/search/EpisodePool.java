@@ -50,6 +50,7 @@ public final class EpisodePool implements AutoCloseable {
     private final Optional<String> program;
 
     private final Map<Map<String, String>, LockStep.Servers> servers = new ConcurrentHashMap<>();
+    private final Map<String, Optional<String>> digests = new ConcurrentHashMap<>();
     private final Map<Thread, Workspace> workspaces = new ConcurrentHashMap<>();
     private final EpisodeThreads threads;
 
@@ -137,14 +138,21 @@ public final class EpisodePool implements AutoCloseable {
     }
 
     /**
-     * Returns the {@linkplain LockStep.Servers#description description} of the build, with its current digest if known.
+     * Returns the {@linkplain LockStep.Servers#description description} of the build, with its digest if known. A
+     * program is hashed only once; see {@link #intact}.
      */
     public Map<String, String> describe(Map<String, String> settings) {
         Map<String, String> description = new LinkedHashMap<>(servers(settings).description());
         Optional.ofNullable(description.get("binary"))
-                .flatMap(Sha256::ofProgram)
+                .flatMap(binary -> digests.computeIfAbsent(binary, Sha256::ofProgram))
                 .ifPresent(digest -> description.put("sha256", digest));
         return description;
+    }
+
+    /** Returns whether each program that has been {@linkplain #describe described} still has the same digest. */
+    public boolean intact() {
+        return digests.entrySet().stream()
+                .allMatch(program -> Sha256.ofProgram(program.getKey()).equals(program.getValue()));
     }
 
     /**
