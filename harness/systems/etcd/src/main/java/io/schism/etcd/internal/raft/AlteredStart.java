@@ -8,11 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * How a runbook changes one start of a member. The member's own data directory is never damaged. Immutable.
  *
  * @param flags further command-line flags, which override the usual ones
+ * @param environment further environment variables, which override the usual ones
  * @param corrupted a text in the WAL of the scratch directory, in which one bit is flipped; empty for none
  * @param missing the paths to remove from the scratch directory; the last name of each is a glob
  * @param strays the files to add to it, whose contents are garbage
@@ -21,6 +25,7 @@ import java.util.List;
 record AlteredStart(
         Data data,
         List<String> flags,
+        Map<String, String> environment,
         String corrupted,
         WalTail tail,
         List<String> missing,
@@ -28,7 +33,10 @@ record AlteredStart(
         String storageVersion,
         Peers peers) {
     static final AlteredStart NONE =
-            new AlteredStart(Data.OWN, List.of(), "", WalTail.INTACT, List.of(), List.of(), "", Peers.HEALTHY);
+            new AlteredStart(Data.OWN, List.of(), Map.of(), "", WalTail.INTACT, List.of(), List.of(), "", Peers.HEALTHY);
+
+    private static final String STORAGE_VERSION_KEY = "storageVersion";
+    private static final Pattern STORAGE_VERSION = Pattern.compile(STORAGE_VERSION_KEY + "(\\d\\.\\d)");
 
     private static final List<String> OF_NEW_CLUSTER = List.of(
             "--name=alone",
@@ -116,11 +124,17 @@ record AlteredStart(
 
     /** In a page of bbolt, a value follows its key, and no checksum covers them. */
     private void setStorageVersion(Path database) throws IOException {
-        String pages = Files.readString(database, StandardCharsets.ISO_8859_1);
-        Files.writeString(
-                database,
-                pages.replaceAll("(?<=storageVersion)\\d\\.\\d", storageVersion),
-                StandardCharsets.ISO_8859_1);
+        byte[] pages = Files.readAllBytes(database);
+        String text = new String(pages, StandardCharsets.ISO_8859_1);
+        byte[] version = storageVersion.getBytes(StandardCharsets.ISO_8859_1);
+        Matcher entry = STORAGE_VERSION.matcher(text);
+        // A regular expression would take seconds to search the preallocated space.
+        for (int at = text.indexOf(STORAGE_VERSION_KEY); at >= 0; at = text.indexOf(STORAGE_VERSION_KEY, at + 1)) {
+            if (entry.region(at, text.length()).lookingAt()) {
+                System.arraycopy(version, 0, pages, entry.start(1), version.length);
+            }
+        }
+        Files.write(database, pages);
     }
 
     private void flipBit(Path wal) throws IOException {

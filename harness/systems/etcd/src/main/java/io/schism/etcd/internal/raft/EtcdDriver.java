@@ -169,7 +169,9 @@ public final class EtcdDriver implements LockStep.Driver {
             memberList = Optional.of(memberList(running.get(0)));
         }
         arguments.addAll(start.prepare(host.dataDirectory(node), runbooks.scratch()));
-        host.launch(node, new LaunchSpec(arguments, program.launch().environment()), program.variables());
+        Map<String, String> environment = new HashMap<>(program.launch().environment());
+        environment.putAll(start.environment());
+        host.launch(node, new LaunchSpec(arguments, environment), program.variables());
         return true;
     }
 

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -181,6 +182,9 @@ public final class EtcdRunbooks {
         return new AlteredStart(
                 AlteredStart.Data.valueOf(task.path("start").asText().toUpperCase(Locale.ROOT)),
                 textsOf(task.path("flags")),
+                task.path("environment").properties().stream()
+                        .collect(Collectors.toUnmodifiableMap(
+                                Map.Entry::getKey, variable -> variable.getValue().asText())),
                 task.path("corrupt").asText(),
                 WalTail.valueOf(task.path("tail").asText("intact").toUpperCase(Locale.ROOT)),
                 textsOf(task.path("without")),

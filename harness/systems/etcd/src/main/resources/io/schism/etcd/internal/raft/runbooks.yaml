@@ -48,6 +48,8 @@
 #   start   its `own` data directory, or the scratch directory: as a `copy` of that, `empty`, or unchanged (`scratch`)
 #           `alone` is like `empty`, as the only member of a new cluster
 #   flags   further command-line flags
+#   environment
+#           further environment variables
 #   corrupt a text in the WAL of the scratch directory, in which one bit is flipped
 #   tail    a `holed`, `blank`, `truncated` or `garbled` record to append to the WAL of the scratch directory, or an
 #           intact one that is `discontinuous`, `foreign` or of an `unknown` type
@@ -2615,6 +2617,7 @@
         - name: start-for-many-leases
           start: alone
           flags: [--snapshot-count=100000]
+          environment: {ETCD_VERIFY: none} # each grant would compare all leases
         - name: grant-leases-that-pile-up
           post: lease/grant
           body: {ID: $N, TTL: 1000}
@@ -2628,6 +2631,7 @@
         - name: promote-lessor-with-many-leases
           start: scratch
           flags: [--snapshot-count=100000]
+          environment: {ETCD_VERIFY: none}
         - name: before-spread-leases-expire
           each: [put]
         - name: expire-no-spread-lease-early

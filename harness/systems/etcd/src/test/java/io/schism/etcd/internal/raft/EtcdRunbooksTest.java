@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -163,6 +164,7 @@ class EtcdRunbooksTest {
         AlteredStart start = new AlteredStart(
                 AlteredStart.Data.COPY,
                 List.of(),
+                Map.of(),
                 "marker",
                 WalTail.INTACT,
                 List.of(),
@@ -173,6 +175,27 @@ class EtcdRunbooksTest {
         assertThat(start.prepare(own, scratch)).containsExactly("--data-dir=" + scratch);
         assertThat(scratch.resolve("member/wal/0.wal")).hasContent("a larker");
         assertThat(segment).hasContent("a marker");
+    }
+
+    @Test
+    void changesTheStorageVersionInEveryPageThatHasIt(@TempDir Path scratch) throws IOException {
+        Path database = Files.writeString(
+                Files.createDirectories(scratch.resolve("member/snap")).resolve("db"),
+                "storageVersion3.7.0 3.7 storageVersion storageVersion3.6.0");
+        AlteredStart start = new AlteredStart(
+                AlteredStart.Data.SCRATCH,
+                List.of(),
+                Map.of(),
+                "",
+                WalTail.INTACT,
+                List.of(),
+                List.of(),
+                "4.1",
+                AlteredStart.Peers.HEALTHY);
+
+        var unused = start.prepare(scratch, scratch);
+
+        assertThat(database).hasContent("storageVersion4.1.0 3.7 storageVersion storageVersion4.1.0");
     }
 
     @Test
