@@ -233,7 +233,9 @@ public class PrimaryBackup extends ToyStore {
         @Override
         public Map<String, String> brokenInvariants() {
             term += flaw.endsWith("and-reelected") ? 1 : 0;
-            boolean broken = flaw.startsWith("untidy") || (flaw.equals("tidying") && ++inspections < 50);
+            boolean broken = flaw.endsWith("written") && !log.isEmpty()
+                    ? flaw.contains("unless")
+                    : flaw.startsWith("untidy") || (flaw.startsWith("tidying") && ++inspections < 50);
             return broken && context.name().equals("n3") ? Map.of("tidy", "a file remains") : Map.of();
         }
 

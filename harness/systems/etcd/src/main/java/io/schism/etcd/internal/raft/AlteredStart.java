@@ -32,8 +32,8 @@ record AlteredStart(
         List<String> strays,
         String storageVersion,
         Peers peers) {
-    static final AlteredStart NONE =
-            new AlteredStart(Data.OWN, List.of(), Map.of(), "", WalTail.INTACT, List.of(), List.of(), "", Peers.HEALTHY);
+    static final AlteredStart NONE = new AlteredStart(
+            Data.OWN, List.of(), Map.of(), "", WalTail.INTACT, List.of(), List.of(), "", Peers.HEALTHY);
 
     private static final String STORAGE_VERSION_KEY = "storageVersion";
     private static final Pattern STORAGE_VERSION = Pattern.compile(STORAGE_VERSION_KEY + "(\\d\\.\\d)");

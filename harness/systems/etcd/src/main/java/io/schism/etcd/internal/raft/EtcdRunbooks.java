@@ -184,7 +184,8 @@ public final class EtcdRunbooks {
                 textsOf(task.path("flags")),
                 task.path("environment").properties().stream()
                         .collect(Collectors.toUnmodifiableMap(
-                                Map.Entry::getKey, variable -> variable.getValue().asText())),
+                                Map.Entry::getKey,
+                                variable -> variable.getValue().asText())),
                 task.path("corrupt").asText(),
                 WalTail.valueOf(task.path("tail").asText("intact").toUpperCase(Locale.ROOT)),
                 textsOf(task.path("without")),

@@ -1,11 +1,8 @@
 package io.schism.explore.internal.compare;
 
-import io.schism.api.system.LockStep.Task;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
-import io.schism.explore.internal.engine.BusyLoops;
 import io.schism.explore.internal.engine.Episode;
-import io.schism.explore.internal.engine.Runbook;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.Abridgment;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -15,11 +12,9 @@ import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
-import io.schism.results.Incident.StallKind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -47,10 +42,6 @@ final class ScheduleTrials {
 
     private static final Set<SystemFailure> TIMED_OUT =
             Set.of(SystemFailure.NO_PROGRESS, SystemFailure.BROKEN_INVARIANT);
-
-    private static final Anomaly MESSAGE_LOOP = SystemFailure.NO_PROGRESS.anomaly(StallKind.MESSAGE_LOOP.signature());
-
-    private static final Anomaly STALLED_TASK = SystemFailure.NO_PROGRESS.anomaly(StallKind.RUNBOOK.signature());
 
     private final EpisodePool tested;
     private final Reference reference;
@@ -126,16 +117,17 @@ final class ScheduleTrials {
 
     /** Shrinks and plays a schedule in abridged form if it has one, and in full unless that has shown a new failure. */
     private Result playShrunk(Hit hit, Shortcut shortcut) throws IOException {
-        Abridgment abridgment = abridgmentOf(hit);
-        if (abridgment.equals(Abridgment.NONE)) {
+        // The reference may show a known bug only later; see showsKnownBugLater.
+        Abridgment abridgment = catalog.symptomOf(hit).explained()
+                ? Abridgment.NONE
+                : Abridgments.of(hit, tested.servers(hit.episode().shape().settings()));
+        Hit brief = new Hit(hit.episode().replayedWith(abridgment), hit.failure(), hit.step());
+        if (abridgment.equals(Abridgment.NONE) || isPremature(brief)) {
             return play(shrinkSymptom(hit, shortcut));
         }
         Result abridged = play(shrinkSymptom(
-                new Hit(hit.episode().replayedWith(abridgment), hit.failure(), hit.step()),
-                trial -> hit.in(trial).isEmpty() && shortcut.takes(trial.replayedWith(Abridgment.NONE))));
-        Episode shrunk = abridged.shrunk().episode().replayedWith(Abridgment.NONE);
-        Optional<Episode> replay = tested.run(shrunk.shape(), Stepper.Script.of(shrunk.steps()), running);
-        Optional<Hit> full = replay.isPresent() ? catalog.sameSymptomAs(hit).in(replay.get()) : Optional.empty();
+                brief, trial -> hit.in(trial).isEmpty() && shortcut.takes(trial.replayedWith(Abridgment.NONE))));
+        Optional<Hit> full = inFull(abridged.shrunk(), hit);
         if (full.isEmpty()) {
             return play(shrinkSymptom(hit, shortcut));
         }
@@ -144,26 +136,27 @@ final class ScheduleTrials {
                 : play(full.get());
     }
 
-    /**
-     * Returns what the trials of a failure need not wait for. A known bug gets no abridgment, because the reference may
-     * show it only {@linkplain #showsKnownBugLater later}.
-     */
-    private Abridgment abridgmentOf(Hit hit) {
-        Episode episode = hit.episode();
-        if (catalog.symptomOf(hit).explained() || hit.step() < episode.lines().size()) {
-            return Abridgment.NONE;
+    /** Returns the failure of an abridged trial if its schedule, played in full, has the symptom of the original. */
+    private Optional<Hit> inFull(Hit abridged, Hit original) throws IOException {
+        Episode shrunk = abridged.episode().replayedWith(Abridgment.NONE);
+        if (shrunk.shape().equals(original.episode().shape())
+                && shrunk.steps().equals(original.episode().steps())) {
+            return Optional.of(original);
         }
-        ScheduleStep last = episode.steps().get(hit.step() - 1);
-        int left = episode.counts().tasksLeft();
-        List<Task> tasks = Runbook.tasksOf(last, tested.servers(episode.shape().settings()));
-        // Skipping fewer tasks would not pay for the replays in full.
-        boolean endsEarly = left > 0 && 4 * left >= tasks.size();
-        boolean stalled = hit.failure().anomaly().equals(STALLED_TASK) && !tasks.isEmpty();
-        return new Abridgment(
-                hit.failure().anomaly().equals(BusyLoops.ANOMALY),
-                hit.failure().anomaly().equals(MESSAGE_LOOP),
-                endsEarly || stalled ? Map.of(last.subject(), tasks.subList(0, tasks.size() - left)) : Map.of(),
-                stalled);
+        Optional<Episode> replay = tested.run(shrunk.shape(), Stepper.Script.of(shrunk.steps()), running);
+        return replay.isPresent() ? catalog.sameSymptomAs(original).in(replay.get()) : Optional.empty();
+    }
+
+    /**
+     * Returns whether a shortened limit is too short for these steps: the reference exceeds it too, but meets the full
+     * one. Shrinking would otherwise slip from a stall to any schedule that recovers slowly.
+     */
+    private boolean isPremature(Hit trial) throws IOException {
+        Episode episode = trial.episode();
+        Anomaly anomaly = trial.failure().anomaly();
+        return episode.shape().abridgment().shortened().isPresent()
+                && reference.replay(episode).has(anomaly)
+                && !reference.replay(episode.replayedWith(Abridgment.NONE)).has(anomaly);
     }
 
     private boolean passesOnReference(Hit hit) throws IOException {
@@ -178,7 +171,9 @@ final class ScheduleTrials {
         AtomicInteger shortest = new AtomicInteger(hit.step());
         ScheduleShrinker.Goal goal = trial -> {
             Optional<Hit> same = catalog.sameSymptomAs(hit).in(trial);
-            if (same.isPresent()) {
+            if (same.isPresent() && isPremature(same.get())) {
+                return Optional.empty();
+            } else if (same.isPresent()) {
                 shortest.set(same.get().step());
             } else if (2 * trial.lines().size() <= shortest.get() && shortcut.takes(trial)) {
                 superseded = true;

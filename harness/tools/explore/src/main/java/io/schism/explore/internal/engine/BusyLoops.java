@@ -5,6 +5,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.process.ControlledProcess;
 import io.schism.explore.internal.schedule.Abridgment;
+import io.schism.explore.internal.schedule.Abridgment.Limit;
 import io.schism.linux.spi.step.BusyLoopException;
 import io.schism.linux.spi.step.SteppedProcess;
 import java.io.IOException;
@@ -36,9 +37,6 @@ public final class BusyLoops {
     /** The CPU limit until a start has been measured. It is generous, since the machine's speed is not known yet. */
     private static final Duration FIRST_START_LIMIT = Duration.ofSeconds(10);
 
-    /** Divides the limits for {@link Abridgment#shortCpuLimit}, which still leaves the time of two starts. */
-    private static final int SHORT_LIMIT_DIVISOR = 10;
-
     /** Far more syncs and requests to its peers than a node makes in response to one input. */
     private static final int MAX_WAITS_PER_INPUT = 10_000;
 
@@ -52,7 +50,7 @@ public final class BusyLoops {
 
     BusyLoops(SteppedCluster cluster, Abridgment abridgment) {
         this.cluster = cluster;
-        divisor = abridgment.shortCpuLimit() ? SHORT_LIMIT_DIVISOR : 1;
+        divisor = abridgment.divisorOf(Limit.CPU_TIME);
     }
 
     /** Sets the CPU limit of a process, beyond which it is examined for a busy loop. */

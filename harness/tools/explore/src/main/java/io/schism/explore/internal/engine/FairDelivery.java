@@ -3,6 +3,7 @@ package io.schism.explore.internal.engine;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.explore.internal.engine.HeldMessages.Held;
 import io.schism.explore.internal.schedule.Abridgment;
+import io.schism.explore.internal.schedule.Abridgment.Limit;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.util.Map;
  */
 final class FairDelivery {
     private static final int MAX_BATCH = 500;
-    private static final int MAX_ABRIDGED_BATCH = 100;
     private static final int THROTTLED_BATCH = 6;
 
     /** A leader may respond to each heartbeat response with another heartbeat, until one of its timers fires. */
@@ -31,7 +31,7 @@ final class FairDelivery {
     FairDelivery(Stepper stepper, HeldMessages messages, Abridgment abridgment) {
         this.stepper = stepper;
         this.messages = messages;
-        maxBatch = abridgment.shortExchanges() ? MAX_ABRIDGED_BATCH : MAX_BATCH;
+        maxBatch = MAX_BATCH / abridgment.divisorOf(Limit.EXCHANGE);
         batch = maxBatch;
     }
 

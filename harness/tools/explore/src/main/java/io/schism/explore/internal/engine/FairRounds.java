@@ -4,6 +4,7 @@ import io.schism.checkers.SystemFailure;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.Formats;
+import io.schism.explore.internal.schedule.Abridgment.Limit;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
@@ -49,6 +50,7 @@ final class FairRounds {
     private final Stepper stepper;
     private final SteppedCluster cluster;
     private final Map<Node, Long> logOffsets = new HashMap<>();
+    private final int maxRounds;
     private final long budget;
     private final long sentBefore;
     private int congestedRounds;
@@ -63,10 +65,11 @@ final class FairRounds {
 
     /** Drops the waiting messages, and ends all faults. */
     FairRounds(Stepper stepper, SteppedCluster cluster) throws IOException {
-        this(stepper, cluster, true);
+        this(stepper, cluster, true, MAX_ROUNDS);
     }
 
-    private FairRounds(Stepper stepper, SteppedCluster cluster, boolean heals) throws IOException {
+    private FairRounds(Stepper stepper, SteppedCluster cluster, boolean heals, int maxRounds) throws IOException {
+        this.maxRounds = maxRounds;
         this.stepper = stepper;
         this.cluster = cluster;
         if (heals) {
@@ -84,7 +87,13 @@ final class FairRounds {
 
     /** Returns rounds in which the links stay cut. */
     static FairRounds duringPartition(Stepper stepper) throws IOException {
-        return new FairRounds(stepper, stepper.cluster, false);
+        return new FairRounds(stepper, stepper.cluster, false, MAX_ROUNDS);
+    }
+
+    /** Returns the rounds in which a cluster must settle or heal. */
+    static FairRounds forRecovery(Stepper stepper) throws IOException {
+        int divisor = stepper.shape().abridgment().divisorOf(Limit.RECOVERY);
+        return new FairRounds(stepper, stepper.cluster, true, MAX_ROUNDS / divisor);
     }
 
     /** Runs another round, and returns false if none is left or the episode has ended. */
@@ -95,7 +104,7 @@ final class FairRounds {
 
     /** Like {@link #next()}, with the given step of time. */
     boolean next(StepKind tick) throws IOException {
-        if (count() == MAX_ROUNDS || loops()) {
+        if (count() == maxRounds || loops()) {
             return false;
         }
         boolean unthrottled = congestedRounds >= MAX_CONGESTED_ROUNDS;
@@ -118,10 +127,10 @@ final class FairRounds {
     /** Returns whether an endless exchange of messages has ended the rounds early. */
     boolean loops() {
         boolean flooded = count() >= MAX_CONGESTED_ROUNDS && cluster.messages.sent() - sentBefore >= MAX_MESSAGES;
-        boolean abridged = stepper.shape().abridgment().shortExchanges() && 2 * congestedRounds > count();
+        boolean abridged = stepper.shape().abridgment().shortens(Limit.EXCHANGE) && 2 * congestedRounds > count();
         boolean timersHaveFired = count()
                 > TIMEOUTS_BEFORE_LOOP * cluster.servers.electionTimeout().dividedBy(cluster.servers.tick());
-        return count() < MAX_ROUNDS
+        return count() < maxRounds
                 && (((futile || flooded || abridged) && timersHaveFired) || stepper.performed() >= budget);
     }
 

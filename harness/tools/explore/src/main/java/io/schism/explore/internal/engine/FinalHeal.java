@@ -46,7 +46,7 @@ final class FinalHeal {
             return;
         }
         AdminEffects effects = new AdminEffects(cluster);
-        FairRounds rounds = new FairRounds(stepper, cluster);
+        FairRounds rounds = FairRounds.forRecovery(stepper);
         while (rounds.next()) {
             if (rounds.attempts()) {
                 attempt(rounds);

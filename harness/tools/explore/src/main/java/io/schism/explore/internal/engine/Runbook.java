@@ -8,6 +8,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.schedule.Abridgment;
+import io.schism.explore.internal.schedule.Abridgment.Limit;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
@@ -29,9 +30,6 @@ public final class Runbook {
 
     /** Outlasts the background work for which a task may wait, such as a change of the storage version. */
     private static final int MAX_ATTEMPTS = 30;
-
-    /** How many rounds an {@link Abridgment} allows the stalled task. Most tasks succeed at their first attempt. */
-    private static final int ABRIDGED_ROUNDS = 10;
 
     /** With three voters, a partition leaves exactly a quorum, which determines the responses. */
     private static final int VOTERS_OF_PARTITION = 3;
@@ -138,8 +136,10 @@ public final class Runbook {
         }
         FairRounds rounds =
                 partitioned.isPresent() ? FairRounds.duringPartition(stepper) : new FairRounds(stepper, cluster);
+        // Every other round has an attempt.
+        int abridgedRounds = 2 * MAX_ATTEMPTS / stepper.shape().abridgment().divisorOf(Limit.TASK);
         while ((attempts.size() < maxAttempts(task) || isPending(attempts))
-                && !(abridged && rounds.count() == ABRIDGED_ROUNDS)
+                && !(abridged && rounds.count() == abridgedRounds)
                 && rounds.next()) {
             if (rounds.attempts()) {
                 rounds.elect();

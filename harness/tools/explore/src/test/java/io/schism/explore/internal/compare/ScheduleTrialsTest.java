@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ScheduleTrialsTest {
     private final List<Episode> playedInFull = new ArrayList<>();
@@ -81,9 +83,40 @@ class ScheduleTrialsTest {
         assertThat(playedInFull).hasSizeGreaterThan(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"ignoring, settle", "ignoring, heal", "mute-write, settle", "untidy, check-invariants"})
+    void theTrialsOfAStallOrABrokenInvariantAreShort(String flaw, String check) throws IOException {
+        ScheduleTrials.Result result = compareBuilds(flaw, "none", "read n1", "write n1", check);
+
+        assertThat(result.sample().showsRise()).isTrue();
+        assertThat(result.shrunk().episode().shape().abridgment()).isEqualTo(Abridgment.NONE);
+        assertThat(result.shrunk().steps()).map(ScheduleStep::toString).doesNotContain("read n1");
+        assertThat(playedInFull).hasSize(1);
+    }
+
+    @Test
+    void aSlowRepairOfTheReferenceDoesNotHideABrokenInvariant() throws IOException {
+        ScheduleTrials.Result result = compareBuilds("untidy", "tidying", "write n1", "check-invariants");
+
+        assertThat(result.reproduced()).isFalse();
+        assertThat(result.sample().showsRise()).isTrue();
+        assertThat(playedInFull).hasSizeGreaterThan(1);
+    }
+
+    /** Without the write, both builds need most of the rounds, and the tested one fails only if it is abridged. */
+    @Test
+    void shrinkingDoesNotSlipToASlowRepair() throws IOException {
+        ScheduleTrials.Result result =
+                compareBuilds("tidying-unless-written", "tidying-until-written", "write n1", "check-invariants");
+
+        assertThat(result.sample().showsRise()).isTrue();
+        assertThat(result.shrunk().steps()).map(ScheduleStep::toString).containsExactly("write n1", "check-invariants");
+        assertThat(playedInFull).hasSizeLessThan(8);
+    }
+
     @Test
     void aRunbookThatStartsWithOtherTasksIsNotAbridged() {
-        Abridgment abridgment = new Abridgment(false, false, Map.of("cleanup", tasks("vacuum")), false);
+        Abridgment abridgment = new Abridgment(Optional.empty(), Map.of("cleanup", tasks("vacuum")));
 
         assertThat(abridgment.select("cleanup", tasks("vacuum", "sweep"))).isEqualTo(tasks("vacuum"));
         assertThat(abridgment.select("cleanup", tasks("sweep", "vacuum"))).hasSize(2);
