@@ -157,10 +157,12 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
                 System.err.println("WARN java.lang.IllegalStateException: gap\n\tat toy.Index.add(Index.java:1)");
             }
             if (flaw.contains("restless") && index == 2) {
-                respawn();
+                respawnFor(Duration.ofMinutes(1), flaw.contains("noisy"));
+            } else if (flaw.equals("livelocked")) {
+                respawnFor(Duration.ofDays(1), false);
             }
             if (flaw.startsWith("unlucky_") && flaw.equals("unlucky_" + new Random().nextInt(UNLUCKY_NUMBERS))) {
-                respawn();
+                respawnFor(Duration.ofMinutes(1), false);
             }
 
             if (flaw.equals("incompatible")) {
@@ -183,8 +185,18 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
         }
 
         /** Starts an endless chain of threads. */
-        private static void respawn() {
-            new Thread(Server::respawn).start();
+        private static void respawnFor(Duration duration, boolean noisy) {
+            respawnUntil(System.nanoTime() + duration.toNanos(), noisy);
+        }
+
+        private static void respawnUntil(long deadline, boolean noisy) {
+            if (noisy) {
+                System.err.println(
+                        "java.lang.NullPointerException" + "\n\tat toy.Worker.run(Worker.java:1)".repeat(40));
+            }
+            if (System.nanoTime() < deadline) {
+                new Thread(() -> respawnUntil(deadline, noisy), "worker").start();
+            }
         }
 
         private synchronized byte[] append(byte[] command) {

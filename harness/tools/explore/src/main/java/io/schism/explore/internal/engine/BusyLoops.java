@@ -4,6 +4,7 @@ import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.process.ControlledProcess;
+import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.explore.internal.schedule.Abridgment;
 import io.schism.explore.internal.schedule.Abridgment.Limit;
 import io.schism.linux.spi.step.BusyLoopException;
@@ -16,7 +17,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Bounds a node's reaction to one input, and reports a native node that never stops computing. Not thread-safe.
+ * Bounds a node's reaction to one input, and reports a node that never stops computing. Not thread-safe.
  *
  * <p>The CPU limit is a multiple of what the first start of the episode took, so it grows on a slow machine and for an
  * instrumented build.
@@ -89,7 +90,7 @@ public final class BusyLoops {
     }
 
     /**
-     * Kills a node and records its failure, with the stack of its busy goroutine if it prints one.
+     * Kills a node and records its failure, with the stacks of its busy threads if they are known.
      *
      * @throws IOException if the node has had an I/O error, after which it may stall
      */
@@ -101,6 +102,7 @@ public final class BusyLoops {
         if (node.process instanceof ControlledProcess.Native program) {
             program.process().quit();
         }
+        List<String> threads = node.process instanceof VirtualProcess embedded ? embedded.busyThreads() : List.of();
         cluster.kill(node);
         cluster.log.reacted("spins");
         cluster.failures.add(cluster.log.failure(
@@ -108,7 +110,12 @@ public final class BusyLoops {
                 SIGNATURE,
                 node.name(),
                 node.name() + " is in a busy loop: " + loop.getMessage(),
-                busyGoroutineIn(cluster.output(node, offset))));
+                threads.isEmpty()
+                        ? busyGoroutineIn(cluster.output(node, offset))
+                        : threads.stream()
+                                .limit(MAX_STACK_LINES)
+                                .map(CrashReport::printable)
+                                .toList()));
     }
 
     /** Returns the first stack in Go's traceback that is not waiting; empty if there is none. */

@@ -1,6 +1,5 @@
 package io.schism.explore.internal.process;
 
-import io.schism.checkers.spi.Formats;
 import io.schism.linux.spi.disk.InProcessDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
@@ -44,18 +43,6 @@ public final class VirtualProcess implements ControlledProcess {
 
     /** How long an {@linkplain #overdue overdue} strand gets to pass the turn. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
-
-    /** Far more than any reaction needs, so the strands are waking each other without end. */
-    private static final int MAX_TURNS = 50_000;
-
-    /**
-     * After this many turns while a thread is parked or a sync is held, the strands are retrying until that ends. They
-     * then count as idle, like a single strand in a busy wait.
-     */
-    private static final int MAX_TURNS_WHILE_HELD = 2_000;
-
-    /** How many turns such strands get for each later input. They take them in order, so the input is still handled. */
-    private static final int TURNS_PER_RETRY = 200;
 
     final Preemption preemption = new Preemption();
     final RewritingLoader loader;
@@ -101,10 +88,7 @@ public final class VirtualProcess implements ControlledProcess {
     private final Map<String, Thread> spawned = new HashMap<>();
     private final Thread engine = Thread.currentThread();
     private @Nullable Object node;
-    private int turns;
-
-    /** Whether the last reaction was cut short; see {@link #MAX_TURNS_WHILE_HELD}. */
-    private boolean retrying;
+    private final TurnLimit turns = new TurnLimit();
 
     /** The conditions under which the pending syncs may proceed. */
     private final List<BooleanSupplier> syncs = new ArrayList<>();
@@ -294,11 +278,7 @@ public final class VirtualProcess implements ControlledProcess {
             // Latest first: a strand that crashed in a file operation may hold the real lock of a stream.
             return waiting.isEmpty() ? null : waiting.remove(waiting.size() - 1);
         }
-        while (state == State.RUNNING && ++turns < MAX_TURNS) {
-            if (turns > (retrying ? TURNS_PER_RETRY : MAX_TURNS_WHILE_HELD) && holdsStrand()) {
-                retrying = true;
-                break;
-            }
+        while (state == State.RUNNING && turns.allowsTurn(this::holdsStrand, logged.size())) {
             while (!alarms.isEmpty() && alarms.element().time() <= now) {
                 alarms.remove().action().run();
             }
@@ -311,7 +291,7 @@ public final class VirtualProcess implements ControlledProcess {
                 earliest = Math.min(earliest, strand.deadline());
             }
             if (earliest > horizon) {
-                retrying = false;
+                turns.idle();
                 break;
             }
             now = earliest;
@@ -331,9 +311,15 @@ public final class VirtualProcess implements ControlledProcess {
 
     @Override
     public void awaitIdle() throws IOException {
+        turns.complete(this::react);
+    }
+
+    private void react(Duration clockJump) throws IOException {
+        if (!clockJump.isZero()) {
+            advanceTo(after(clockJump.toNanos()));
+        }
         loader.lastActive = this;
         inputs++;
-        turns = 0;
         try {
             runStrands();
         } finally {
@@ -351,9 +337,19 @@ public final class VirtualProcess implements ControlledProcess {
         if (abortCause != null) {
             throw new IOException("a thread failed with " + abortCause, abortCause);
         }
-        if (turns >= MAX_TURNS) {
-            throw new IOException("it was not idle after " + Formats.count(MAX_TURNS, "turn") + " of its threads");
-        }
+    }
+
+    /** Returns the name and the stack of each thread that could continue, line by line. */
+    public List<String> busyThreads() {
+        List<String> lines = new ArrayList<>();
+        waiting.stream().filter(Strand::canContinue).forEach(strand -> lines.addAll(describe(strand, strand.stack())));
+        return lines;
+    }
+
+    private static List<String> describe(Strand strand, List<StackTraceElement> frames) {
+        List<String> lines = new ArrayList<>(List.of('"' + strand.identity.getName() + '"'));
+        frames.forEach(frame -> lines.add("    at " + frame));
+        return lines;
     }
 
     private void flushLog() throws IOException {
@@ -366,10 +362,7 @@ public final class VirtualProcess implements ControlledProcess {
     @Override
     public List<String> threadStates() {
         List<String> lines = new ArrayList<>();
-        Carrier.stacksOf(this).forEach((strand, frames) -> {
-            lines.add('"' + strand.identity.getName() + '"');
-            frames.forEach(frame -> lines.add("    at " + frame));
-        });
+        Carrier.stacksOf(this).forEach((strand, frames) -> lines.addAll(describe(strand, frames)));
         return lines;
     }
 

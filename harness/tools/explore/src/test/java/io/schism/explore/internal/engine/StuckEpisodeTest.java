@@ -45,6 +45,22 @@ class StuckEpisodeTest {
     }
 
     @Test
+    void threadsThatNoTimeoutStopsAreABusyLoop() throws IOException {
+        Episode episode = play("livelocked", WRITES);
+
+        assertThat(episode.stuck()).isEmpty();
+        assertThat(episode.violations()).containsExactly(new Occurrence(1, BusyLoops.ANOMALY));
+    }
+
+    @Test
+    void threadsThatKeepLoggingAnErrorAreABusyLoopEvenIfATimeoutStopsThem() throws IOException {
+        Episode episode = play("noisy_restless", WRITES);
+
+        assertThat(episode.stuck()).isEmpty();
+        assertThat(episode.violations()).containsExactly(new Occurrence(3, BusyLoops.ANOMALY));
+    }
+
+    @Test
     void keepsAnEarlierViolation() throws IOException {
         Episode episode = play("restless_amnesia", "write n1; crash n1; read n1; " + WRITES);
 
