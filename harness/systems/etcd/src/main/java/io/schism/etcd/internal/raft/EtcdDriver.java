@@ -1,5 +1,6 @@
 package io.schism.etcd.internal.raft;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -466,7 +467,13 @@ public final class EtcdDriver implements LockStep.Driver {
 
     @Override
     public boolean poll() throws IOException {
-        return sockets.poll();
+        try {
+            return sockets.poll();
+        } catch (InvalidProtocolBufferException e) {
+            // No violation, because a build may change the format at both ends.
+            throw new IOException(
+                    host.reacting() + " sent a message that is not valid protobuf; check its encoding of messages", e);
+        }
     }
 
     @Override
