@@ -415,6 +415,8 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         } else if (process.exitStatus().isPresent()) {
             kill(node);
             NodeExits.record(this, node, process.exitStatus().getAsInt());
+        } else {
+            store.ifPresent(all -> all.watches.checkInterruptions(node));
         }
     }
 

@@ -1,7 +1,9 @@
 package io.schism.explore.internal.engine;
 
+import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.SteppedStore;
 import io.schism.api.system.SteppedStore.Watches;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.StoreChecker;
 import io.schism.checkers.store.StoreRequest.Changes;
@@ -17,7 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -40,8 +42,8 @@ final class SteppedWatches {
     /** The nodes that have shown since their start that they serve watches, which a learner does not. */
     private final Set<Node> serving = new HashSet<>();
 
-    /** For each node in {@link #serving}, the first error that ended one of its watches, except "compacted". */
-    private final Map<Node, StoreException> interruptions = new HashMap<>();
+    /** For each node in {@link #serving}, the errors that have ended its watches in its current reaction. */
+    private final Map<Node, List<StoreException>> interruptions = new HashMap<>();
 
     private long delivered;
 
@@ -117,7 +119,9 @@ final class SteppedWatches {
             if (wasOpen && !compacted) {
                 // A polled watch is Schism's own, so its end says nothing about the system.
                 if (serving.contains(node) && !(stream instanceof PolledWatches)) {
-                    interruptions.putIfAbsent(node, error);
+                    interruptions
+                            .computeIfAbsent(node, first -> new ArrayList<>())
+                            .add(error);
                 } else {
                     log.tolerate(Tolerance.ENDED_WATCH);
                 }
@@ -193,9 +197,22 @@ final class SteppedWatches {
         serving.add(node);
     }
 
-    /** Returns and forgets the error with which a node that serves watches has ended one since its start. */
-    Optional<StoreException> takeInterruption(Node node) {
-        return Optional.ofNullable(interruptions.remove(node));
+    /**
+     * Requires that a node, which is still running after a reaction, has ended no watch in it. The checker accepts any
+     * error, because a client of a real cluster can lose its connection.
+     */
+    void checkInterruptions(SteppedNode node) {
+        List<StoreException> errors = Objects.requireNonNullElse(interruptions.remove(node.name()), List.of());
+        if (node.impaired || node.removalRequested || node.terminating) {
+            errors.forEach(error -> log.tolerate(Tolerance.ENDED_WATCH));
+        } else if (!errors.isEmpty()) {
+            String error = CrashReport.printable(String.valueOf(errors.get(0).getMessage()));
+            history.violated(
+                    Anomaly.of("watch-cancelled-wrongly"),
+                    node.name(),
+                    "Watch cancelled wrongly: " + node.name() + " ended a watch with \"" + error
+                            + "\", although it kept running as a member");
+        }
     }
 
     void create(Node node, Changes request) throws IOException {

@@ -66,7 +66,6 @@ final class StoreAudit {
             round();
         }
         for (Map.Entry<SteppedNode, Call> read : reads.entrySet()) {
-            checkInterruption(read.getKey());
             if (read.getValue().response.isPresent()) {
                 inspect(read.getKey(), (GetResult) read.getValue().response.get());
             } else if (!stepper.ended()) {
@@ -85,23 +84,6 @@ final class StoreAudit {
             var unused = execute(node, new Get(ALL));
         } else if (execute(node, new ListLeases(0)).response.isPresent()) {
             store.watches.expectService(node.name());
-        }
-    }
-
-    /**
-     * Requires that a member has ended no watch since its start. The checker accepts any error, because a client of a
-     * real cluster can lose its connection.
-     */
-    private void checkInterruption(SteppedNode node) {
-        Optional<StoreException> error = store.watches.takeInterruption(node.name());
-        if (error.isPresent() && node.impaired) {
-            cluster.log.tolerate(Tolerance.ENDED_WATCH);
-        } else if (error.isPresent()) {
-            store.history.violated(
-                    Anomaly.of("watch-cancelled-wrongly"),
-                    node.name(),
-                    "Watch cancelled wrongly: " + node.name() + " ended a watch with \"" + printable(error.get())
-                            + "\", although it kept running as a member");
         }
     }
 

@@ -31,8 +31,8 @@ public enum Tolerance {
     EARLY_WATCH("earlyWatches", "watch confirmation", "the revision in %s that a write had overtaken"),
 
     /**
-     * A watch ended at a node that had not served one yet, as a learner never does, or that had an I/O error. Or it was
-     * one that Schism emulates for a library.
+     * A watch ended at a node that had not served one yet, as a learner never does, or that had had an I/O error or was
+     * asked to leave or shut down. Or it was one that Schism emulates for a library.
      */
     ENDED_WATCH("endedWatches", "watch error", "%s at nodes that were not required to serve watches"),
 

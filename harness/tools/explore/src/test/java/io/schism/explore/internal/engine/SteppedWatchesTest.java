@@ -3,29 +3,82 @@ package io.schism.explore.internal.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.SteppedStore;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.StoreException;
 import java.io.IOException;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SteppedWatchesTest {
+    private final SteppedNode node = new SteppedNode(new Node("n1"), 0, new SyncGate(Pattern.compile("log")));
+    private final EpisodeLog log = new EpisodeLog();
+    private final StoreHistory history = new StoreHistory(log, () -> 0);
+
     @Test
     void theEndOfAnEmulatedWatchDoesNotCountAgainstItsNode() throws IOException {
-        Node node = new Node("n1");
-        EpisodeLog log = new EpisodeLog();
-        StoreHistory history = new StoreHistory(log, () -> 0);
         PolledWatches stream = new PolledWatches();
-        SteppedWatches watches = new SteppedWatches(storeWith(stream), history, log);
-        watches.expectService(node);
-        watches.create(node, new StoreRequest.Changes(1, false));
+        SteppedWatches watches = watchOn(stream);
 
-        stream.poll(node.name(), request -> {
+        stream.poll(node.name().name(), request -> {
             throw new IOException("the state machine is loading a snapshot");
         });
+
+        assertThat(audit(watches)).isEqualTo(Verdict.VALID);
+        assertThat(log.count(Tolerance.ENDED_WATCH)).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"impaired, VALID, 1", "leaving, VALID, 1", "terminating, VALID, 1", "healthy, INVALID, 0"})
+    void aNodeMayEndAWatchOnlyAfterACause(String state, Verdict verdict, long tolerated) throws IOException {
+        node.impaired = state.equals("impaired");
+        node.removalRequested = state.equals("leaving");
+        node.terminating = state.equals("terminating");
+
+        assertThat(audit(watchOn(new RejectedWatches()))).isEqualTo(verdict);
+        assertThat(log.count(Tolerance.ENDED_WATCH)).isEqualTo(tolerated);
+    }
+
+    @Test
+    void aNodeThatExitsMayEndItsWatchesInThatReaction() throws IOException {
+        SteppedWatches watches = watchOn(new RejectedWatches());
         history.flush();
 
-        assertThat(watches.takeInterruption(node)).isEmpty();
-        assertThat(log.count(Tolerance.ENDED_WATCH)).isOne();
+        watches.abandon(node.name());
+
+        assertThat(audit(watches)).isEqualTo(Verdict.VALID);
+    }
+
+    private SteppedWatches watchOn(SteppedStore.Watches stream) throws IOException {
+        SteppedWatches watches = new SteppedWatches(storeWith(stream), history, log);
+        watches.expectService(node.name());
+        watches.create(node.name(), new StoreRequest.Changes(1, false));
+        return watches;
+    }
+
+    private Verdict audit(SteppedWatches watches) {
+        history.flush();
+        watches.checkInterruptions(node);
+        return history.results().get(1).verdict();
+    }
+
+    private static final class RejectedWatches implements SteppedStore.Watches {
+        @Override
+        public void create(long id, StoreRequest.Changes watch, SteppedStore.Listener listener) {
+            listener.failed(new StoreException(StoreException.Kind.UNAVAILABLE, "stopped", null));
+        }
+
+        @Override
+        public void cancel(long id) {}
+
+        @Override
+        public void close() {}
+
+        @Override
+        public void requestProgress() {}
     }
 
     private static SteppedStore storeWith(SteppedStore.Watches stream) {

@@ -122,11 +122,24 @@ class StoreEpisodeTest {
             """;
         Anomaly cancelled = Anomaly.of("watch-cancelled-wrongly");
 
-        assertThat(play("dropping", steps).violations()).contains(new Occurrence(3, cancelled));
+        assertThat(play("dropping", steps).violations()).contains(new Occurrence(2, cancelled));
         assertThat(play("watchless", steps).violations()).containsExactly(new Occurrence(4, cancelled));
         Episode joining = play("joining", steps);
         assertThat(joining.violations()).isEmpty();
         assertThat(joining.counts().of(Tolerance.ENDED_WATCH)).isOne();
+    }
+
+    @Test
+    void aLaterRestartDoesNotExcuseTheEndOfAWatch() throws IOException {
+        String steps = """
+            request n1 put {"key":"a","value":"v1"}
+            tick n1
+            crash n1
+            """;
+
+        assertThat(play("dropping", steps).violations())
+                .contains(new Occurrence(2, Anomaly.of("watch-cancelled-wrongly")));
+        assertThat(play("none", steps).violations()).isEmpty();
     }
 
     @Test
