@@ -86,7 +86,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
     /** Returns a server that opens no port. */
     @Intercepts
     public static Server build(ServerBuilder<?> builder, EmbeddedRatis node) {
-        return node.transportOfNewServer().new PeerServer();
+        return node.transportOfNewServer().server;
     }
 
     /** Returns a channel that opens no connection. */

@@ -47,6 +47,9 @@ final class SteppedGrpc {
     /** An open stream waits this much longer for a response than a closed one, so that responses can be very late. */
     private static final int OPEN_STREAM_FACTOR = 15;
 
+    /** Serves the added services until it is shut down. */
+    final Server server = new SteppedServer();
+
     private final Testbed testbed;
     private final EmbeddedNode.Context context;
     private final Duration resetAfter;
@@ -57,8 +60,6 @@ final class SteppedGrpc {
 
     /** Starts at the time, so that a response to an earlier run of this node matches no call. */
     private long lastCall = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
-
-    private boolean serving = true;
 
     private record CallKey(String client, long call) {}
 
@@ -139,12 +140,13 @@ final class SteppedGrpc {
 
     private void serve(CallKey key, CallRequest request) throws IOException {
         Incoming<?, ?> call = incoming.get(key);
-        if (!serving || (call == null && request.established())) {
+        if (server.isShutdown() || (call == null && request.established())) {
             fail(key, RESET, new Metadata());
             return;
         }
         if (call == null) {
             call = new Incoming<>(key, Objects.requireNonNull(methods.get(request.method())));
+            incoming.values().forEach(other -> other.yieldTo(key, request.kind()));
             incoming.put(key, call);
         }
         call.received(request);
@@ -325,6 +327,7 @@ final class SteppedGrpc {
         private @Nullable Message buffered;
 
         private String kind = "";
+        private boolean handling;
         private boolean last;
         private boolean closed;
         private boolean cancelled;
@@ -352,10 +355,24 @@ final class SteppedGrpc {
             var unused = messages.decode(request.body(), true);
             kind = request.kind();
             last = CallRequest.isLast(request.body());
-            listener.onMessage((Q) request.body());
+            handling = true;
+            try {
+                listener.onMessage((Q) request.body());
+            } finally {
+                handling = false;
+            }
             if (last) {
                 listener.onHalfClose();
             }
+        }
+
+        /**
+         * A leader cancels a snapshot before it sends the next, and gRPC then discards the chunks that wait for a busy
+         * handler. Chunks that are still in the network may arrive at any time.
+         */
+        void yieldTo(CallKey next, String nextKind) {
+            boolean superseded = key.client().equals(next.client()) && key.call() < next.call();
+            cancelled |= handling && superseded && kind.equals("snapshot") && nextKind.equals(kind);
         }
 
         synchronized void cancel() {
@@ -453,42 +470,5 @@ final class SteppedGrpc {
         public boolean awaitTermination(long time, TimeUnit unit) {
             return shutDown;
         }
-    }
-
-    /** The server of the added services. */
-    final class PeerServer extends Server {
-        @Override
-        public Server start() {
-            return this;
-        }
-
-        @Override
-        public Server shutdown() {
-            serving = false;
-            return this;
-        }
-
-        @Override
-        public Server shutdownNow() {
-            return shutdown();
-        }
-
-        @Override
-        public boolean isShutdown() {
-            return !serving;
-        }
-
-        @Override
-        public boolean isTerminated() {
-            return !serving;
-        }
-
-        @Override
-        public boolean awaitTermination(long time, TimeUnit unit) {
-            return !serving;
-        }
-
-        @Override
-        public void awaitTermination() {}
     }
 }

@@ -1,6 +1,7 @@
 package io.schism.ratis.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import io.schism.api.system.EmbeddedNode;
@@ -15,6 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -114,6 +118,60 @@ class SteppedGrpcTest {
                 .startLeaderElection(StartLeaderElectionRequestProto.getDefaultInstance());
 
         assertThatNullPointerException().isThrownBy(this::deliverAll).matches(SteppedGrpcTest::startsInGrpc);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNewSnapshotDiscardsOnlyTheChunksThatWaitForABusyHandler(boolean busy) throws IOException {
+        List<String> handled = new ArrayList<>();
+        var service = new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {
+            @Override
+            public StreamObserver<InstallSnapshotRequestProto> installSnapshot(
+                    StreamObserver<InstallSnapshotReplyProto> responses) {
+                return observerOf(request -> {
+                    handled.add(request.getSnapshotChunk().getRequestId()
+                            + request.getSnapshotChunk().getRequestIndex());
+                    if (busy) {
+                        assertThatCode(SteppedGrpcTest.this::deliverAll).doesNotThrowAnyException();
+                    }
+                });
+            }
+        };
+        grpc.addService(service.bindService());
+        var stub = RaftServerProtocolServiceGrpc.newStub(grpc.new PeerChannel()).withExecutor(Runnable::run);
+        var first = stub.installSnapshot(observerOf(response -> {}));
+        var second = stub.installSnapshot(observerOf(response -> {}));
+
+        first.onNext(chunk("a", 0));
+        second.onNext(chunk("b", 0));
+        first.onNext(chunk("a", 1));
+        second.onNext(chunk("b", 1));
+        deliverAll();
+
+        assertThat(handled).isEqualTo(busy ? List.of("a0", "b0", "b1") : List.of("a0", "b0", "a1", "b1"));
+    }
+
+    private static InstallSnapshotRequestProto chunk(String snapshot, int index) {
+        return InstallSnapshotRequestProto.newBuilder()
+                .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.newBuilder()
+                        .setRequestId(snapshot)
+                        .setRequestIndex(index))
+                .build();
+    }
+
+    private static <T> StreamObserver<T> observerOf(Consumer<T> receiver) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(T message) {
+                receiver.accept(message);
+            }
+
+            @Override
+            public void onError(Throwable error) {}
+
+            @Override
+            public void onCompleted() {}
+        };
     }
 
     private static boolean startsInGrpc(Throwable error) {
