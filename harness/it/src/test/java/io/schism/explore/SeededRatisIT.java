@@ -215,13 +215,13 @@ class SeededRatisIT {
         assertThat(anomaliesOfTour(tour, Optional.empty())).doesNotContain(rule);
     }
 
-    @Test
-    void aTourDetectsASegmentThatIsNeverTruncated() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"crash-truncate", "slow-disk", "backpressure"})
+    void aTourDetectsASegmentThatIsNeverTruncated(String tour) throws IOException {
         Path build = buildWith("raftlog/segmented/SegmentedRaftLogWorker$TruncateLog.class", "execute", Opcodes.RETURN);
 
-        assertThat(anomaliesOfTour("crash-truncate", Optional.of(build.toString())))
-                .isNotEmpty();
-        assertThat(anomaliesOfTour("crash-truncate", Optional.empty())).isEmpty();
+        assertThat(anomaliesOfTour(tour, Optional.of(build.toString()))).isNotEmpty();
+        assertThat(anomaliesOfTour(tour, Optional.empty())).isEmpty();
     }
 
     @Test

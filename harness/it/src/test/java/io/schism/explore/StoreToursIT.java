@@ -35,6 +35,7 @@ class StoreToursIT {
         "crash-maintenance, crash-at n1 rename .*db",
         "fail-reads, power .*fails to read",
         "queue-behind-commits, sync n1 +-> the request hash succeeds; write",
+        "slow-disk, sync n. +-> .*append-response",
         "crash-install, crash-at n. rename .*snap.db",
         "crash-join, crash-at n4 rename .*wal",
         "fail-join, fail-at n4 rename .*wal",

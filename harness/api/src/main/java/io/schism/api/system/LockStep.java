@@ -94,6 +94,14 @@ public interface LockStep extends VariedSettings {
         }
 
         /**
+         * Returns the settings for a tour in which work piles up behind a slow disk, with which a few writes overflow
+         * the queues and buffers in front of the log. Without any, as by default, that tour is left out.
+         */
+        default Map<String, String> backpressureSettings() {
+            return Map.of();
+        }
+
+        /**
          * Returns the prefixes of the import paths of the Go packages in which goroutines can be parked, such as
          * {@code example.org/kv/}. The servers must then run with {@code GOMAXPROCS=1} and without garbage collection.
          * None by default.

@@ -67,6 +67,7 @@ final class RatisVariations {
             .sometimes("raft.server.log.corruption.policy", "WARN_AND_RETURN")
             .sometimes("raft.server.log.force.sync.num", "1")
             .sometimes("raft.server.log.log-metadata.enabled", "false")
+            .sometimes("raft.server.log.preallocated.size", "16B")
             .sometimes("raft.server.log.purge.gap", "8", "1024")
             .sometimes("raft.server.log.purge.preservation.log.num", "1", "5")
             .sometimes("raft.server.log.purge.upto.snapshot.index", "false")

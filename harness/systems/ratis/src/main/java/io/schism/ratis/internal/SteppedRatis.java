@@ -174,6 +174,18 @@ final class SteppedRatis implements EmbeddedServers {
         return changed;
     }
 
+    /** Composed appends, which are Ratis' default, put a second queue in front of that of the log worker. */
+    @Override
+    public Map<String, String> backpressureSettings() {
+        return Map.of(
+                RatisSettings.APPEND.name(),
+                "composed",
+                RaftServerConfigKeys.Log.QUEUE_ELEMENT_LIMIT_KEY,
+                "2",
+                RaftServerConfigKeys.Log.PREALLOCATED_SIZE_KEY,
+                "16B");
+    }
+
     @Override
     public Class<? extends EmbeddedNode> nodeClass() {
         return EmbeddedRatis.class;

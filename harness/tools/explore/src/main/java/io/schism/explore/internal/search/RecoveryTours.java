@@ -29,6 +29,7 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
     private static final int MAX_ROUNDS = 24;
     private static final int MAX_IDLE_ROUNDS = 8;
     private static final int QUEUED_WRITES = 4;
+    private static final int TICKS_BEHIND_SYNC = 3;
     private static final int MAX_PASSES = 3;
     private static final int MAX_STARTS = 80;
 
@@ -61,6 +62,11 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
         }
     }
 
+    /** Applies some steps that concern one node. */
+    private interface Operation {
+        void runAt(Node node) throws IOException;
+    }
+
     RecoveryTours(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
     }
@@ -90,6 +96,46 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
             apply(StepKind.SYNC, node);
         }
         flow();
+    }
+
+    /**
+     * Runs each operation that changes a log while one member's disk is still busy with earlier entries, so that its
+     * log in memory gets far ahead of its files. A restart then shows what those contain.
+     */
+    void outrunDisks() throws IOException {
+        inAnyOrder(
+                () -> behindSync(leader(), this::strand),
+                () -> behindSync(follower(), this::missBurst),
+                () -> behindSync(follower(), this::leaveBehind),
+                () -> behindSync(follower(), node -> {
+                    burst();
+                    apply(StepKind.COMPACT, node);
+                }),
+                () -> behindSync(follower(), node -> apply(StepKind.TRANSFER, leader(), node)));
+        inOrder(() -> restartAll(StepKind.POWER));
+    }
+
+    private void behindSync(Node node, Operation operation) throws IOException {
+        apply(StepKind.HOLD_SYNC, node);
+        write();
+        operation.runAt(node);
+        for (SteppedNode peer : cluster.running()) {
+            cluster.apply(ScheduleStep.of(StepKind.HEAL_LINK, peer.name(), node));
+        }
+        for (int i = 0; i < TICKS_BEHIND_SYNC && isHealthy(); i++) {
+            apply(StepKind.TICK, leader());
+            flow();
+        }
+        apply(StepKind.SYNC, node);
+        flow();
+    }
+
+    /** Lets a follower miss entries, which it then gets in one batch. Its link from the leader stays cut. */
+    private void missBurst(Node follower) throws IOException {
+        cluster.apply(ScheduleStep.of(StepKind.CUT, leader(), follower));
+        for (int i = 0; i < QUEUED_WRITES; i++) {
+            write();
+        }
     }
 
     private List<Node> holdSyncsOf(Predicate<SteppedNode> selected) throws IOException {

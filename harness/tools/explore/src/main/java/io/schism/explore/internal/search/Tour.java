@@ -120,6 +120,11 @@ public final class Tour {
         if (hasOwnStore(servers)) {
             tours.addAll(ofStoreOnDisks(voters, chosenVoters.orElse(1)));
         }
+        tours.add(recovery.tour(RecoveryTours::outrunDisks, "slow-disk"));
+        if (!servers.backpressureSettings().isEmpty()) {
+            Setup constrained = new Setup(voters, true, false, false, servers.backpressureSettings());
+            tours.add(new Family<>(constrained, RecoveryTours::new).tour(RecoveryTours::outrunDisks, "backpressure"));
+        }
         tours.addAll(ofFileFaults(recovery, servers));
         if (servers.guarantees().contains(LockStep.Guarantee.SURVIVES_READ_ERRORS)) {
             Optional<Map<String, String>> repair = servers.logRepairSettings();
