@@ -139,10 +139,6 @@ final class ScheduleTrials {
     /** Returns the failure of an abridged trial if its schedule, played in full, has the symptom of the original. */
     private Optional<Hit> inFull(Hit abridged, Hit original) throws IOException {
         Episode shrunk = abridged.episode().replayedWith(Abridgment.NONE);
-        if (shrunk.shape().equals(original.episode().shape())
-                && shrunk.steps().equals(original.episode().steps())) {
-            return Optional.of(original);
-        }
         Optional<Episode> replay = tested.run(shrunk.shape(), Stepper.Script.of(shrunk.steps()), running);
         return replay.isPresent() ? catalog.sameSymptomAs(original).in(replay.get()) : Optional.empty();
     }
