@@ -93,7 +93,7 @@ class TourGuideTest {
     void opensWithToursAndThenLeavesMostEpisodesRandom() throws IOException {
         assertThat(toursOf(new OperatedStore(), OptionalInt.empty()))
                 .startsWith(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 20, 21, 22, 24)
-                .endsWith(32, 33, 34, 36);
+                .endsWith(32, 33, 34, 36, 40, 45);
     }
 
     @Test
@@ -243,7 +243,7 @@ class TourGuideTest {
         try (EpisodePool pool = new EpisodePool(system, Optional.empty(), 1)) {
             TourGuide guide = new TourGuide(pool, voters, INDEX);
             List<Integer> indexes = new ArrayList<>();
-            for (int index = 0; index < 40; index++) {
+            for (int index = 0; index < 50; index++) {
                 if (guide.propose(DRAWN, () -> DRAWN, new SplittableRandom(1)).isPresent()) {
                     indexes.add(index);
                 }
