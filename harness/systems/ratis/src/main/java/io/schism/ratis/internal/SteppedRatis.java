@@ -174,7 +174,7 @@ final class SteppedRatis implements EmbeddedServers {
         return changed;
     }
 
-    /** Composed appends, which are Ratis' default, put a second queue in front of that of the log worker. */
+    /** Includes {@code append=composed}, Ratis' default, with which a follower queues appends behind unflushed ones. */
     @Override
     public Map<String, String> backpressureSettings() {
         return Map.of(

@@ -58,7 +58,7 @@ final class Abridgments {
             case MESSAGE_LOOP -> Optional.of(Limit.EXCHANGE);
             case SHUTDOWN -> Optional.of(Limit.SHUTDOWN);
             case RUNBOOK -> Optional.of(Limit.TASK);
-            // The checks of a leader take only a few election timeouts.
+            // These stalls come from failover and election checks, whose timeouts are already short.
             case NO_FAILOVER, IGNORED_MAJORITY, ISOLATED_LEADER, UNSTABLE_LEADER -> Optional.empty();
             default -> Optional.of(Limit.RECOVERY);
         };

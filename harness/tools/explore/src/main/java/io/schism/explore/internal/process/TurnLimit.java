@@ -20,10 +20,10 @@ final class TurnLimit {
     /** How many turns such strands get for each later input. They take them in order, so the input is still handled. */
     private static final int TURNS_PER_RETRY = 200;
 
-    /** Strands that log a stack trace in each of this many turns are failing and retrying without a delay. */
+    /** After this many context switches that each log a stack trace, the threads are retrying without backoff. */
     private static final int MAX_FLOODING_TURNS = 5_000;
 
-    /** About ten frames. An ordinary turn logs one line at most. */
+    /** The size of a stack trace of about ten frames. A thread normally logs far less before it blocks. */
     private static final int STACK_TRACE_BYTES = 1_000;
 
     /** Strands that exceed their turns get this many jumps of the clock, in case they are polling for a timeout. */

@@ -26,7 +26,7 @@ public record Abridgment(Optional<Limit> shortened, Map<String, List<Task>> runb
         RECOVERY(5),
         /** The rounds for which an invariant may be broken. */
         INVARIANT(5),
-        /** The ticks of a graceful shutdown. */
+        /** The number of clock ticks within which a graceful shutdown must finish. */
         SHUTDOWN(10),
         /** The attempts at the last of the {@linkplain Abridgment#select selected} tasks of a runbook. */
         TASK(6);

@@ -103,7 +103,7 @@ class ScheduleTrialsTest {
         assertThat(playedInFull).hasSizeGreaterThan(1);
     }
 
-    /** Without the write, both builds need most of the rounds, and the tested one fails only if it is abridged. */
+    /** Without the write, both builds restore the invariant slowly: within the full limit, but not the short one. */
     @Test
     void shrinkingDoesNotSlipToASlowRepair() throws IOException {
         ScheduleTrials.Result result =
