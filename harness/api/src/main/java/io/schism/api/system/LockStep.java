@@ -260,7 +260,12 @@ public interface LockStep extends VariedSettings {
         /** Returns whether a node's log says that it exited because it was removed from the cluster. */
         boolean exitedAfterRemoval(String log);
 
-        /** Reads the output of all nodes, and returns whether doing so may have woken one of them. */
+        /**
+         * Reads the output of all nodes, and returns whether doing so may have woken one of them.
+         *
+         * @throws java.net.ProtocolException if the {@linkplain Host#reacting reacting} node has violated a wire format
+         *     that it must preserve, which is a failure of the system; any other exception makes the episode unknown
+         */
         boolean poll() throws IOException;
 
         /** Hands a message to its receiver, which is running. */

@@ -1,5 +1,6 @@
 package io.schism.api.spi.tap;
 
+import java.net.ProtocolException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -26,11 +27,11 @@ public final class FrameBuffer {
     /**
      * Consumes and returns the next bytes, or returns null if there are fewer.
      *
-     * @throws IOException if no frame can have this length
+     * @throws ProtocolException if no frame can have this length
      */
     public static @Nullable ByteBuffer take(ByteBuffer bytes, long length) throws IOException {
         if (length < 0 || length > MAX_FRAME_BYTES) {
-            throw new IOException("a frame claims " + Long.toUnsignedString(length) + " bytes");
+            throw new ProtocolException("a frame claims " + Long.toUnsignedString(length) + " bytes");
         }
         if (length > bytes.remaining()) {
             return null;

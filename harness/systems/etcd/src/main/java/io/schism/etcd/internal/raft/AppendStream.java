@@ -1,5 +1,6 @@
 package io.schism.etcd.internal.raft;
 
+import java.net.ProtocolException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.schism.api.spi.tap.FrameBuffer;
@@ -82,14 +83,14 @@ final class AppendStream {
                 missingEntries = bytes.getLong() & Long.MAX_VALUE;
                 beginCompactAppend();
             }
-            default -> throw new IOException("a member sent an append of the unknown kind " + kind);
+            default -> throw new ProtocolException("an append has the unknown kind " + kind);
         }
         return true;
     }
 
     private void beginCompactAppend() throws IOException {
         if (to == 0) {
-            throw new IOException("a member began a stream with a compact append");
+            throw new ProtocolException("a stream begins with a compact append");
         }
         message.reset();
         fields.writeUInt64(RaftPb.TYPE, RaftPb.MSG_APP);

@@ -1,5 +1,6 @@
 package io.schism.etcd.internal.raft;
 
+import java.net.ProtocolException;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -469,10 +470,8 @@ public final class EtcdDriver implements LockStep.Driver {
     public boolean poll() throws IOException {
         try {
             return sockets.poll();
-        } catch (InvalidProtocolBufferException e) {
-            // No violation, because a build may change the format at both ends.
-            throw new IOException(
-                    host.reacting() + " sent a message that is not valid protobuf; check its encoding of messages", e);
+        } catch (InvalidProtocolBufferException | ProtocolException e) {
+            throw PeerTransport.undecodable(host.reacting(), version, e);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.schism.etcd.internal.raft;
 
+import io.schism.etcd.internal.release.EtcdVersion;
+import java.net.ProtocolException;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
@@ -21,6 +23,9 @@ import java.util.stream.Collectors;
  */
 final class PeerTransport {
     private static final Pattern WRONG_STATUS = Pattern.compile("HTTP/\\S+ (200|400|404|405)");
+
+    /** The first minor version whose wire format the driver has not been tested with. */
+    private static final int FIRST_UNKNOWN_MINOR = 8;
 
     /** The streams of each link's receiver with its sender. */
     private final Map<Link, PeerStreams> messageStreams = new HashMap<>();
@@ -83,6 +88,18 @@ final class PeerTransport {
             violations.putIfAbsent(
                     member, "the response to a message had status " + status.group(1) + " instead of 204");
         }
+    }
+
+    /**
+     * Returns the exception for bytes that the driver cannot decode. A rolling upgrade mixes the releases of one minor
+     * version, so a build must preserve their wire format. A later version may negotiate a new one.
+     */
+    static IOException undecodable(Node sender, String version, IOException cause) {
+        String defect = cause instanceof ProtocolException ? String.valueOf(cause.getMessage()) : "invalid protobuf";
+        boolean knownFormat = EtcdVersion.tryParse(version).filter(parsed -> !parsed.atLeast(3, FIRST_UNKNOWN_MINOR)).isPresent();
+        return knownFormat
+                ? new ProtocolException(defect)
+                : new IOException("cannot decode a message of " + sender + " (" + defect + "); check whether etcd " + version + " has changed its wire format", cause);
     }
 
     /** Returns a clause for each invariant that a node with these members breaks, by its name. */

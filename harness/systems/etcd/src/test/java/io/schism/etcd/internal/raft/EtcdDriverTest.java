@@ -1,5 +1,8 @@
 package io.schism.etcd.internal.raft;
 
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import java.util.Arrays;
+import java.net.ProtocolException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.http.HttpMethod;
@@ -117,6 +120,22 @@ class EtcdDriverTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"3.7.5, true", "3.8.0-alpha.0, false"})
+    void aMalformedMessageIsAViolationOnlyInAKnownVersion(String version, boolean violation, @TempDir Path directory) throws IOException {
+        Map<String, String> headers = Map.of("X-PeerURLs", EtcdDriver.peerUrl(N2), "X-Server-From", "2", "X-Raft-To", "1");
+        byte[] heartbeat = Bystander.staleHeartbeat(headers);
+        try (ScriptedMembers cluster = new ScriptedMembers(directory, version)) {
+            cluster.post(headers, heartbeat);
+            assertThat(cluster.messages).hasSize(1);
+
+            assertThatIOException()
+                    .isThrownBy(() -> cluster.post(headers, Arrays.copyOf(heartbeat, heartbeat.length - 1)))
+                    .isExactlyInstanceOf(violation ? ProtocolException.class : IOException.class)
+                    .withMessageContaining("invalid protobuf");
+        }
+    }
+
     private static String member(Node node, boolean learner) {
         return "{\"peerURLs\":[\"" + EtcdDriver.peerUrl(node) + "\"],\"isLearner\":" + learner + "}";
     }
@@ -131,12 +150,16 @@ class EtcdDriverTest {
         private final Path directory;
 
         ScriptedMembers(Path directory) throws IOException {
+            this(directory, "3.7.5");
+        }
+
+        ScriptedMembers(Path directory, String version) throws IOException {
             this.directory = directory;
             EtcdDriver.Program program = new EtcdDriver.Program(
                     new LaunchSpec(List.of("etcd"), Map.of()),
                     Map.of(),
                     new EtcdRunbooks(new EtcdVersion(3, 7, "3.7.5"), List.of(), false));
-            driver = new EtcdDriver(program, "3.7.5", false, Set.of(), List.of(N1), this);
+            driver = new EtcdDriver(program, version, false, Set.of(), List.of(N1), this);
             serve("raft-n1:1", 200, () -> members.toString());
             serve("raft-n2:1", 200, () -> members.toString());
         }
@@ -152,6 +175,13 @@ class EtcdDriverTest {
                             connection.close();
                         }
                     }));
+        }
+
+        /** Sends a message from n2 to n1. */
+        void post(Map<String, String> headers, byte[] message) throws IOException {
+            byte[] request = HttpCodecs.request(HttpMethod.POST, "/raft", headers, message);
+            sockets.connect(N2, directory.resolve("peer-n1:1"), request, (connection, bytes) -> {});
+            settle(N2);
         }
 
         /** Opens the stream on which n2 reads the messages of n1. */

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.engine;
 
+import java.net.ProtocolException;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.process.ControlledProcess;
@@ -98,6 +99,18 @@ final class NodeExits {
                 node.name(),
                 message,
                 fatal.get().lines()));
+    }
+
+    /** Kills a node whose connections can no longer be decoded, and records that as its failure. */
+    static void recordMalformedMessage(SteppedCluster cluster, SteppedNode node, ProtocolException defect) throws IOException {
+        cluster.kill(node);
+        cluster.log.reacted("sends a malformed message");
+        cluster.failures.add(cluster.log.failure(
+                SystemFailure.IMPOSSIBLE_RESPONSE,
+                "malformed message",
+                node.name(),
+                node.name() + " sent a malformed message: " + CrashReport.printable(String.valueOf(defect.getMessage())),
+                List.of()));
     }
 
     /** A node may give up after an I/O error. One that dereferences nil, for example, has ignored the error instead. */

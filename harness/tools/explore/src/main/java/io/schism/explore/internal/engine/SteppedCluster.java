@@ -1,5 +1,6 @@
 package io.schism.explore.internal.engine;
 
+import java.net.ProtocolException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.application.ApplicationCall;
 import io.schism.api.spi.process.CrashReport;
@@ -381,6 +382,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             fileFaults.observe(node);
             recordOutput();
             busyLoops.record(node, loop);
+        } catch (ProtocolException malformed) {
+            recordOutput();
+            NodeExits.recordMalformedMessage(this, node, malformed);
         }
     }
 
