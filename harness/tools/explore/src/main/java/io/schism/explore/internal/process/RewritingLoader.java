@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Loads a node's class and all that it uses anew, through a {@link CallRewriter}. The jars stay as they are. The JDK
- * and the types that a node exchanges with Schism are shared.
+ * and the types that a node exchanges with Schism are shared. The preempted classes, which are the code under test, run
+ * with assertions enabled.
  *
  * <p>Monitors exclude only the strands of one process, so episodes that run in parallel must not share a loader.
  */
@@ -39,6 +40,7 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
     private final ProbeRuntime coverage = new ProbeRuntime();
 
     private final Library library;
+    private final InstrumentedClasses instrumented;
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
 
     private record Source(
@@ -97,6 +99,7 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
     public RewritingLoader(
             Class<?> nodeClass, ClassLoader fallback, List<Path> classPath, InstrumentedClasses instrumented) {
         super("lock-step", getPlatformClassLoader());
+        this.instrumented = instrumented;
         library = LIBRARIES.computeIfAbsent(new Source(nodeClass, fallback, classPath, instrumented), Library::new);
     }
 
@@ -148,6 +151,9 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
                             path -> library.classFile(path).map(library.rewriter::rewrite))
                     .map(rewritten -> coverage.instrument(name.replace('.', '/'), rewritten))
                     .orElseThrow(() -> new ClassNotFoundException(name));
+            if (instrumented.isPreempted(name.replace('.', '/'))) {
+                setClassAssertionStatus(name, true);
+            }
             return defineClass(name, bytes, 0, bytes.length);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             // A node that throws an exception at its start has crashed, but this is a limit of ASM.
