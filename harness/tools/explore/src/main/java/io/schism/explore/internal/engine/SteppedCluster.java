@@ -419,8 +419,8 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         } else if (process.exitStatus().isPresent()) {
             kill(node);
             NodeExits.record(this, node, process.exitStatus().getAsInt());
-        } else {
-            store.ifPresent(all -> all.watches.checkInterruptions(node));
+        } else if (store.isPresent()) {
+            store.get().watches.checkInterruptions(node, () -> driver.exitedAfterRemoval(output(node, node.logOffset)));
         }
     }
 

@@ -47,6 +47,12 @@ final class SteppedWatches {
 
     private long delivered;
 
+    /** The requested removal of a node, which may have failed. */
+    interface Removal {
+        /** Returns whether the node has begun to shut down because of it. */
+        boolean hasTakenEffect() throws IOException;
+    }
+
     /** One watch. */
     final class Watch {
         final int process = history.newProcess();
@@ -201,11 +207,14 @@ final class SteppedWatches {
      * Requires that a node, which is still running after a reaction, has ended no watch in it. The checker accepts any
      * error, because a client of a real cluster can lose its connection.
      */
-    void checkInterruptions(SteppedNode node) {
-        List<StoreException> errors = Objects.requireNonNullElse(interruptions.remove(node.name()), List.of());
-        if (node.impaired || node.removalRequested || node.terminating) {
+    void checkInterruptions(SteppedNode node, Removal removal) throws IOException {
+        List<StoreException> errors = interruptions.remove(node.name());
+        if (errors == null) {
+            return;
+        }
+        if (node.impaired || node.terminating || (node.removalRequested && removal.hasTakenEffect())) {
             errors.forEach(error -> log.tolerate(Tolerance.ENDED_WATCH));
-        } else if (!errors.isEmpty()) {
+        } else {
             String error = CrashReport.printable(String.valueOf(errors.get(0).getMessage()));
             history.violated(
                     Anomaly.of("watch-cancelled-wrongly"),

@@ -32,7 +32,7 @@ public enum Tolerance {
 
     /**
      * A watch ended at a node that had not served one yet, as a learner never does, or that had had an I/O error or was
-     * asked to leave or shut down. Or it was one that Schism emulates for a library.
+     * shutting down. Or it was one that Schism emulates for a library.
      */
     ENDED_WATCH("endedWatches", "watch error", "%s at nodes that were not required to serve watches"),
 

@@ -17,6 +17,7 @@ class SteppedWatchesTest {
     private final SteppedNode node = new SteppedNode(new Node("n1"), 0, new SyncGate(Pattern.compile("log")));
     private final EpisodeLog log = new EpisodeLog();
     private final StoreHistory history = new StoreHistory(log, () -> 0);
+    private boolean removed;
 
     @Test
     void theEndOfAnEmulatedWatchDoesNotCountAgainstItsNode() throws IOException {
@@ -32,10 +33,11 @@ class SteppedWatchesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"impaired, VALID, 1", "leaving, VALID, 1", "terminating, VALID, 1", "healthy, INVALID, 0"})
+    @CsvSource({"impaired, VALID, 1", "removed, VALID, 1", "leaving, INVALID, 0", "terminating, VALID, 1", "healthy, INVALID, 0"})
     void aNodeMayEndAWatchOnlyAfterACause(String state, Verdict verdict, long tolerated) throws IOException {
         node.impaired = state.equals("impaired");
-        node.removalRequested = state.equals("leaving");
+        removed = state.equals("removed");
+node.removalRequested = removed || state.equals("leaving");
         node.terminating = state.equals("terminating");
 
         assertThat(audit(watchOn(new RejectedWatches()))).isEqualTo(verdict);
@@ -59,9 +61,9 @@ class SteppedWatchesTest {
         return watches;
     }
 
-    private Verdict audit(SteppedWatches watches) {
+    private Verdict audit(SteppedWatches watches) throws IOException {
         history.flush();
-        watches.checkInterruptions(node);
+        watches.checkInterruptions(node, () -> removed);
         return history.results().get(1).verdict();
     }
 
