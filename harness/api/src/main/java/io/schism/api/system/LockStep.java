@@ -144,7 +144,12 @@ public interface LockStep extends VariedSettings {
              * For a {@link Request.ShutDown}: the node is killed, and must exit with status 0 or 1 during its next
              * start, for a reason that an earlier task has set up. The start after that must succeed.
              */
-            REFUSES_TO_START
+            REFUSES_TO_START,
+            /**
+             * Like {@link #ONCE}. The receiver must then exit with status 0 or 1 within 30 ticks, and its next start
+             * must succeed.
+             */
+            STOPS_NODE
         }
 
         /** Creates a task without options or a delay. */

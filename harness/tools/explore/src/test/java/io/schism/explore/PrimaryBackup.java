@@ -43,6 +43,8 @@ public class PrimaryBackup extends ToyStore {
                         atFollower("sweep").with(Option.ISOLATED)),
                 "at-once",
                 List.of(atFollower("vacuum").with(Option.ONCE)),
+                "retire",
+                List.of(atFollower("retire").with(Option.STOPS_NODE), write),
                 "damage",
                 List.of(atFollower("damage"), new Task(new Request.ShutDown(), false).with(Option.REFUSES_TO_START)),
                 "partition",
@@ -206,6 +208,9 @@ public class PrimaryBackup extends ToyStore {
                 throw new IllegalStateException("the log has " + log.size() + " entries");
             } else if (request.equals(new Request.Maintain("damage"))) {
                 Files.createFile(context.data().resolve("damage"));
+            } else if (request.equals(new Request.Maintain("retire")) && !flaw.equals("careless")) {
+                var unused = Executors.newSingleThreadScheduledExecutor()
+                        .schedule(() -> Runtime.getRuntime().halt(flaw.equals("panicking") ? 2 : 0), 1, TimeUnit.MILLISECONDS);
             } else if (flaw.equals("idle-admin")) {
                 return CompletableFuture.completedFuture(true);
             } else if (flaw.equals("reelected")) {

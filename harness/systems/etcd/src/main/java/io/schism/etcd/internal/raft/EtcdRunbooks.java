@@ -159,8 +159,15 @@ public final class EtcdRunbooks {
         return List.of(new Task(
                 request,
                 task.path("at").asText().equals("leader"),
-                task.path("once").asBoolean() ? Set.of(Option.ONCE) : Set.of(),
+                optionsOf(task),
                 Duration.ofSeconds(task.path("after-seconds").asLong())));
+    }
+
+    private static Set<Option> optionsOf(JsonNode task) {
+        if (task.path("exits").asBoolean()) {
+            return Set.of(Option.STOPS_NODE);
+        }
+        return task.path("once").asBoolean() ? Set.of(Option.ONCE) : Set.of();
     }
 
     /** Returns a copy of a task with one request of {@code requests.yaml} in place of its list. */

@@ -23,6 +23,7 @@
 #           from this task on, the members at unix://bystander:1, :2 and so on are `following` the receiver, `stalled`
 #           (they respond to everything but appends), or `silent`, as they are at first
 #   once    the first response must be the expected one
+#   exits   like `once`; the receiver must then exit, and starts as usual
 #   times   how often an HTTP request is sent in a row; $N counts from 1, and $KEY is <key0001>, <key0002> and so on
 #   forwarding
 #           the requests that a follower forwards over HTTP are `rejected` at first, or `ignored`
@@ -2649,4 +2650,38 @@
           expect: '"TTL":"9\d\d"'
         - restart
     - name: after-pile-up
+      each: [put]
+
+# Bystanders never reject a removed member, so it has to stop by itself.
+- name: removal
+  not-with: [wal-dir, max-learners]
+  since-minor: 6
+  tasks:
+    - partitioned:
+        - name: start-to-leave
+          start: alone
+          flags: [--snapshot-count=1000, --strict-reconfig-check=false]
+        - name: before-leaving
+          each: [list-members]
+          expect: '"ID":"(\d+)","name":"alone"'
+          save: LEAVING
+        - name: add-successor
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:1"], isLearner: true}
+          bystanders: following
+          expect: '"member":\{"ID":"(\d+)"'
+          save: SUCCESSOR
+        - name: promote-successor
+          post: cluster/member/promote
+          body: {ID: $SUCCESSOR}
+        - name: remove-local-member
+          post: cluster/member/remove
+          body: {ID: $LEAVING}
+          expect: '"members":\[\{"ID":"$SUCCESSOR"[^}]*}]'
+        - name: after-own-removal
+          each: [serializable-range]
+          bystanders: silent
+          expect: '"header"|stopped|not found'
+          exits: true
+    - name: after-removal-runbook
       each: [put]

@@ -37,7 +37,7 @@ final class NodeExits {
         if (status == SteppedCluster.KILLED || EXHAUSTED.matcher(message).find()) {
             throw machineFailure(message);
         }
-        if (explainedByIoError(node, message) || (node.mustRefuse && status <= 1)) {
+        if (explainedByIoError(node, message) || (node.mustExit && status <= 1)) {
             recordStop(log, node);
         } else if (node.terminating && (status == 0 || status == TERMINATED)) {
             node.stopped = true;
@@ -126,9 +126,9 @@ final class NodeExits {
         return new IOException(message + ", which the machine may have caused; check its memory and /dev/shm");
     }
 
-    /** Exiting is a correct reaction to an I/O error, and to a start that must be refused. */
+    /** Exiting is a correct reaction to an I/O error, and to a task of a runbook that requires it. */
     private static void recordStop(EpisodeLog log, SteppedNode node) {
         node.stopped = true;
-        log.milestone(node.name() + (node.impaired ? " exited after its I/O error" : " refused to start, as required"));
+        log.milestone(node.name() + (node.impaired ? " exited after its I/O error" : " exited, as required"));
     }
 }

@@ -34,8 +34,8 @@ public final class Runbook {
     /** With three voters, a partition leaves exactly a quorum, which determines the responses. */
     private static final int VOTERS_OF_PARTITION = 3;
 
-    /** How many ticks a node gets to query its peers and exit. */
-    private static final int TICKS_TO_REFUSE = 30;
+    /** How many ticks a node gets to exit, which may involve querying its peers. */
+    private static final int TICKS_TO_EXIT = 30;
 
     private final Stepper stepper;
     private final SteppedCluster cluster;
@@ -93,6 +93,8 @@ public final class Runbook {
             }
             if (stepper.ended()) {
                 cluster.log.tasksLeft++;
+            } else if (task.options().contains(Option.STOPS_NODE)) {
+                completeAndAwaitExit(task);
             } else {
                 complete(task, i == selected.size() - 1 && abridgment.shortensLastOf(name, selected));
             }
@@ -200,6 +202,7 @@ public final class Runbook {
                 && attempts.size() < maxAttempts(task)
                 && !isPending(attempts)
                 && attempts.stream().noneMatch(Invocation::succeeded)) {
+            target.get().mustExit = task.options().contains(Option.STOPS_NODE);
             attempts.add(stepper.call(stepOf(task.request(), target.get().name()), target.get()));
         }
         boolean succeeded = attempts.stream().anyMatch(Invocation::succeeded);
@@ -235,19 +238,33 @@ public final class Runbook {
 
     private void requireRefusal(SteppedNode node) throws IOException {
         String cause = SteppedClients.name(cluster.invocations.get(cluster.invocations.size() - 1).request);
-        node.mustRefuse = true;
+        node.mustExit = true;
         stepper.perform(ScheduleStep.of(StepKind.CRASH, node.name()));
-        for (int i = 0; i < TICKS_TO_REFUSE && node.running(); i++) {
+        requireExit(node, "unsafe start", "did not refuse to start after " + cause);
+    }
+
+    private void completeAndAwaitExit(Task task) throws IOException {
+        complete(task.with(Option.ONCE), false);
+        for (SteppedNode voter : voters) {
+            if (voter.mustExit) {
+                requireExit(voter, "missing exit", "kept running after " + SteppedClients.name(task.request()));
+            }
+        }
+    }
+
+    /** Waits for a node that {@linkplain SteppedNode#mustExit must exit}, and starts it again. */
+    private void requireExit(SteppedNode node, String signature, String violation) throws IOException {
+        for (int i = 0; i < TICKS_TO_EXIT && node.running(); i++) {
             stepper.drain();
             stepper.perform(ScheduleStep.of(stepper.time.longestTick(), node.name()));
         }
-        node.mustRefuse = false;
+        node.mustExit = false;
         if (node.running() && !stepper.ended()) {
             cluster.failures.add(cluster.log.failure(
                     SystemFailure.IMPOSSIBLE_RESPONSE,
-                    "unsafe start",
+                    signature,
                     node.name(),
-                    node.name() + " did not refuse to start after " + cause + " in the runbook " + name,
+                    node.name() + " " + violation + " in the runbook " + name,
                     List.of()));
         }
         stepper.perform(ScheduleStep.of(StepKind.START, node.name()));

@@ -64,7 +64,7 @@ public final class SteppedNode {
     boolean terminating;
 
     /** Whether a runbook requires it to exit during its current start. */
-    boolean mustRefuse;
+    boolean mustExit;
 
     boolean holdsSyncs;
     boolean removalRequested;

@@ -53,6 +53,8 @@ class SettlingTest {
         "mute-admin, runbook vacuum, no-progress (runbook)",
         "hesitant-admin, runbook at-once, impossible-response (runbook)",
         "mute-admin, runbook at-once, no-progress (runbook)",
+        "careless, runbook retire; heal, impossible-response (missing exit)",
+        "panicking, runbook retire, crash (exit status 2)",
         "careless, runbook damage; heal, impossible-response (unsafe start)",
         "mute-admin, administer remove, no-progress (refused membership change)",
         "lonely, administer remove; administer remove; administer add-learner, no-progress (refused membership change)",
