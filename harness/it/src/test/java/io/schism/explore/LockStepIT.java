@@ -345,6 +345,8 @@ class LockStepIT {
         "history, --watch-progress-notify-interval=1h, request-progress-of-idle-watcher",
         "peers, --strict-reconfig-check=false, refuse-to-add-voting-member",
         "followers, --strict-reconfig-check=false, refuse-to-promote-fourth-voting-member",
+        "migration, --snapshot-count=1, refuse-to-migrate-with-incompatible-entry",
+        "removal, --strict-reconfig-check=true, remove-local-member",
         "quota, --quota-backend-bytes=0, await-alarm-of-applied-put",
         "repair, --force-new-cluster=false, put-after-regaining-quorum",
         "recovery, --quota-backend-bytes=0, exceed-quota",

@@ -1,5 +1,7 @@
 package io.schism.etcd.internal.raft;
 
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
@@ -27,12 +29,17 @@ import java.util.regex.Pattern;
 final class Bystander {
     private static final Pattern URL = Pattern.compile("unix://(bystander:\\d+)");
 
+    private static final long MSG_PROP = 2;
     private static final long MSG_VOTE = 5;
     private static final long MSG_HEARTBEAT = 8;
     private static final long MSG_PRE_VOTE = 17;
 
     /** The field of a heartbeat that its response must repeat to confirm a read. */
     private static final int CONTEXT = 12;
+
+    // Fields of InternalRaftRequest
+    private static final int REQUEST_HEADER = 100;
+    private static final int VERSION_TEST = 9900;
 
     /** Precedes the first election. */
     private static final int STALE_TERM = 1;
@@ -68,9 +75,29 @@ final class Bystander {
 
     /** Returns a serialized heartbeat between the IDs in the headers. It gets a response, and changes nothing. */
     static byte[] staleHeartbeat(Map<String, String> headers) {
+        return message(MSG_HEARTBEAT, STALE_TERM, headers);
+    }
+
+    /**
+     * Returns a serialized proposal between the IDs in the headers. Its entry has no effect, but requires a version of
+     * etcd, such as {@code 3.7.0}. etcd defines this {@code DowngradeVersionTestRequest} for tests of downgrades.
+     */
+    static byte[] proposalRequiring(String version, Map<String, String> headers) {
+        ByteString header = UnknownFieldSet.newBuilder().mergeVarintField(1, 1).build().toByteString();
+        ByteString request = field(REQUEST_HEADER, header).concat(field(VERSION_TEST, field(1, ByteString.copyFromUtf8(version))));
+        return ByteString.copyFrom(message(MSG_PROP, 0, headers))
+                .concat(field(RaftPb.ENTRIES, field(RaftPb.ENTRY_DATA, request)))
+                .toByteArray();
+    }
+
+    private static ByteString field(int number, ByteString value) {
+        return UnknownFieldSet.newBuilder().mergeLengthDelimitedField(number, value).build().toByteString();
+    }
+
+    private static byte[] message(long type, long term, Map<String, String> headers) {
         long to = Long.parseUnsignedLong(headers.getOrDefault("X-Raft-To", "0"), 16);
         long from = Long.parseUnsignedLong(headers.getOrDefault("X-Server-From", "0"), 16);
-        return message(MSG_HEARTBEAT, to, from, STALE_TERM, 0, ByteBuffer.allocate(0));
+        return message(type, to, from, term, 0, ByteBuffer.allocate(0));
     }
 
     private static byte[] message(long type, long to, long from, long term, long index, ByteBuffer context) {

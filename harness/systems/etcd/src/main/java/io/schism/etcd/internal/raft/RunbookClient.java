@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
  */
 final class RunbookClient {
     private static final Pattern VARIABLE = Pattern.compile("\\$([A-Z]+)");
+    private static final Pattern PROPOSAL = Pattern.compile("\"proposal (.+)\"");
 
     /** Exceeds an empty database, even with pages of 64 KiB. */
     private static final int LARGE_BYTES = 1_200_000;
@@ -153,11 +154,15 @@ final class RunbookClient {
         }
         headers.putIfAbsent("X-Etcd-Cluster-ID", clusterId);
         String[] methodAndPath = expand(check.path()).split(" ", 2);
-        if (body.equals("\"heartbeat\"")) {
-            return HttpCodecs.request(HttpMethod.POST, methodAndPath[1], headers, Bystander.staleHeartbeat(headers));
+        return HttpCodecs.request(HttpMethod.valueOf(methodAndPath[0]), methodAndPath[1], headers, peerBody(body, headers));
+    }
+
+    private static byte[] peerBody(String body, Map<String, String> headers) {
+        Matcher proposal = PROPOSAL.matcher(body);
+        if (proposal.matches()) {
+            return Bystander.proposalRequiring(proposal.group(1), headers);
         }
-        return HttpCodecs.request(
-                HttpMethod.valueOf(methodAndPath[0]), methodAndPath[1], headers, body.getBytes(StandardCharsets.UTF_8));
+        return body.equals("\"heartbeat\"") ? Bystander.staleHeartbeat(headers) : body.getBytes(StandardCharsets.UTF_8);
     }
 
     /** Sets the variables that tell the requests of a task with {@code times} apart. */

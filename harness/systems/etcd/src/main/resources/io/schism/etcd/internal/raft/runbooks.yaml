@@ -37,6 +37,7 @@
 #   body    $ID and $URL are the member ID and the peer URL of the receiver
 #           `bulk` is a transaction that puts 3,600 keys, which depend on $N, and $LARGE a value of 1.2 MB
 #           `heartbeat` is a stale heartbeat from X-Server-From to X-Raft-To
+#           `proposal VERSION` proposes an entry in the same way, which earlier versions cannot read
 #   bodies  instead, several; each becomes a task, whose name ends with its position
 #   token   the authentication token
 #   expect  a regular expression that the response or the error must contain; by default, a response header
@@ -2684,4 +2685,85 @@
           expect: '"header"|stopped|not found'
           exits: true
     - name: after-removal-runbook
+      each: [put]
+
+# A downgrade begins with a snapshot, which hides the earlier entries. Resetting the storage version afterwards makes the
+# member migrate again, with entries in its WAL.
+- name: migration
+  not-with: [wal-dir]
+  since-minor: 7
+  tasks:
+    - partitioned:
+        - name: start-to-migrate
+          start: alone
+          flags: [--snapshot-count=1000]
+        - name: before-migration
+          each: [put]
+          expect: '"cluster_id":"(\d+)"'
+          save: CLUSTER
+        - name: before-migration
+          each: [list-members]
+          expect: '"ID":"(\d+)","name":"alone"'
+          save: LONE
+        - name: enable-downgrade-to-migrate
+          post: maintenance/downgrade
+          body: {action: ENABLE, version: $PREVIOUS}
+          expect: '"header"|in progress|invalid downgrade target'
+        - name: migrate-after-snapshot
+          post: maintenance/status
+          after-seconds: 5
+          expect: '"storageVersion":"$PREVIOUS'
+        - name: propose-compatible-entry
+          peer: POST /raft
+          headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Server-From: 1, X-Raft-To: $HEXLONE}
+          body: proposal $PREVIOUS.0
+          expect: '^HTTP/1.. 204'
+        - name: of-previous-version
+          each: [grant, nested-txn, add-role]
+          expect: '"header"|already exists'
+        - name: compare-with-enumerations
+          post: kv/txn
+          body: {compare: [{key: <key>, target: LEASE, result: NOT_EQUAL, lease: 1}], success: [request_put: {key: <key>}]}
+        - name: disarm-with-enumerations
+          post: maintenance/alarm
+          body: {action: DEACTIVATE, alarm: CORRUPT}
+        - name: restart-with-compatible-entries
+          start: scratch
+          storage-version: $CURRENT
+          flags: [--snapshot-count=1000]
+        - name: with-compatible-entries
+          each: [put]
+        - name: migrate-with-compatible-entries
+          post: maintenance/status
+          after-seconds: 5
+          expect: '"storageVersion":"$PREVIOUS'
+        - name: propose-incompatible-entry
+          peer: POST /raft
+          headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Server-From: 1, X-Raft-To: $HEXLONE}
+          body: proposal $CURRENT.0
+          expect: '^HTTP/1.. 204'
+        - name: after-incompatible-entry
+          each: [put]
+        - name: restart-with-incompatible-entry
+          start: scratch
+          storage-version: $CURRENT
+          flags: [--snapshot-count=1000]
+        - name: with-incompatible-entry
+          each: [put]
+        - name: refuse-to-migrate-with-incompatible-entry
+          post: maintenance/status
+          after-seconds: 5
+          expect: '"storageVersion":"$CURRENT'
+          once: true
+        - name: restart-to-release-incompatible-entry
+          start: scratch
+          flags: [--snapshot-count=1]
+        - name: to-release-incompatible-entry
+          each: [put]
+        - name: migrate-after-next-snapshot
+          post: maintenance/status
+          after-seconds: 5
+          expect: '"storageVersion":"$PREVIOUS'
+        - restart
+    - name: after-migration
       each: [put]
