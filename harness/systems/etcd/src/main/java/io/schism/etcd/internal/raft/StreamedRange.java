@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 final class StreamedRange implements SteppedEtcdStore.Receiver {
     private final RangeResponse.Builder merged = RangeResponse.newBuilder();
     private final Consumer<String> result;
+    private int largestChunk;
 
     /** Creates a call whose result is its error, or the keys of all chunks followed by the other fields. */
     StreamedRange(Consumer<String> result) {
@@ -38,7 +39,9 @@ final class StreamedRange implements SteppedEtcdStore.Receiver {
 
     @Override
     public void received(byte[] chunk) throws IOException {
-        merged.mergeFrom(ResponseOp.parseFrom(chunk).getResponseRange());
+        RangeResponse part = ResponseOp.parseFrom(chunk).getResponseRange();
+        largestChunk = Math.max(largestChunk, part.getKvsCount());
+        merged.mergeFrom(part);
     }
 
     @Override
@@ -51,6 +54,6 @@ final class StreamedRange implements SteppedEtcdStore.Receiver {
                 .map(entry -> entry.getKey().toStringUtf8() + " ")
                 .collect(Collectors.joining());
         result.accept(keys + "more=" + merged.getMore() + " count=" + merged.getCount() + " revision="
-                + merged.getHeader().getRevision());
+                + merged.getHeader().getRevision() + " largest=" + largestChunk);
     }
 }

@@ -11,7 +11,8 @@
 #   get     instead, a path on the client port
 #   peer    instead, the method and the path of a request to the peer port; `expect` then sees the HTTP head too
 #   watch   instead, the requests of a watch stream, which is closed once its responses contain `expect`
-#   stream  instead, a streamed range; the response is its keys in plain text, and then `more`, `count` and `revision`
+#   stream  instead, a streamed range; the response is its keys in plain text, then `more`, `count` and `revision`,
+#           and the number of keys in the `largest` chunk
 #   list    instead, a part of the scratch directory, whose file names are the response
 #   file    instead, a glob in the scratch directory; the response is the printable text of its last match
 #   heard   instead, `bystander`; the response is the member IDs for which unix://bystander:1 has received messages
@@ -2455,16 +2456,16 @@
           times: 200
         - name: range-stream-of-all-chunks
           stream: {key: <key>, range_end: <kez>}
-          expect: '^key0001 (key\d+ ){198}key0200 more=false count=200 revision=201$'
+          expect: '^key0001 (key\d+ ){198}key0200 more=false count=200 revision=201 '
         - name: range-stream-up-to-limit
           stream: {key: <key>, range_end: <kez>, limit: 25}
           expect: '^key0001 (key\d+ ){23}key0025 more=true count=200 '
         - name: range-stream-of-past-revision
           stream: {key: <key>, range_end: <kez>, limit: 10, revision: 21}
-          expect: '^key0001 (key\d+ ){8}key0010 more=true count=20 revision=201$'
+          expect: '^key0001 (key\d+ ){8}key0010 more=true count=20 revision=201 '
         - name: range-stream-of-count
           stream: {key: <key>, range_end: <kez>, count_only: true}
-          expect: '^more=false count=200 revision=201$'
+          expect: '^more=false count=200 revision=201 '
         - name: range-stream-within-first-chunk
           stream: {key: <key>, range_end: <kez>, limit: 3}
           expect: '^key0001 key0002 key0003 more=true count=200 '
@@ -2486,6 +2487,17 @@
           body: {revision: $N, physical: true}
           times: 12
           expect: '"header"|has been compacted'
+        # A client rejects chunks that keep growing. Ten of these values exceed twice the target size.
+        - name: restart-with-small-chunks
+          start: scratch
+          flags: [--max-request-bytes=300]
+        - name: put-values-that-fill-chunks
+          post: kv/put
+          body: {key: $KEY, value: <01234567890123456789012345678901234567890123456789012345678901234567890123456789>}
+          times: 80
+        - name: range-stream-of-bounded-chunks
+          stream: {key: <key>, range_end: <key0081>}
+          expect: '^key0001 (key\d+ ){78}key0080 more=false count=80 .* largest=1?\d$'
         - restart
     - name: after-ranges
       each: [put]
