@@ -303,13 +303,6 @@ class LockStepIT {
     }
 
     @Test
-    void expiresAPileOfLeasesOnTimeAfterAnElection() throws IOException {
-        NeedsEtcd.version("3.7");
-
-        run(0, "replay " + schedule("voters=3", "runbook pile-up\nheal") + " --binary 3.7");
-    }
-
-    @Test
     void keepsItsDataBesideBoundaryValues() throws IOException {
         NeedsEtcd.version("3.7");
 
@@ -347,6 +340,7 @@ class LockStepIT {
         "followers, --strict-reconfig-check=false, refuse-to-promote-fourth-voting-member",
         "migration, --snapshot-count=1, refuse-to-migrate-with-incompatible-entry",
         "removal, --strict-reconfig-check=true, remove-local-member",
+        "pile-up, --feature-gates=LeaseCheckpoint=false, expire-spread-leases",
         "quota, --quota-backend-bytes=0, await-alarm-of-applied-put",
         "repair, --force-new-cluster=false, put-after-regaining-quorum",
         "recovery, --quota-backend-bytes=0, exceed-quota",

@@ -2630,7 +2630,7 @@
     - partitioned:
         - name: start-for-many-leases
           start: alone
-          flags: [--snapshot-count=100000]
+          flags: [--snapshot-count=100000, --feature-gates=LeaseCheckpoint=true]
           environment: {ETCD_VERIFY: none} # each grant would compare all leases
         - name: grant-leases-that-pile-up
           post: lease/grant
@@ -2642,15 +2642,18 @@
           body: {ID: 9999$N, TTL: 2000}
           times: 3
           expect: '"header"|already exists'
+        - name: after-checkpoints-of-many-leases
+          each: [put]
+          after-seconds: 400
         - name: promote-lessor-with-many-leases
           start: scratch
-          flags: [--snapshot-count=100000]
+          flags: [--snapshot-count=100000, --feature-gates=LeaseCheckpoint=true]
           environment: {ETCD_VERIFY: none}
         - name: before-spread-leases-expire
           each: [put]
         - name: expire-no-spread-lease-early
           post: lease/leases
-          after-seconds: 980
+          after-seconds: 580
           expect: '"leases":\[(?:\{"ID":"\d+"},?){1013}+]'
         - name: expire-spread-leases
           post: lease/leases
