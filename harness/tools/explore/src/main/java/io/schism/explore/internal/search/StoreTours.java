@@ -1,5 +1,7 @@
 package io.schism.explore.internal.search;
 
+import io.schism.checkers.store.StoreRequest.Delete;
+import io.schism.checkers.store.EventFilter;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
@@ -68,7 +70,7 @@ final class StoreTours extends TourPolicy {
         }
         if (isHealthy() && delivered() >= BACKLOG) {
             crowdWatchStream();
-            watch(ALL, first);
+            watchBacklog(first);
             drainWatchStream();
             overtakeWatches(first + BURST_OF_WRITES);
             closeCrowdedStream();
@@ -123,6 +125,15 @@ final class StoreTours extends TourPolicy {
             apply(anyOf(List.of(StepKind.PROGRESS, StepKind.TICK)), leader());
         }
         drainWatchStream();
+    }
+
+    /** Only the last batch of the backlog has a deletion, so one filter removes all events of the first batch. */
+    private void watchBacklog(long first) throws IOException {
+        request(new Put("k02", "deleted"));
+        request(new Delete("k02"));
+        for (EventFilter filter : EventFilter.values()) {
+            request(new Changes(first, new WatchOptions(ALL, filter != EventFilter.ALL, 0, filter, false)));
+        }
     }
 
     /** Opens watches of all kinds, and compacts the start of a third of them before any time passes. */
