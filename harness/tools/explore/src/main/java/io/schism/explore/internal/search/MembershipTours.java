@@ -61,11 +61,6 @@ final class MembershipTours extends TourPolicy {
         network.isolate(Set.of());
     }
 
-    private Node otherFollower(Node excluded) {
-        return anyNode(1, node -> !node.leads() && !node.name().equals(excluded))
-                .name();
-    }
-
     private void add(Node newcomer) throws IOException {
         ageConnections();
         request(StepKind.ADD_VOTER, leader(), newcomer);

@@ -1,5 +1,7 @@
 package io.schism.explore.internal.search;
 
+import java.util.function.Predicate;
+import java.util.List;
 import io.schism.explore.internal.engine.HeldMessages.Held;
 import io.schism.explore.internal.engine.RetriedWrites.WriteState;
 import io.schism.explore.internal.engine.SteppedNode;
@@ -15,6 +17,7 @@ import java.util.random.RandomGenerator;
 /** The tours of replication and leadership, and those of the runbooks. Single-use. */
 final class ReplicationTours extends TourPolicy {
     private static final int LONG_LOG = 240;
+    private static final int LAGGING_ROUNDS = 3;
 
     ReplicationTours(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
@@ -65,6 +68,52 @@ final class ReplicationTours extends TourPolicy {
             }
         });
         inAnyOrder(() -> transferTo(lagging), () -> restartAll(StepKind.CRASH));
+    }
+
+    /**
+     * Keeps reads waiting at a follower that lacks acknowledged writes, through each event that could release them. At a
+     * current replica, a read that is released too early still returns the right result.
+     */
+    void readWhileLagging() throws IOException {
+        inAnyOrder(
+                () -> readWhileLagging(false, false),
+                () -> readWhileLagging(false, true),
+                () -> readWhileLagging(true, false),
+                () -> readWhileLagging(true, true));
+    }
+
+    private void readWhileLagging(boolean changesLeader, boolean confirmsReads) throws IOException {
+        Node lagging = follower();
+        Predicate<Held> isAppend = held -> held.message().to().equals(lagging) && held.message().kind().equals("append");
+        network.blockAppendsTo(lagging);
+        if (changesLeader) {
+            apply(StepKind.TRANSFER, leader(), otherFollower(lagging));
+            flow();
+        }
+        for (int i = 0; i < LAGGING_ROUNDS && isHealthy(); i++) {
+            write();
+            write();
+            apply(StepKind.READ, lagging);
+            exchangeHeartbeats(lagging, confirmsReads);
+            Optional<Held> oldest = cluster.messages().all().stream().filter(isAppend).findFirst();
+            if (oldest.isPresent()) {
+                cluster.apply(cluster.messages().stepFor(oldest.get()));
+            }
+            apply(StepKind.READ, lagging);
+            exchangeHeartbeats(lagging, confirmsReads);
+        }
+        network.isolate(Set.of());
+    }
+
+    /** Lets a follower's timers run, and has it learn the commit index of the entries that it has acknowledged. */
+    private void exchangeHeartbeats(Node follower, boolean confirmsReads) throws IOException {
+        for (Node node : List.of(follower, leader())) {
+            apply(StepKind.TICK, node);
+            if (!confirmsReads) {
+                dropAll("read-index");
+            }
+            flow();
+        }
     }
 
     private void rejoinBySnapshot(int uncommitted, Stage missed) throws IOException {

@@ -115,8 +115,9 @@ public final class Tour {
                 tours.add(replication.tour(policy -> policy.complete(name), name));
             }
         });
-        tours.add(new Family<>(new Setup(voters, false, false, true, Map.of()), ReplicationTours::new)
-                .tour(ReplicationTours::growLog, "long-log"));
+        var withoutSnapshots = new Family<>(new Setup(voters, false, false, true, Map.of()), ReplicationTours::new);
+        tours.add(withoutSnapshots.tour(ReplicationTours::readWhileLagging, "lagging-reads"));
+        tours.add(withoutSnapshots.tour(ReplicationTours::growLog, "long-log"));
         if (hasOwnStore(servers)) {
             tours.addAll(ofStoreOnDisks(voters, chosenVoters.orElse(1)));
         }

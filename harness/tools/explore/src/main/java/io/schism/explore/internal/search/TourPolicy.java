@@ -238,12 +238,17 @@ abstract sealed class TourPolicy extends Policy
     final void flow() throws IOException {
         deliverPromptly(held -> true);
         if (!network.deliverable().isEmpty()) {
-            for (Held held : List.copyOf(cluster.messages().all())) {
-                if (held.message().kind().startsWith("heartbeat")) {
-                    cluster.apply(cluster.messages().stepFor(held).as(StepKind.DROP));
-                }
-            }
+            dropAll("heartbeat");
             deliverPromptly(held -> true);
+        }
+    }
+
+    /** Drops the waiting requests of one kind, and their responses. */
+    final void dropAll(String kind) throws IOException {
+        for (Held held : List.copyOf(cluster.messages().all())) {
+            if (held.message().kind().startsWith(kind)) {
+                cluster.apply(cluster.messages().stepFor(held).as(StepKind.DROP));
+            }
         }
     }
 
@@ -258,6 +263,11 @@ abstract sealed class TourPolicy extends Policy
                         1,
                         node -> !node.leads()
                                 && cluster.membership().stayingVoters().contains(node))
+                .name();
+    }
+
+    final Node otherFollower(Node excluded) {
+        return anyNode(1, node -> !node.leads() && !node.name().equals(excluded))
                 .name();
     }
 }
