@@ -49,7 +49,7 @@ final class LeaseHolder {
         run(policy.anyOf(List.of(Fault.values())));
     }
 
-    /** Takes a lease, injects a fault, renews the lease at the other nodes, and ends the fault. */
+    /** Takes a lease, injects a fault, renews the lease at the other nodes and then the faulty one, and ends the fault. */
     void run(Fault fault) throws IOException {
         policy.network.isolate(Set.of());
         SteppedNode victim = policy.anyNode(0.9, SteppedNode::leads);
@@ -75,6 +75,8 @@ final class LeaseHolder {
                 }
             }
         }
+        // The node may still believe that it leads, and that the lease has expired.
+        send(victim, new KeepAlive(lease));
         policy.network.isolate(Set.of());
         policy.apply(fault == Fault.KILL ? StepKind.START : StepKind.SYNC, victim.name());
         policy.deliverPromptly(held -> true);

@@ -21,6 +21,9 @@ final class StoreRecoveryTours extends RecoveryTours {
     /** Background work, such as a compaction or the catch-up of a watch, does one batch per tick. */
     private static final int BACKGROUND_TICKS = 4;
 
+    /** etcd waits one second for its applied index before it serves a lease request. */
+    private static final int TICKS_TO_TIME_OUT = 2;
+
     private final StandingClients clients;
 
     StoreRecoveryTours(Stepper cluster, RandomGenerator random) {
@@ -86,12 +89,12 @@ final class StoreRecoveryTours extends RecoveryTours {
         }
     }
 
-    /** A node that applies nothing for a while must not respond from its old state. */
+    /** A node that applies nothing for a while must not respond from its old state, even once its wait times out. */
     void applyLate() throws IOException {
-        inAnyOrder(() -> applyLate(leader(), follower()), () -> applyLate(follower(), leader()));
+        inAnyOrder(() -> applyLate(leader(), follower(), false), () -> applyLate(leader(), follower(), true), () -> applyLate(follower(), leader(), false));
     }
 
-    private void applyLate(Node slow, Node endpoint) throws IOException {
+    private void applyLate(Node slow, Node endpoint, boolean timesOut) throws IOException {
         blockStateMachine(slow);
         // Applying this write blocks on the held backend commit, so all later entries queue up behind it.
         write();
@@ -100,6 +103,10 @@ final class StoreRecoveryTours extends RecoveryTours {
         clients.watch(slow);
         cluster.apply(StoreTraffic.fullRead(slow, false));
         flow();
+        for (int i = 0; timesOut && i < TICKS_TO_TIME_OUT; i++) {
+            apply(cluster.longestTick(), leader());
+            flow();
+        }
         apply(StepKind.SYNC, slow);
         flow();
         clients.rotateLeases(endpoint);
