@@ -70,6 +70,9 @@ final class ScriptedStateMachine extends BaseStateMachine {
     /** Whether entries omit their command, which makes a large one cheap. */
     volatile boolean omitsCommands;
 
+    /** Whether its server has started, before which it has no division. */
+    volatile boolean started;
+
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
 
     enum Event {
@@ -78,6 +81,18 @@ final class ScriptedStateMachine extends BaseStateMachine {
         LOG_FAILED,
         NO_LEADER,
         SNAPSHOT_TAKEN
+    }
+
+    /** Records a callback, and looks up its division as an application would. That must not wait for the callback. */
+    private void announce(Enum<?> event) {
+        events.add(event);
+        if (started) {
+            try {
+                var unused = getServer().join().getDivision(getGroupId()).getInfo().getLeaderId();
+            } catch (IOException removed) {
+                // The server no longer has this group.
+            }
+        }
     }
 
     @Override
@@ -110,7 +125,7 @@ final class ScriptedStateMachine extends BaseStateMachine {
 
     @Override
     public long takeSnapshot() throws IOException {
-        events.add(Event.SNAPSHOT_TAKEN);
+        announce(Event.SNAPSHOT_TAKEN);
         if (broken) {
             throw new IOException("scripted failure");
         }
@@ -181,27 +196,27 @@ final class ScriptedStateMachine extends BaseStateMachine {
 
     @Override
     public void notifySnapshotInstalled(InstallSnapshotResult result, long index, RaftPeer peer) {
-        events.add(result);
+        announce(result);
     }
 
     @Override
     public void notifyExtendedNoLeader(RoleInfoProto role) {
-        events.add(Event.NO_LEADER);
+        announce(Event.NO_LEADER);
     }
 
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failed) {
-        events.add(Event.LOG_FAILED);
+        announce(Event.LOG_FAILED);
     }
 
     @Override
     public void notifyGroupRemove() {
-        events.add(Event.GROUP_REMOVED);
+        announce(Event.GROUP_REMOVED);
     }
 
     @Override
     public void close() {
-        events.add(Event.CLOSED);
+        announce(Event.CLOSED);
     }
 
     @Override

@@ -101,6 +101,7 @@ final class StandaloneServer implements AutoCloseable {
         server = build(option, stateMachine);
         server.start();
         division = server.getDivision(RatisConfiguration.GROUP);
+        stateMachine.started = true;
         client = new DirectClient(division);
         await(
                 () -> members.size() != 1 || division.getInfo().isLeaderReady(),
