@@ -1,5 +1,8 @@
 package io.schism.ratis.internal.node;
 
+import static io.schism.ratis.internal.node.Expectations.require;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import java.util.Collections;
 import static io.schism.ratis.internal.node.Expectations.await;
 import static io.schism.ratis.internal.node.Expectations.expectSuccess;
 
@@ -67,11 +70,14 @@ final class LeaderModel {
                 followers.add(createFollower(shared, 0, snapshotLength));
                 followers.add(createFollower(shared, random.nextInt(1, HISTORY.size() + 4 - shared), snapshotLength));
             }
+            ScriptedFollower current = createCurrentFollower();
+            followers.add(current);
             List<RaftPeer> voters = new ArrayList<>(List.of(StandaloneServer.SELF));
             followers.forEach(follower -> voters.add(follower.peer()));
             try (StandaloneServer node = StandaloneServer.follower(testbed, voters.toArray(RaftPeer[]::new))) {
                 elect(node, followers.get(0).caller, snapshotLength);
                 requireCatchUp(node, followers);
+                require(current.takeRequests(InstallSnapshotRequestProto.class).isEmpty(), "a follower with the whole log was sent a snapshot after a connection error");
             }
         }
     }
@@ -96,6 +102,14 @@ final class LeaderModel {
         for (int calls = random.nextInt(MAX_FAULTY_CALLS + 1); calls > 0; calls--) {
             follower.outcomes.add(outcomes.get(random.nextInt(outcomes.size())));
         }
+        return follower;
+    }
+
+    /** A lost request says nothing about a follower's log, so it is no reason to transfer the whole state. */
+    private ScriptedFollower createCurrentFollower() {
+        ScriptedFollower follower = testbed.createFollower("current", 1);
+        follower.log.reset(HISTORY.stream().map(TermIndex::valueOf).toList());
+        follower.outcomes.addAll(Collections.nCopies(2, Outcome.LOST_REQUEST));
         return follower;
     }
 
