@@ -98,6 +98,7 @@ class SeededRatisIT {
         "impl/RaftConfigurationImpl, containsInOldConf, false, election, start-in-both-confs",
         "impl/PendingStepDown$PendingRequest, timeout, , administration, expire-pending-requests",
         "../grpc/server/GrpcLogAppender$StreamObservers, stop, , appender, stall-until-stream-is-ready",
+        "storage/RaftStorageDirectoryImpl, hasEnoughSpace, true, storage, skip-unusable-volumes",
         "impl/LeaderStateImpl, isRunning, true, failures, shut-down-threads",
         "raftlog/segmented/SegmentedRaftLogInputStream, close, , storage, format-and-lock",
         "raftlog/segmented/SegmentedRaftLogReader, verifyTerminator, , segments, verify-header-and-terminator",

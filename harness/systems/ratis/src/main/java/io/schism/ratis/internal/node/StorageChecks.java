@@ -58,6 +58,19 @@ final class StorageChecks {
         }
     }
 
+    static void skipUnusableVolumes(Testbed testbed) throws IOException {
+        Path file = testbed.directory().resolve("file");
+        Path usable = testbed.directory().resolve("usable");
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
+            node.set("storage.free-space.min", "1000TB").requireRefusal(StartupOption.FORMAT, "too little free space");
+            Files.createDirectories(usable.resolve("other"));
+            Files.createFile(file);
+            node.set("storage.free-space.min", "0MB").set("storage.dir", file).requireRefusal(StartupOption.FORMAT, "a file in place of its volume");
+            node.set("storage.dir", file + "," + usable).start(StartupOption.FORMAT);
+            expectSuccess(node.write(COMMAND));
+        }
+    }
+
     /** A closed segment was synced, so no torn write can explain its damage. */
     static void readCorruptSegment(Testbed testbed) throws IOException {
         try (StandaloneServer node = StandaloneServer.leader(testbed)) {
