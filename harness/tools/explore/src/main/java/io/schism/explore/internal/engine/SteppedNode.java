@@ -63,7 +63,7 @@ public final class SteppedNode {
     /** Whether it has been sent {@code SIGTERM} since its latest start. */
     boolean terminating;
 
-    /** Whether a runbook requires it to exit during its current start. */
+    /** Whether a runbook requires it to exit, during its current start or task. */
     boolean mustExit;
 
     boolean holdsSyncs;
