@@ -1,5 +1,8 @@
 package io.schism.etcd.internal;
 
+import io.schism.etcd.internal.client.EarlyWatchEvents;
+import io.schism.api.event.RunExtension;
+import io.schism.api.event.EventStream;
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.ClientInterceptor;
 import io.schism.api.environment.Environment;
@@ -78,6 +81,8 @@ final class EtcdClients {
     /** Confines the workload if the user's cluster already has data. */
     private volatile Optional<Sandbox> sandbox = Optional.empty();
 
+    private volatile Optional<EventStream> events = Optional.empty();
+
     /** Creates clients that avoid the known bugs of all {@code versions} that a member may run. */
     EtcdClients(
             Settings settings,
@@ -104,6 +109,13 @@ final class EtcdClients {
     /** Returns the jetcd release that the settings select, if any. */
     Optional<ReleasedJetcd> jetcd() {
         return jetcd;
+    }
+
+    /** Counts what the clients tolerate in the verdict of a run. */
+    void attach(RunExtension.Run run) {
+        operator(run.environment()).countAttempts(run.events());
+        EarlyWatchEvents.countIn(run.events());
+        events = Optional.of(run.events());
     }
 
     boolean mayTrigger(EtcdIssue issue) {
@@ -134,7 +146,8 @@ final class EtcdClients {
         PinnedChannel channel = channel(address, deadline);
         boolean serializable = settings.get(EtcdSettings.READ) == Read.SERIALIZABLE;
         EtcdLeases leases = new EtcdLeases(channel);
-        EtcdStore store = new EtcdStore(channel, leases, serializable, checkedIssues, direct);
+        EarlyWatchEvents.Listener earlyEvents = events.map(stream -> EarlyWatchEvents.listener(stream, context.node())).orElse(EarlyWatchEvents.Listener.NONE);
+        EtcdStore store = new EtcdStore(channel, leases, serializable, checkedIssues, direct, earlyEvents);
         RevisionedKeyValue keys = new RevisionedKeyValue(store);
         List<Object> abilities = new ArrayList<>(List.of(
                 keys,

@@ -380,7 +380,7 @@ public final class EtcdSystem
 
     @Override
     public void attach(RunExtension.Run run) {
-        clients.operator(run.environment()).countAttempts(run.events());
+        clients.attach(run);
         if (!configuredByUser) {
             events = run.events();
             run.events().addChecker(RunEvent.class, new OperatorCheck());

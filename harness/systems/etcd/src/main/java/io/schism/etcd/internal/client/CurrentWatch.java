@@ -21,12 +21,16 @@ import java.util.Optional;
 final class CurrentWatch implements WatchSource {
     private final GrpcWatchStream stream;
     private final WatchResponse confirmation;
+    private final EarlyWatchEvents.Listener listener;
+    private final long requestedNanos = System.nanoTime();
     private boolean confirmed;
+    private boolean receivedEvent;
 
     /** The highest revision that precedes the watch, or that it has delivered. */
     private long passed;
 
-    CurrentWatch(PinnedChannel channel, WatchCreateRequest watch) {
+    CurrentWatch(PinnedChannel channel, WatchCreateRequest watch, EarlyWatchEvents.Listener listener) {
+        this.listener = listener;
         WatchCreateRequest idle =
                 WatchCreateRequest.newBuilder().setKey(Bytes.of("idle0")).build();
         stream = GrpcWatchStream.open(
@@ -57,6 +61,10 @@ final class CurrentWatch implements WatchSource {
                 throw new WrongResponseException("delivered revision " + revision
                         + ", although it had no start revision and its stream had already reached revision " + passed);
             }
+        }
+        if (!receivedEvent && response.getEventsCount() > 0) {
+            receivedEvent = true;
+            listener.firstEvent(Duration.ofNanos(System.nanoTime() - requestedNanos), later.size() < response.getEventsCount());
         }
         for (Event event : response.getEventsList()) {
             passed = Math.max(passed, event.getKv().getModRevision());

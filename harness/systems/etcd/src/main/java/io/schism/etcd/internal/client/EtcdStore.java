@@ -85,10 +85,11 @@ public final class EtcdStore implements MultiVersionStore, FilteredWatchStore, L
     private final StoreRpcs rpcs;
     private final Set<EtcdIssue> checkedIssues;
     private final boolean direct;
+private final EarlyWatchEvents.Listener earlyEvents;
 
     /** Creates a store whose endpoint may be a proxy. */
     public EtcdStore(PinnedChannel channel, EtcdLeases leases, boolean serializable, Set<EtcdIssue> checkedIssues) {
-        this(channel, leases, serializable, checkedIssues, false);
+        this(channel, leases, serializable, checkedIssues, false, EarlyWatchEvents.Listener.NONE);
     }
 
     /**
@@ -97,19 +98,21 @@ public final class EtcdStore implements MultiVersionStore, FilteredWatchStore, L
      * @param serializable whether to send every read as serializable, even if the workload expects a linearizable one
      * @param checkedIssues the known bugs to check for
      * @param direct whether the endpoint is known to be a member
+     * @param earlyEvents observes the watches without a start revision
      */
     public EtcdStore(
             PinnedChannel channel,
             EtcdLeases leases,
             boolean serializable,
             Set<EtcdIssue> checkedIssues,
-            boolean direct) {
+            boolean direct, EarlyWatchEvents.Listener earlyEvents) {
         this.channel = channel;
         this.leases = leases;
         this.locks = new EtcdLocks(channel, checkedIssues.contains(EtcdIssue.LOCK_WITHOUT_KEY));
         this.rpcs = new StoreRpcs(serializable, checkedIssues);
         this.checkedIssues = checkedIssues;
         this.direct = direct;
+this.earlyEvents = earlyEvents;
     }
 
     @Override
@@ -157,7 +160,7 @@ public final class EtcdStore implements MultiVersionStore, FilteredWatchStore, L
         WatchCreateRequest real = StoreRpcs.filtered(
                 StoreRpcs.watch(watched.keys(), Math.max(1, from), watched.previous()), watched.events());
         if (from == 0) {
-            return toWatchStream(new CurrentWatch(channel, real));
+            return toWatchStream(new CurrentWatch(channel, real, earlyEvents));
         }
         if (!watched.script().isEmpty()) {
             return toWatchStream(new ScriptedStream(channel, real, watched.script()));

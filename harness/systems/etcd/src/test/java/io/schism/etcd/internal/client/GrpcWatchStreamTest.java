@@ -1,5 +1,7 @@
 package io.schism.etcd.internal.client;
 
+import io.schism.nemesis.control.Node;
+import io.schism.checkers.Guarantee;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.Test;
 /** Tests a stream that reports watch 1 among others, against a server with scripted responses. */
 class GrpcWatchStreamTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final EarlyWatchEvents earlyEvents = new EarlyWatchEvents();
 
     @Test
     void rejectsAnEventAfterItsWatchWasCancelled() throws IOException {
@@ -69,8 +73,18 @@ class GrpcWatchStreamTest {
         assertThatThrownBy(() -> currentWatch(8, 7)).isInstanceOf(WrongResponseException.class);
     }
 
+    @Test
+    void countsEachWatchThatBeginsBeforeItsConfirmedRevision() throws IOException {
+        assertThat(currentWatch(6, 7, 8)).containsExactly(8L);
+        assertThat(currentWatch(8, 9)).containsExactly(8L, 9L);
+
+        assertThat(earlyEvents.finish().guarantees())
+                .extracting(Guarantee::describe)
+                .containsExactly("watch-starts-after-confirmation: 1 checked, 1 excused by early-watch-event");
+    }
+
     /** Returns which events a watch passes on that was registered between revisions 5 and 7. */
-    private static List<Long> currentWatch(long... revisions) throws IOException {
+    private List<Long> currentWatch(long... revisions) throws IOException {
         List<WatchResponse> script = new ArrayList<>(List.of(created(0, 5), created(1, 7)));
         for (long revision : revisions) {
             WatchResponse.Builder response = event(1).toBuilder();
@@ -78,7 +92,8 @@ class GrpcWatchStreamTest {
             script.add(response.build());
         }
         return withServer(2, script, channel -> {
-            try (CurrentWatch watch = new CurrentWatch(channel, WatchCreateRequest.getDefaultInstance())) {
+            EarlyWatchEvents.Listener listener = (age, early) -> earlyEvents.accept(new EarlyWatchEvents.FirstWatchEvent(age.toNanos(), 0, new Node("n1"), early));
+            try (CurrentWatch watch = new CurrentWatch(channel, WatchCreateRequest.getDefaultInstance(), listener)) {
                 return Stream.generate(() -> watch.next(TIMEOUT).orElseThrow())
                         .limit(1 + revisions.length)
                         .flatMap(response -> response.getEventsList().stream())
