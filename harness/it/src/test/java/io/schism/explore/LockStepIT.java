@@ -303,6 +303,16 @@ class LockStepIT {
     }
 
     @Test
+    void bootstrapsThroughADiscoveryService() throws IOException {
+        NeedsEtcd.version("3.7");
+        String replay = "replay " + schedule("voters=3", "runbook discovery\nheal") + " --binary ";
+        Path ignoringSize = withHiddenFlag("$(case \"$*\" in *--discovery-token*) echo --discovery-token=2 ;; esac)");
+
+        run(0, replay + "3.7");
+        assertThat(run(1, replay + ignoringSize).get("reason").asText()).contains("discover-full-cluster");
+    }
+
+    @Test
     void keepsItsDataBesideBoundaryValues() throws IOException {
         NeedsEtcd.version("3.7");
 

@@ -135,6 +135,13 @@ final class Bystander {
         }
     }
 
+    /** Opens the socket of a {@link DiscoveryService} if the flags of a start name it. */
+    void prepare(AlteredStart start) throws IOException {
+        if (start.flags().stream().anyMatch(flag -> flag.endsWith(DiscoveryService.SOCKET)) && listening.add(DiscoveryService.SOCKET)) {
+            sockets.listen(directory.resolve(DiscoveryService.SOCKET), DiscoveryService::new);
+        }
+    }
+
     /** Accepts single messages, and nothing else. */
     private void serve(Connection connection, FullHttpRequest request) throws IOException {
         HttpResponseStatus status = HttpResponseStatus.NOT_FOUND;

@@ -411,6 +411,7 @@ public final class EtcdDriver implements LockStep.Driver {
         }
         Optional<AlteredStart> start = program.runbooks().startAfter(request);
         if (start.isPresent()) {
+            bystander.prepare(start.get());
             runbooks.alterNextStart(start.get());
             response.accept(new Response(Optional.empty(), List.of()));
         } else if (check.isPresent() && check.get().target().isLocal()) {

@@ -33,7 +33,7 @@ import java.util.TreeMap;
  */
 final class UnixGrpcClient implements UnixSockets.Receiver {
     /** A message starts with a flag for compression, and its length. */
-    private static final int PREFIX_BYTES = 5;
+    static final int PREFIX_BYTES = 5;
 
     private final Map<Integer, Call> calls = new TreeMap<>();
     private final Http2ConnectionHandler http = new Http2ConnectionHandlerBuilder()
@@ -79,12 +79,7 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
         return new Sender() {
             @Override
             public void send(byte[] message, boolean last) throws IOException {
-                ByteBuf framed = Unpooled.wrappedBuffer(
-                        ByteBuffer.allocate(PREFIX_BYTES)
-                                .putInt(1, message.length)
-                                .array(),
-                        message);
-                var unused = http.encoder().writeData(context, stream, framed, 0, last, context.newPromise());
+                var unused = http.encoder().writeData(context, stream, frame(message), 0, last, context.newPromise());
                 flush();
             }
 
@@ -96,6 +91,11 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
                 }
             }
         };
+    }
+
+    /** Returns a message with its prefix. */
+    static ByteBuf frame(byte[] message) {
+        return Unpooled.wrappedBuffer(ByteBuffer.allocate(PREFIX_BYTES).putInt(1, message.length).array(), message);
     }
 
     private void flush() throws IOException {

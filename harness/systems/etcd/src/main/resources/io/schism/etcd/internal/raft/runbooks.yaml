@@ -2782,3 +2782,53 @@
         - restart
     - name: after-migration
       each: [put]
+
+# The token is the size of the cluster. A peer at unix://absent:1 has registered first.
+- name: discovery
+  not-with: [wal-dir]
+  since-minor: 6
+  tasks:
+    - partitioned:
+        - name: discover-full-cluster
+          start: empty
+          flags:
+            - --initial-cluster=
+            - "--discovery-endpoints=unix://discovery:1"
+            - --discovery-token=1
+          refused: true
+        - name: discover-cluster-without-size
+          start: empty
+          flags:
+            - --initial-cluster=
+            - "--discovery-endpoints=unix://discovery:1"
+            - --discovery-token=none
+          refused: true
+        - name: discover-duplicate-url
+          start: empty
+          flags:
+            - --initial-cluster=
+            - "--discovery-endpoints=unix://discovery:1"
+            - --discovery-token=2
+            - "--initial-advertise-peer-urls=unix://absent:1"
+          refused: true
+        - name: discover-registered-peer
+          start: empty
+          flags:
+            - --initial-cluster=
+            - "--discovery-endpoints=unix://discovery:1"
+            - --discovery-token=2
+        - name: list-discovered-members
+          peer: GET /members
+          expect: '(?s)^(?=.*"name":"registered")(?=.*"$URL")'
+        - name: ignore-discovery-after-bootstrap
+          start: scratch
+          flags:
+            - --initial-cluster=
+            - "--discovery-endpoints=unix://discovery:1"
+            - --discovery-token=1
+        - name: keep-discovered-members
+          peer: GET /members
+          expect: '(?s)^(?=.*"name":"registered")(?=.*"$URL")'
+        - restart
+    - name: after-discovery
+      each: [put]
