@@ -210,7 +210,10 @@ public class PrimaryBackup extends ToyStore {
                 Files.createFile(context.data().resolve("damage"));
             } else if (request.equals(new Request.Maintain("retire")) && !flaw.equals("careless")) {
                 var unused = Executors.newSingleThreadScheduledExecutor()
-                        .schedule(() -> Runtime.getRuntime().halt(flaw.equals("panicking") ? 2 : 0), 1, TimeUnit.MILLISECONDS);
+                        .schedule(
+                                () -> Runtime.getRuntime().halt(flaw.equals("panicking") ? 2 : 0),
+                                1,
+                                TimeUnit.MILLISECONDS);
             } else if (flaw.equals("idle-admin")) {
                 return CompletableFuture.completedFuture(true);
             } else if (flaw.equals("reelected")) {

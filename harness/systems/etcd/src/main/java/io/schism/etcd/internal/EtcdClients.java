@@ -1,18 +1,18 @@
 package io.schism.etcd.internal;
 
-import io.schism.etcd.internal.client.EarlyWatchEvents;
-import io.schism.api.event.RunExtension;
-import io.schism.api.event.EventStream;
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.ClientInterceptor;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.event.EventStream;
+import io.schism.api.event.RunExtension;
 import io.schism.api.spi.admin.OperatorClient;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.CompositeSession;
 import io.schism.api.system.Settings;
 import io.schism.checkers.Guarantee;
 import io.schism.etcd.internal.admin.EtcdReplica;
+import io.schism.etcd.internal.client.EarlyWatchEvents;
 import io.schism.etcd.internal.client.EtcdErrors;
 import io.schism.etcd.internal.client.EtcdLeases;
 import io.schism.etcd.internal.client.EtcdMembers;
@@ -146,7 +146,8 @@ final class EtcdClients {
         PinnedChannel channel = channel(address, deadline);
         boolean serializable = settings.get(EtcdSettings.READ) == Read.SERIALIZABLE;
         EtcdLeases leases = new EtcdLeases(channel);
-        EarlyWatchEvents.Listener earlyEvents = events.map(stream -> EarlyWatchEvents.listener(stream, context.node())).orElse(EarlyWatchEvents.Listener.NONE);
+        EarlyWatchEvents.Listener earlyEvents = events.map(stream -> EarlyWatchEvents.listener(stream, context.node()))
+                .orElse(EarlyWatchEvents.Listener.NONE);
         EtcdStore store = new EtcdStore(channel, leases, serializable, checkedIssues, direct, earlyEvents);
         RevisionedKeyValue keys = new RevisionedKeyValue(store);
         List<Object> abilities = new ArrayList<>(List.of(

@@ -64,7 +64,8 @@ final class CurrentWatch implements WatchSource {
         }
         if (!receivedEvent && response.getEventsCount() > 0) {
             receivedEvent = true;
-            listener.firstEvent(Duration.ofNanos(System.nanoTime() - requestedNanos), later.size() < response.getEventsCount());
+            listener.firstEvent(
+                    Duration.ofNanos(System.nanoTime() - requestedNanos), later.size() < response.getEventsCount());
         }
         for (Event event : response.getEventsList()) {
             passed = Math.max(passed, event.getKv().getModRevision());

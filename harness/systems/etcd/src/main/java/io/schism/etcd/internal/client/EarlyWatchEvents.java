@@ -17,8 +17,8 @@ import java.util.List;
  * drops such events, so the history does not show them. Not thread-safe.
  */
 public final class EarlyWatchEvents implements EventChecker<EarlyWatchEvents.FirstWatchEvent> {
-    private static final ExemptionRule EARLY =
-            new ExemptionRule("early-watch-event", "a write may fall between the creation of a watch and its confirmation");
+    private static final ExemptionRule EARLY = new ExemptionRule(
+            "early-watch-event", "a write may fall between the creation of a watch and its confirmation");
 
     private final GuaranteeTally watches = new GuaranteeTally("watch-starts-after-confirmation");
 
@@ -70,7 +70,8 @@ public final class EarlyWatchEvents implements EventChecker<EarlyWatchEvents.Fir
         if (total == 0) {
             return CheckResult.valid(name(), "no watch without a start revision delivered an event");
         }
-        String reason = Formats.count(counts.excusedCases()) + " of " + Formats.count(total, "first event") + " preceded the confirmed revision";
+        String reason = Formats.count(counts.excusedCases()) + " of " + Formats.count(total, "first event")
+                + " preceded the confirmed revision";
         return CheckResult.valid(name(), reason).withGuarantees(List.of(counts));
     }
 }

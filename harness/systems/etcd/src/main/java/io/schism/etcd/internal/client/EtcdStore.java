@@ -85,7 +85,7 @@ public final class EtcdStore implements MultiVersionStore, FilteredWatchStore, L
     private final StoreRpcs rpcs;
     private final Set<EtcdIssue> checkedIssues;
     private final boolean direct;
-private final EarlyWatchEvents.Listener earlyEvents;
+    private final EarlyWatchEvents.Listener earlyEvents;
 
     /** Creates a store whose endpoint may be a proxy. */
     public EtcdStore(PinnedChannel channel, EtcdLeases leases, boolean serializable, Set<EtcdIssue> checkedIssues) {
@@ -105,14 +105,15 @@ private final EarlyWatchEvents.Listener earlyEvents;
             EtcdLeases leases,
             boolean serializable,
             Set<EtcdIssue> checkedIssues,
-            boolean direct, EarlyWatchEvents.Listener earlyEvents) {
+            boolean direct,
+            EarlyWatchEvents.Listener earlyEvents) {
         this.channel = channel;
         this.leases = leases;
         this.locks = new EtcdLocks(channel, checkedIssues.contains(EtcdIssue.LOCK_WITHOUT_KEY));
         this.rpcs = new StoreRpcs(serializable, checkedIssues);
         this.checkedIssues = checkedIssues;
         this.direct = direct;
-this.earlyEvents = earlyEvents;
+        this.earlyEvents = earlyEvents;
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.schism.etcd.internal.raft;
 
-import java.net.ProtocolException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.schism.api.spi.tap.FrameBuffer;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.schism.etcd.internal.raft;
 
-import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnknownFieldSet;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -83,15 +83,20 @@ final class Bystander {
      * etcd, such as {@code 3.7.0}. etcd defines this {@code DowngradeVersionTestRequest} for tests of downgrades.
      */
     static byte[] proposalRequiring(String version, Map<String, String> headers) {
-        ByteString header = UnknownFieldSet.newBuilder().mergeVarintField(1, 1).build().toByteString();
-        ByteString request = field(REQUEST_HEADER, header).concat(field(VERSION_TEST, field(1, ByteString.copyFromUtf8(version))));
+        ByteString header =
+                UnknownFieldSet.newBuilder().mergeVarintField(1, 1).build().toByteString();
+        ByteString request =
+                field(REQUEST_HEADER, header).concat(field(VERSION_TEST, field(1, ByteString.copyFromUtf8(version))));
         return ByteString.copyFrom(message(MSG_PROP, 0, headers))
                 .concat(field(RaftPb.ENTRIES, field(RaftPb.ENTRY_DATA, request)))
                 .toByteArray();
     }
 
     private static ByteString field(int number, ByteString value) {
-        return UnknownFieldSet.newBuilder().mergeLengthDelimitedField(number, value).build().toByteString();
+        return UnknownFieldSet.newBuilder()
+                .mergeLengthDelimitedField(number, value)
+                .build()
+                .toByteString();
     }
 
     private static byte[] message(long type, long term, Map<String, String> headers) {
@@ -137,7 +142,8 @@ final class Bystander {
 
     /** Opens the socket of a {@link DiscoveryService} if the flags of a start name it. */
     void prepare(AlteredStart start) throws IOException {
-        if (start.flags().stream().anyMatch(flag -> flag.endsWith(DiscoveryService.SOCKET)) && listening.add(DiscoveryService.SOCKET)) {
+        if (start.flags().stream().anyMatch(flag -> flag.endsWith(DiscoveryService.SOCKET))
+                && listening.add(DiscoveryService.SOCKET)) {
             sockets.listen(directory.resolve(DiscoveryService.SOCKET), DiscoveryService::new);
         }
     }

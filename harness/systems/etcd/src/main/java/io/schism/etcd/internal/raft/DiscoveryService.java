@@ -40,7 +40,10 @@ final class DiscoveryService implements UnixSockets.Receiver {
     private final List<KeyValue> members = new ArrayList<>();
     private final Map<Integer, Call> open = new HashMap<>();
     private final Queue<Call> complete = new ArrayDeque<>();
-    private final Http2ConnectionHandler http = new Http2ConnectionHandlerBuilder().server(true).frameListener(new Frames()).build();
+    private final Http2ConnectionHandler http = new Http2ConnectionHandlerBuilder()
+            .server(true)
+            .frameListener(new Frames())
+            .build();
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final ChannelHandlerContext context;
 
@@ -65,9 +68,11 @@ final class DiscoveryService implements UnixSockets.Receiver {
     }
 
     private byte[] execute(Call call) throws IOException {
-        ByteBuffer request = call.request().skipBytes(UnixGrpcClient.PREFIX_BYTES).nioBuffer();
+        ByteBuffer request =
+                call.request().skipBytes(UnixGrpcClient.PREFIX_BYTES).nioBuffer();
         return switch (call.method()) {
-            case "/etcdserverpb.KV/Range" -> range(RangeRequest.parseFrom(request).getKey().toStringUtf8()).toByteArray();
+            case "/etcdserverpb.KV/Range" ->
+                range(RangeRequest.parseFrom(request).getKey().toStringUtf8()).toByteArray();
             case "/etcdserverpb.KV/Put" -> {
                 PutRequest put = PutRequest.parseFrom(request);
                 members.add(entry(put.getKey().toStringUtf8(), put.getValue().toStringUtf8()));
@@ -106,13 +111,22 @@ final class DiscoveryService implements UnixSockets.Receiver {
         Http2Headers headers = new DefaultHttp2Headers().status("200").add("content-type", "application/grpc");
         Http2Headers trailers = new DefaultHttp2Headers().add("grpc-status", "0");
         var unusedHeaders = http.encoder().writeHeaders(context, stream, headers, 0, false, context.newPromise());
-        var unusedData = http.encoder().writeData(context, stream, UnixGrpcClient.frame(message), 0, false, context.newPromise());
+        var unusedData = http.encoder()
+                .writeData(context, stream, UnixGrpcClient.frame(message), 0, false, context.newPromise());
         var unusedTrailers = http.encoder().writeHeaders(context, stream, trailers, 0, true, context.newPromise());
     }
 
     private final class Frames extends Http2FrameAdapter {
         @Override
-        public void onHeadersRead(ChannelHandlerContext from, int stream, Http2Headers headers, int dependency, short weight, boolean exclusive, int padding, boolean last) {
+        public void onHeadersRead(
+                ChannelHandlerContext from,
+                int stream,
+                Http2Headers headers,
+                int dependency,
+                short weight,
+                boolean exclusive,
+                int padding,
+                boolean last) {
             open.put(stream, new Call(stream, headers.path().toString(), HttpCodecs.HEAP.heapBuffer()));
         }
 

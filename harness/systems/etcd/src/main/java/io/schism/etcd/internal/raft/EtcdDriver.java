@@ -1,6 +1,5 @@
 package io.schism.etcd.internal.raft;
 
-import java.net.ProtocolException;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -22,6 +21,7 @@ import io.schism.etcd.internal.settings.EtcdIssue;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

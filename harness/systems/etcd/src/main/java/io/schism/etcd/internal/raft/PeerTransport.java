@@ -1,11 +1,11 @@
 package io.schism.etcd.internal.raft;
 
-import io.schism.etcd.internal.release.EtcdVersion;
-import java.net.ProtocolException;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.schism.etcd.internal.release.EtcdVersion;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -96,10 +96,15 @@ final class PeerTransport {
      */
     static IOException undecodable(Node sender, String version, IOException cause) {
         String defect = cause instanceof ProtocolException ? String.valueOf(cause.getMessage()) : "invalid protobuf";
-        boolean knownFormat = EtcdVersion.tryParse(version).filter(parsed -> !parsed.atLeast(3, FIRST_UNKNOWN_MINOR)).isPresent();
+        boolean knownFormat = EtcdVersion.tryParse(version)
+                .filter(parsed -> !parsed.atLeast(3, FIRST_UNKNOWN_MINOR))
+                .isPresent();
         return knownFormat
                 ? new ProtocolException(defect)
-                : new IOException("cannot decode a message of " + sender + " (" + defect + "); check whether etcd " + version + " has changed its wire format", cause);
+                : new IOException(
+                        "cannot decode a message of " + sender + " (" + defect + "); check whether etcd " + version
+                                + " has changed its wire format",
+                        cause);
     }
 
     /** Returns a clause for each invariant that a node with these members breaks, by its name. */

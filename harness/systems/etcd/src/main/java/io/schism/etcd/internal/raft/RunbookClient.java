@@ -154,7 +154,8 @@ final class RunbookClient {
         }
         headers.putIfAbsent("X-Etcd-Cluster-ID", clusterId);
         String[] methodAndPath = expand(check.path()).split(" ", 2);
-        return HttpCodecs.request(HttpMethod.valueOf(methodAndPath[0]), methodAndPath[1], headers, peerBody(body, headers));
+        return HttpCodecs.request(
+                HttpMethod.valueOf(methodAndPath[0]), methodAndPath[1], headers, peerBody(body, headers));
     }
 
     private static byte[] peerBody(String body, Map<String, String> headers) {

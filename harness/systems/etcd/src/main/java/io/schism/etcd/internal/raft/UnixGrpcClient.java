@@ -95,7 +95,8 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
 
     /** Returns a message with its prefix. */
     static ByteBuf frame(byte[] message) {
-        return Unpooled.wrappedBuffer(ByteBuffer.allocate(PREFIX_BYTES).putInt(1, message.length).array(), message);
+        return Unpooled.wrappedBuffer(
+                ByteBuffer.allocate(PREFIX_BYTES).putInt(1, message.length).array(), message);
     }
 
     private void flush() throws IOException {

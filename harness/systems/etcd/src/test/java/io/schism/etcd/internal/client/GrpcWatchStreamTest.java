@@ -1,7 +1,5 @@
 package io.schism.etcd.internal.client;
 
-import io.schism.nemesis.control.Node;
-import io.schism.checkers.Guarantee;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +12,9 @@ import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.schism.checkers.Guarantee;
 import io.schism.grpc.spi.PinnedChannel;
+import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.WrongResponseException;
 import java.io.IOException;
@@ -92,7 +92,8 @@ class GrpcWatchStreamTest {
             script.add(response.build());
         }
         return withServer(2, script, channel -> {
-            EarlyWatchEvents.Listener listener = (age, early) -> earlyEvents.accept(new EarlyWatchEvents.FirstWatchEvent(age.toNanos(), 0, new Node("n1"), early));
+            EarlyWatchEvents.Listener listener = (age, early) ->
+                    earlyEvents.accept(new EarlyWatchEvents.FirstWatchEvent(age.toNanos(), 0, new Node("n1"), early));
             try (CurrentWatch watch = new CurrentWatch(channel, WatchCreateRequest.getDefaultInstance(), listener)) {
                 return Stream.generate(() -> watch.next(TIMEOUT).orElseThrow())
                         .limit(1 + revisions.length)

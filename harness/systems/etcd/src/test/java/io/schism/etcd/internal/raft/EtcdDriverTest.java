@@ -1,9 +1,7 @@
 package io.schism.etcd.internal.raft;
 
-import static org.assertj.core.api.Assertions.assertThatIOException;
-import java.util.Arrays;
-import java.net.ProtocolException;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -14,12 +12,14 @@ import io.schism.etcd.internal.raft.UnixSockets.Connection;
 import io.schism.etcd.internal.release.EtcdVersion;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -122,8 +122,10 @@ class EtcdDriverTest {
 
     @ParameterizedTest
     @CsvSource({"3.7.5, true", "3.8.0-alpha.0, false"})
-    void aMalformedMessageIsAViolationOnlyInAKnownVersion(String version, boolean violation, @TempDir Path directory) throws IOException {
-        Map<String, String> headers = Map.of("X-PeerURLs", EtcdDriver.peerUrl(N2), "X-Server-From", "2", "X-Raft-To", "1");
+    void aMalformedMessageIsAViolationOnlyInAKnownVersion(String version, boolean violation, @TempDir Path directory)
+            throws IOException {
+        Map<String, String> headers =
+                Map.of("X-PeerURLs", EtcdDriver.peerUrl(N2), "X-Server-From", "2", "X-Raft-To", "1");
         byte[] heartbeat = Bystander.staleHeartbeat(headers);
         try (ScriptedMembers cluster = new ScriptedMembers(directory, version)) {
             cluster.post(headers, heartbeat);

@@ -1,17 +1,17 @@
 package io.schism.ratis.internal.node;
 
-import static io.schism.ratis.internal.node.Expectations.require;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import java.util.Collections;
 import static io.schism.ratis.internal.node.Expectations.await;
 import static io.schism.ratis.internal.node.Expectations.expectSuccess;
+import static io.schism.ratis.internal.node.Expectations.require;
 
 import io.schism.ratis.internal.node.ScriptedFollower.Outcome;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -77,7 +77,9 @@ final class LeaderModel {
             try (StandaloneServer node = StandaloneServer.follower(testbed, voters.toArray(RaftPeer[]::new))) {
                 elect(node, followers.get(0).caller, snapshotLength);
                 requireCatchUp(node, followers);
-                require(current.takeRequests(InstallSnapshotRequestProto.class).isEmpty(), "a follower with the whole log was sent a snapshot after a connection error");
+                require(
+                        current.takeRequests(InstallSnapshotRequestProto.class).isEmpty(),
+                        "a follower with the whole log was sent a snapshot after a connection error");
             }
         }
     }

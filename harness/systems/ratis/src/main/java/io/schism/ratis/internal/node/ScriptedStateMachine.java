@@ -88,7 +88,8 @@ final class ScriptedStateMachine extends BaseStateMachine {
         events.add(event);
         if (started) {
             try {
-                var unused = getServer().join().getDivision(getGroupId()).getInfo().getLeaderId();
+                var unused =
+                        getServer().join().getDivision(getGroupId()).getInfo().getLeaderId();
             } catch (IOException removed) {
                 // The server no longer has this group.
             }

@@ -176,7 +176,8 @@ public final class StandaloneChecks {
                     "storage",
                     List.of(
                             new Operation("format-and-lock", StorageChecks::formatAndLock),
-                            new Operation("choose-directory", StorageChecks::chooseDirectory), new Operation("skip-unusable-volumes", StorageChecks::skipUnusableVolumes),
+                            new Operation("choose-directory", StorageChecks::chooseDirectory),
+                            new Operation("skip-unusable-volumes", StorageChecks::skipUnusableVolumes),
                             new Operation("read-corrupt-segment", StorageChecks::readCorruptSegment),
                             new Operation("reject-worker-settings", StorageChecks::rejectWorkerSettings),
                             new Operation("apply-corruption-policy", StorageChecks::applyCorruptionPolicy),

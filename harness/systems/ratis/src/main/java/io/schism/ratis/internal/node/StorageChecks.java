@@ -65,7 +65,9 @@ final class StorageChecks {
             node.set("storage.free-space.min", "1000TB").requireRefusal(StartupOption.FORMAT, "too little free space");
             Files.createDirectories(usable.resolve("other"));
             Files.createFile(file);
-            node.set("storage.free-space.min", "0MB").set("storage.dir", file).requireRefusal(StartupOption.FORMAT, "a file in place of its volume");
+            node.set("storage.free-space.min", "0MB")
+                    .set("storage.dir", file)
+                    .requireRefusal(StartupOption.FORMAT, "a file in place of its volume");
             node.set("storage.dir", file + "," + usable).start(StartupOption.FORMAT);
             expectSuccess(node.write(COMMAND));
         }

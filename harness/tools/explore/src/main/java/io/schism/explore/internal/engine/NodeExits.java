@@ -1,11 +1,11 @@
 package io.schism.explore.internal.engine;
 
-import java.net.ProtocolException;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.process.ControlledProcess;
 import io.schism.results.Incident;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -102,14 +102,16 @@ final class NodeExits {
     }
 
     /** Kills a node whose connections can no longer be decoded, and records that as its failure. */
-    static void recordMalformedMessage(SteppedCluster cluster, SteppedNode node, ProtocolException defect) throws IOException {
+    static void recordMalformedMessage(SteppedCluster cluster, SteppedNode node, ProtocolException defect)
+            throws IOException {
         cluster.kill(node);
         cluster.log.reacted("sends a malformed message");
         cluster.failures.add(cluster.log.failure(
                 SystemFailure.IMPOSSIBLE_RESPONSE,
                 "malformed message",
                 node.name(),
-                node.name() + " sent a malformed message: " + CrashReport.printable(String.valueOf(defect.getMessage())),
+                node.name() + " sent a malformed message: "
+                        + CrashReport.printable(String.valueOf(defect.getMessage())),
                 List.of()));
     }
 

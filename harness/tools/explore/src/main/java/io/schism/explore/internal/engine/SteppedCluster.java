@@ -1,6 +1,5 @@
 package io.schism.explore.internal.engine;
 
-import java.net.ProtocolException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.application.ApplicationCall;
 import io.schism.api.spi.process.CrashReport;
@@ -26,6 +25,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.results.Incident;
 import io.schism.results.RoleChange;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

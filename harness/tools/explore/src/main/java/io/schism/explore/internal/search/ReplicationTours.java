@@ -1,7 +1,5 @@
 package io.schism.explore.internal.search;
 
-import java.util.function.Predicate;
-import java.util.List;
 import io.schism.explore.internal.engine.HeldMessages.Held;
 import io.schism.explore.internal.engine.RetriedWrites.WriteState;
 import io.schism.explore.internal.engine.SteppedNode;
@@ -10,8 +8,10 @@ import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /** The tours of replication and leadership, and those of the runbooks. Single-use. */
@@ -84,7 +84,8 @@ final class ReplicationTours extends TourPolicy {
 
     private void readWhileLagging(boolean changesLeader, boolean confirmsReads) throws IOException {
         Node lagging = follower();
-        Predicate<Held> isAppend = held -> held.message().to().equals(lagging) && held.message().kind().equals("append");
+        Predicate<Held> isAppend = held ->
+                held.message().to().equals(lagging) && held.message().kind().equals("append");
         network.blockAppendsTo(lagging);
         if (changesLeader) {
             apply(StepKind.TRANSFER, leader(), otherFollower(lagging));
@@ -95,7 +96,8 @@ final class ReplicationTours extends TourPolicy {
             write();
             apply(StepKind.READ, lagging);
             exchangeHeartbeats(lagging, confirmsReads);
-            Optional<Held> oldest = cluster.messages().all().stream().filter(isAppend).findFirst();
+            Optional<Held> oldest =
+                    cluster.messages().all().stream().filter(isAppend).findFirst();
             if (oldest.isPresent()) {
                 cluster.apply(cluster.messages().stepFor(oldest.get()));
             }

@@ -91,7 +91,10 @@ final class StoreRecoveryTours extends RecoveryTours {
 
     /** A node that applies nothing for a while must not respond from its old state, even once its wait times out. */
     void applyLate() throws IOException {
-        inAnyOrder(() -> applyLate(leader(), follower(), false), () -> applyLate(leader(), follower(), true), () -> applyLate(follower(), leader(), false));
+        inAnyOrder(
+                () -> applyLate(leader(), follower(), false),
+                () -> applyLate(leader(), follower(), true),
+                () -> applyLate(follower(), leader(), false));
     }
 
     private void applyLate(Node slow, Node endpoint, boolean timesOut) throws IOException {

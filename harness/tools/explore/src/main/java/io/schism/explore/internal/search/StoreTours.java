@@ -1,11 +1,11 @@
 package io.schism.explore.internal.search;
 
-import io.schism.checkers.store.StoreRequest.Delete;
 import io.schism.checkers.store.EventFilter;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreRequest.Compact;
+import io.schism.checkers.store.StoreRequest.Delete;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.WatchOptions;
 import io.schism.explore.internal.engine.SteppedNode;

@@ -33,11 +33,17 @@ class SteppedWatchesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"impaired, VALID, 1", "removed, VALID, 1", "leaving, INVALID, 0", "terminating, VALID, 1", "healthy, INVALID, 0"})
+    @CsvSource({
+        "impaired, VALID, 1",
+        "removed, VALID, 1",
+        "leaving, INVALID, 0",
+        "terminating, VALID, 1",
+        "healthy, INVALID, 0"
+    })
     void aNodeMayEndAWatchOnlyAfterACause(String state, Verdict verdict, long tolerated) throws IOException {
         node.impaired = state.equals("impaired");
         removed = state.equals("removed");
-node.removalRequested = removed || state.equals("leaving");
+        node.removalRequested = removed || state.equals("leaving");
         node.terminating = state.equals("terminating");
 
         assertThat(audit(watchOn(new RejectedWatches()))).isEqualTo(verdict);

@@ -13,7 +13,8 @@ class RewritingLoaderTest {
             loader.clearAssertionStatus(); // Surefire enables all of them
 
             assertThat(loader.loadClass(tested).desiredAssertionStatus()).isTrue();
-            assertThat(loader.loadClass("org.assertj.core.util.Lists").desiredAssertionStatus()).isFalse();
+            assertThat(loader.loadClass("org.assertj.core.util.Lists").desiredAssertionStatus())
+                    .isFalse();
         }
     }
 }
