@@ -94,8 +94,9 @@ public interface LockStep extends VariedSettings {
         }
 
         /**
-         * Returns the settings for a tour in which work piles up behind a slow disk, with which a few writes overflow
-         * the queues and buffers in front of the log. Without any, as by default, that tour is left out.
+         * Returns the settings with which a few writes overflow the queues, buffers and batches in front of a disk.
+         * One tour combines them with a slow disk, and is left out if there are none, as by default. For a store,
+         * another crashes a node after each of its transactions.
          */
         default Map<String, String> backpressureSettings() {
             return Map.of();

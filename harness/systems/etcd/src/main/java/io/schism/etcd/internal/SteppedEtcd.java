@@ -198,6 +198,11 @@ final class SteppedEtcd implements LockStep.Servers {
         return all;
     }
 
+    @Override
+    public Map<String, String> backpressureSettings() {
+        return Map.of("etcd.backend-batch-limit", "4");
+    }
+
     /** The default would be slow, because each repair copies the whole preallocated segment. */
     @Override
     public Optional<Map<String, String>> logRepairSettings() {

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import io.schism.checkers.store.StoreRequest.Delete;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
@@ -66,15 +67,29 @@ final class StandingClients {
             send(node, new Grant(RequestSource.ENDLESS_TTL, lease));
             leases.add(lease);
         }
+        putAll(node, KEYS_PER_LEASE, number, lease);
+        if (leases.size() > LIVE_LEASES) {
+            send(node, new Revoke(leases.remove()));
+        }
+    }
+
+    /** Writes a number of keys without a lease in one transaction. */
+    void putAll(Node node, int keys) throws IOException {
+        putAll(node, keys, cluster.length(), 0);
+    }
+
+    private void putAll(Node node, int keys, long number, long lease) throws IOException {
         List<StoreRequest> puts = new ArrayList<>();
-        for (int i = 0; i < KEYS_PER_LEASE; i++) {
+        for (int i = 0; i < keys; i++) {
             String name = number + "-" + i;
             puts.add(new Put(KEYS.first() + (i == 0 ? "latest" : name), "s" + name, lease, false));
         }
         send(node, new Txn(List.of(), puts));
-        if (leases.size() > LIVE_LEASES) {
-            send(node, new Revoke(leases.remove()));
-        }
+    }
+
+    /** Deletes the keys of all these clients in one request. */
+    void deleteAll(Node node) throws IOException {
+        send(node, new Delete(KEYS, false));
     }
 
     /** Sends each node a keep-alive for each lease, whether or not it has applied the grant. */

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.search;
 
+import java.util.List;
 import io.schism.explore.internal.engine.SteppedNode;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -23,6 +24,8 @@ final class StoreRecoveryTours extends RecoveryTours {
 
     /** etcd waits one second for its applied index before it serves a lease request. */
     private static final int TICKS_TO_TIME_OUT = 2;
+
+    private static final List<Integer> TRANSACTION_SIZES = List.of(2, 5, 8, 11);
 
     private final StandingClients clients;
 
@@ -86,6 +89,23 @@ final class StoreRecoveryTours extends RecoveryTours {
                 flow();
             }
             apply(StepKind.CRASH, leader());
+        }
+    }
+
+    /** Crashes a node right after writes of various sizes. Each must be atomic, wherever a batch of the store ends. */
+    void crashAfterTransactions() throws IOException {
+        for (int keys : TRANSACTION_SIZES) {
+            crashAfter(() -> clients.putAll(leader(), keys));
+            crashAfter(() -> clients.deleteAll(leader()));
+        }
+        crashAfter(this::burst);
+    }
+
+    private void crashAfter(Stage requests) throws IOException {
+        if (isHealthy()) {
+            requests.run();
+            apply(StepKind.CRASH, leader());
+            step(StepKind.SETTLE, "");
         }
     }
 

@@ -98,7 +98,7 @@ public final class Tour {
             return tours;
         }
         if (hasOwnStore(servers)) {
-            tours.addAll(ofStore(voters, chosenVoters.orElse(1)));
+            tours.addAll(ofStore(servers, voters, chosenVoters.orElse(1)));
         }
         Setup plain = new Setup(voters, false, false);
         var replication = new Family<>(plain, ReplicationTours::new);
@@ -159,7 +159,7 @@ public final class Tour {
         return servers.storeSupport().isPresent() && !(servers instanceof EmbeddedServers);
     }
 
-    private static List<Tour> ofStore(int voters, int fewestVoters) {
+    private static List<Tour> ofStore(LockStep.Servers servers, int voters, int fewestVoters) {
         Setup replicated = new Setup(voters, false, true);
         Setup smallest = new Setup(fewestVoters, false, true);
         List<Tour> tours = new ArrayList<>();
@@ -172,6 +172,8 @@ public final class Tour {
         tours.add(new Family<>(replicated, StoreTours::new).tour(StoreTours::replicated, "store-replicated"));
         tours.add(new Family<>(smallest, StoreRecoveryTours::new)
                 .tour(StoreRecoveryTours::restartAfterEachRequest, "store-restarts"));
+        Setup smallBatches = new Setup(fewestVoters, false, true, true, servers.backpressureSettings());
+        tours.add(new Family<>(smallBatches, StoreRecoveryTours::new).tour(StoreRecoveryTours::crashAfterTransactions, "store-batches"));
         return tours;
     }
 
