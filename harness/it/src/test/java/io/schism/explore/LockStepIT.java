@@ -351,6 +351,7 @@ class LockStepIT {
         "migration, --snapshot-count=1, refuse-to-migrate-with-incompatible-entry",
         "removal, --strict-reconfig-check=true, remove-local-member",
         "pile-up, --feature-gates=LeaseCheckpoint=false, expire-spread-leases",
+        "retention, --snapshot-catchup-entries=1000, send-snapshot-to-slow-learner",
         "quota, --quota-backend-bytes=0, await-alarm-of-applied-put",
         "repair, --force-new-cluster=false, put-after-regaining-quorum",
         "recovery, --quota-backend-bytes=0, exceed-quota",

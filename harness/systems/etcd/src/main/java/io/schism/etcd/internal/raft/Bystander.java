@@ -49,6 +49,7 @@ final class Bystander {
     private final Function<Node, Path> peerPorts;
     private final Set<String> addressees = new TreeSet<>();
     private final Set<String> listening = new HashSet<>();
+    private int snapshots;
     private Mode mode = Mode.SILENT;
     private Optional<Node> leader = Optional.empty();
 
@@ -148,10 +149,13 @@ final class Bystander {
         }
     }
 
-    /** Accepts single messages, and nothing else. */
+    /** Accepts single messages and snapshots, but no streams. It never finishes installing a snapshot. */
     private void serve(Connection connection, FullHttpRequest request) throws IOException {
         HttpResponseStatus status = HttpResponseStatus.NOT_FOUND;
-        if (request.uri().equals("/raft")) {
+        if (request.uri().equals("/raft/snapshot")) {
+            snapshots++;
+            status = HttpResponseStatus.NO_CONTENT;
+        } else if (request.uri().equals("/raft")) {
             ProtoFields message = new ProtoFields(request.content().nioBuffer());
             addressees.add(Long.toUnsignedString(message.number(RaftPb.TO)));
             status = HttpResponseStatus.NO_CONTENT;
@@ -185,5 +189,10 @@ final class Bystander {
     /** Returns the member IDs for which messages have arrived, separated by spaces. */
     String addressees() {
         return String.join(" ", addressees);
+    }
+
+    /** Returns how many snapshots have arrived. */
+    int snapshots() {
+        return snapshots;
     }
 }

@@ -16,6 +16,7 @@
 #   list    instead, a part of the scratch directory, whose file names are the response
 #   file    instead, a glob in the scratch directory; the response is the printable text of its last match
 #   heard   instead, `bystander`; the response is the member IDs for which unix://bystander:1 has received messages
+#           or `snapshots`, whose response is how many of those the bystanders have received
 #   collect instead, the name of a deferred task, whose response it verifies
 #   abandon instead, `all`; closes the connections of the deferred tasks, which cancels their requests
 #   deferred
@@ -2831,4 +2832,60 @@
           expect: '(?s)^(?=.*"name":"registered")(?=.*"$URL")'
         - restart
     - name: after-discovery
+      each: [put]
+
+# A follower catches up under load only if its leader retains the entries after the snapshot that it is installing.
+- name: retention
+  not-with: [wal-dir, max-learners]
+  since-minor: 6
+  tasks:
+    - partitioned:
+        - name: start-with-short-log
+          start: alone
+          flags: [--snapshot-count=2, --snapshot-catchup-entries=1]
+        - name: before-slow-learner
+          each: [put]
+        - name: add-slow-learner
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:1"], isLearner: true}
+          bystanders: stalled
+          expect: '"isLearner":true|Peer URLs already exists'
+        - name: put-until-compacted
+          post: kv/put
+          body: {key: $KEY}
+          times: 8
+        - name: heartbeat-put-until-compacted
+          each: [status]
+          after-seconds: 1
+        - name: send-snapshot-to-slow-learner
+          heard: snapshots
+          expect: '^([1-9]\d*)$'
+          save: SENT
+        - name: put-during-installation
+          post: kv/put
+          body: {key: $KEY}
+          times: 8
+        - name: heartbeat-put-during-installation
+          each: [status]
+          after-seconds: 1
+        - name: retain-log-during-installation
+          heard: snapshots
+          expect: '^$SENT$'
+          once: true
+        - name: put-long-after-snapshot
+          post: kv/put
+          body: {key: $KEY}
+          times: 8
+          after-seconds: 120
+        - name: heartbeat-put-long-after-snapshot
+          each: [status]
+          after-seconds: 1
+        - name: resume-compaction-after-snapshot
+          heard: snapshots
+          expect: '^(?!$SENT$)\d+$'
+        - name: after-slow-learner
+          each: [put]
+          bystanders: silent
+        - restart
+    - name: after-retention
       each: [put]
