@@ -1,5 +1,6 @@
 package io.schism.ratis.internal.node;
 
+import org.apache.ratis.server.raftlog.RaftLog;
 import static io.schism.ratis.internal.node.Expectations.await;
 import static io.schism.ratis.internal.node.Expectations.expectError;
 import static io.schism.ratis.internal.node.Expectations.expectSuccess;
@@ -79,6 +80,20 @@ final class ContainmentChecks {
             CompletableFuture<Boolean> later = group.append(1);
             settle();
             require(!later.getNow(false), "a follower acknowledged an entry after its log had failed");
+        }
+    }
+
+    /** A log that lists the rejected entry would replicate or commit what it has never stored. */
+    static void rejectStateMachineData(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
+            node.start();
+            expectSuccess(node.write("stored"));
+            RaftLog log = node.division().getRaftLog();
+            node.stateMachine().rejectsData = true;
+            CompletableFuture<RaftClientReply> write = node.write("rejected");
+            settle();
+            require(!succeeded(write), "a write succeeded although DataApi.write threw");
+            requireEqual(log.getNextIndex(), log.getFlushIndex() + 1, "the next index after DataApi.write threw");
         }
     }
 

@@ -58,6 +58,9 @@ final class ScriptedStateMachine extends BaseStateMachine {
     /** Whether {@link #applyTransaction} and {@link #takeSnapshot} throw. */
     volatile boolean broken;
 
+    /** Whether {@link #write} throws instead of returning a future. */
+    volatile boolean rejectsData;
+
     /** What {@link #preAppendTransaction} waits for, while Ratis holds the lock of the server. */
     volatile CompletableFuture<Void> preAppended = CompletableFuture.allOf();
 
@@ -170,6 +173,9 @@ final class ScriptedStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<?> write(LogEntryProto entry) {
+        if (rejectsData) {
+            throw new UnsupportedOperationException("scripted failure");
+        }
         return dataWritten;
     }
 
