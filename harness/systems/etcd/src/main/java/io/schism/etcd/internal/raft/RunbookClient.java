@@ -90,7 +90,12 @@ final class RunbookClient {
     /** Performs a {@linkplain Target#isLocal local} task. */
     Response inspect(Check check, Bystander bystander) throws IOException {
         return switch (check.target()) {
-            case HEARD -> verify(check, check.path().equals("snapshots") ? Integer.toString(bystander.snapshots()) : bystander.addressees());
+            case HEARD ->
+                verify(
+                        check,
+                        check.path().equals("snapshots")
+                                ? Integer.toString(bystander.snapshots())
+                                : bystander.addressees());
             case COLLECT -> verify(check, deferredResponses.getOrDefault(check.path(), "nothing yet"));
             case ABANDON -> abandonDeferred();
             case FILE -> verify(check, textOfLastMatch(scratch.resolve(check.path())));

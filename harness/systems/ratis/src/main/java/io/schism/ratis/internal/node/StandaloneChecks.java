@@ -91,7 +91,8 @@ public final class StandaloneChecks {
                     List.of(
                             new Operation("stop-updater-after-exception", ContainmentChecks::stopUpdaterAfterException),
                             new Operation("fail-snapshot", ContainmentChecks::failSnapshot),
-                            new Operation("fail-log-worker", ContainmentChecks::failLogWorker), new Operation("reject-state-machine-data", ContainmentChecks::rejectStateMachineData),
+                            new Operation("fail-log-worker", ContainmentChecks::failLogWorker),
+                            new Operation("reject-state-machine-data", ContainmentChecks::rejectStateMachineData),
                             new Operation("fill-task-queue", ContainmentChecks::fillTaskQueue),
                             new Operation("step-down-for-later-term", ContainmentChecks::stepDownForLaterTerm),
                             new Operation("wait-for-failed-reply", ContainmentChecks::waitForFailedReply),

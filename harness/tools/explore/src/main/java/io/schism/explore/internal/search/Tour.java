@@ -173,7 +173,8 @@ public final class Tour {
         tours.add(new Family<>(smallest, StoreRecoveryTours::new)
                 .tour(StoreRecoveryTours::restartAfterEachRequest, "store-restarts"));
         Setup smallBatches = new Setup(fewestVoters, false, true, true, servers.backpressureSettings());
-        tours.add(new Family<>(smallBatches, StoreRecoveryTours::new).tour(StoreRecoveryTours::crashAfterTransactions, "store-batches"));
+        tours.add(new Family<>(smallBatches, StoreRecoveryTours::new)
+                .tour(StoreRecoveryTours::crashAfterTransactions, "store-batches"));
         return tours;
     }
 
