@@ -86,13 +86,18 @@ final class ScriptedStateMachine extends BaseStateMachine {
         SNAPSHOT_TAKEN
     }
 
-    /** Records a callback, and looks up its division as an application would. That must not wait for the callback. */
+    /**
+     * Records a callback, and queries the server as an application would. That deadlocks if the server holds a lock
+     * while it waits for the callback.
+     */
     private void announce(Enum<?> event) {
         events.add(event);
         if (started) {
             try {
-                var unused =
-                        getServer().join().getDivision(getGroupId()).getInfo().getLeaderId();
+                RaftServer server = getServer().join();
+                for (RaftGroupId group : server.getGroupIds()) {
+                    var unused = server.getDivision(group).getInfo().getLeaderId();
+                }
             } catch (IOException removed) {
                 // The server no longer has this group.
             }
