@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.HashMap;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -46,6 +48,23 @@ abstract class SeededEtcd implements SteppedStore {
     /** Returns an etcd that does not cancel a watch whose next events are missing from an installed snapshot. */
     static LockStep keepingOvertakenWatches() {
         return etcdWith((release, host) -> new OvertakenWatches(release));
+    }
+
+    /** Returns an etcd whose members send a malformed response to a snapshot. */
+    static LockStep garblingAfterASnapshot() {
+        return withDriver((arguments, call) -> {
+            AtomicBoolean garbled = new AtomicBoolean();
+            Driver receiving = intercept(Driver.class, (Driver) call.call(), "deliver", (message, original) -> {
+                garbled.set(((Message) message[0]).kind().equals("snapshot"));
+                return original.call();
+            });
+            return intercept(Driver.class, receiving, "poll", (none, original) -> {
+                if (garbled.getAndSet(false)) {
+                    throw new ProtocolException("invalid protobuf");
+                }
+                return original.call();
+            });
+        });
     }
 
     /** Reacts to a message that has just been handed to its receiver. */
@@ -154,6 +173,10 @@ abstract class SeededEtcd implements SteppedStore {
                 return result;
             });
         };
+        return withDriver(drive);
+    }
+
+    private static LockStep withDriver(Interceptor drive) {
         return intercept(
                 LockStep.class,
                 new EtcdProvider(),

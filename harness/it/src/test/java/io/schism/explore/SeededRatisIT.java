@@ -99,6 +99,7 @@ class SeededRatisIT {
         "impl/PendingStepDown$PendingRequest, timeout, , administration, expire-pending-requests",
         "../grpc/server/GrpcLogAppender$StreamObservers, stop, , appender, stall-until-stream-is-ready",
         "storage/RaftStorageDirectoryImpl, hasEnoughSpace, true, storage, skip-unusable-volumes",
+        "../grpc/server/GrpcLogAppender$Event, isError, false, catch-up, catch-up-with-chunks",
         "impl/LeaderStateImpl, isRunning, true, failures, shut-down-threads",
         "raftlog/segmented/SegmentedRaftLogInputStream, close, , storage, format-and-lock",
         "raftlog/segmented/SegmentedRaftLogReader, verifyTerminator, , segments, verify-header-and-terminator",

@@ -30,6 +30,8 @@ class StoreToursIT {
         "watch-backlog, timeout n1 .*watch is compacted",
         "store-snapshots, deliver snapshot",
         "store-restarts, maintain n1 list-alarms",
+        "lagging-reads, drop read-index",
+        "store-batches, request n1 delete",
         "apply-late, hold-sync n1 state",
         "hold-leases, stop n",
         "crash-maintenance, crash-at n1 rename .*db",
@@ -54,7 +56,11 @@ class StoreToursIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"apply-late, read, serializable", "crash-maintenance, unsafe-no-fsync, on"})
+    @CsvSource({
+        "apply-late, read, serializable",
+        "lagging-reads, read, serializable",
+        "crash-maintenance, unsafe-no-fsync, on"
+    })
     void aTourDetectsAnUnsafeSetting(String tour, String setting, String value) throws IOException {
         assertThat(play(tour, Map.of(setting, value)).failures()).isNotEmpty();
     }
@@ -77,6 +83,15 @@ class StoreToursIT {
         assertThat(episode.failures())
                 .extracting(failure -> failure.anomaly().id())
                 .contains("watch-stuck");
+    }
+
+    @Test
+    void aMalformedMessageIsAFailureOfItsSender() throws IOException {
+        Episode episode = play(SeededEtcd.garblingAfterASnapshot(), "store-snapshots", Map.of());
+
+        assertThat(episode.failures())
+                .extracting(failure -> failure.anomaly().id())
+                .containsExactly("impossible-response (malformed message)");
     }
 
     private static Episode play(String tour, Map<String, String> settings) throws IOException {

@@ -150,6 +150,7 @@ class EtcdDriverTest {
 
         private final UnixSockets sockets = new UnixSockets();
         private final Path directory;
+        private Node reacting = N1;
 
         ScriptedMembers(Path directory) throws IOException {
             this(directory, "3.7.5");
@@ -181,6 +182,7 @@ class EtcdDriverTest {
 
         /** Sends a message from n2 to n1. */
         void post(Map<String, String> headers, byte[] message) throws IOException {
+            reacting = N2;
             byte[] request = HttpCodecs.request(HttpMethod.POST, "/raft", headers, message);
             sockets.connect(N2, directory.resolve("peer-n1:1"), request, (connection, bytes) -> {});
             settle(N2);
@@ -204,7 +206,7 @@ class EtcdDriverTest {
 
         @Override
         public Node reacting() {
-            return N1;
+            return reacting;
         }
 
         @Override

@@ -92,8 +92,8 @@ class TourGuideTest {
     @Test
     void opensWithToursAndThenLeavesMostEpisodesRandom() throws IOException {
         assertThat(toursOf(new OperatedStore(), OptionalInt.empty()))
-                .startsWith(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 20, 21, 22, 24)
-                .endsWith(32, 33, 34, 36, 40, 45);
+                .startsWith(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 21, 22, 23, 25)
+                .endsWith(34, 35, 37, 38, 41, 46);
     }
 
     @Test
