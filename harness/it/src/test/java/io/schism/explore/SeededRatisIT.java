@@ -98,7 +98,7 @@ class SeededRatisIT {
         "impl/RaftConfigurationImpl, containsInOldConf, false, election, start-in-both-confs",
         "impl/PendingStepDown$PendingRequest, timeout, , administration, expire-pending-requests",
         "../grpc/server/GrpcLogAppender$StreamObservers, stop, , appender, stall-until-stream-is-ready",
-        "storage/RaftStorageDirectoryImpl, hasEnoughSpace, true, storage, skip-unusable-volumes",
+        "storage/RaftStorageImpl, unlockOnFailure, , storage, skip-unusable-volumes",
         "../grpc/server/GrpcLogAppender$Event, isError, false, catch-up, catch-up-with-chunks",
         "impl/LeaderStateImpl, isRunning, true, failures, shut-down-threads",
         "raftlog/segmented/SegmentedRaftLogInputStream, close, , storage, format-and-lock",
