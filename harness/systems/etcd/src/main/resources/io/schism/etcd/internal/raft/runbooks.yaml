@@ -2703,8 +2703,8 @@
     - name: after-removal-runbook
       each: [put]
 
-# A downgrade begins with a snapshot, which hides the earlier entries. Resetting the storage version afterwards makes the
-# member migrate again, with entries in its WAL.
+# A downgrade begins with a snapshot, which hides the earlier entries. Resetting the storage version afterwards makes
+# the member migrate again, with entries in its WAL.
 - name: migration
   not-with: [wal-dir]
   since-minor: 7
@@ -2739,7 +2739,9 @@
           expect: '"header"|already exists'
         - name: compare-with-enumerations
           post: kv/txn
-          body: {compare: [{key: <key>, target: LEASE, result: NOT_EQUAL, lease: 1}], success: [request_put: {key: <key>}]}
+          body:
+            compare: [{key: <key>, target: LEASE, result: NOT_EQUAL, lease: 1}]
+            success: [request_put: {key: <key>}]
         - name: disarm-with-enumerations
           post: maintenance/alarm
           body: {action: DEACTIVATE, alarm: CORRUPT}

@@ -49,7 +49,7 @@ final class LeaseHolder {
         run(policy.anyOf(List.of(Fault.values())));
     }
 
-    /** Takes a lease, injects a fault, renews the lease at the other nodes and then the faulty one, and ends the fault. */
+    /** Takes a lease, injects a fault, renews the lease at other nodes and the faulty one, and ends the fault. */
     void run(Fault fault) throws IOException {
         policy.network.isolate(Set.of());
         SteppedNode victim = policy.anyNode(0.9, SteppedNode::leads);

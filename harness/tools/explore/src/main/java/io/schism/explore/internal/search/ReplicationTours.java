@@ -71,8 +71,8 @@ final class ReplicationTours extends TourPolicy {
     }
 
     /**
-     * Keeps reads waiting at a follower that lacks acknowledged writes, through each event that could release them. At a
-     * current replica, a read that is released too early still returns the right result.
+     * Keeps reads waiting at a follower that lacks acknowledged writes, through each event that could release them. At
+     * a current replica, a read that is released too early still returns the right result.
      */
     void readWhileLagging() throws IOException {
         inAnyOrder(
