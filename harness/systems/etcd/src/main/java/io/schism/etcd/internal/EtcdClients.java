@@ -111,7 +111,7 @@ final class EtcdClients {
         return jetcd;
     }
 
-    /** Counts what the clients tolerate in the verdict of a run. */
+    /** Adds the counts of retried administrative requests and early watch events to the verdict of a run. */
     void attach(RunExtension.Run run) {
         operator(run.environment()).countAttempts(run.events());
         EarlyWatchEvents.countIn(run.events());

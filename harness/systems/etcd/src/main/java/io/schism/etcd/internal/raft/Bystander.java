@@ -191,7 +191,7 @@ final class Bystander {
         return String.join(" ", addressees);
     }
 
-    /** Returns how many snapshots have arrived. */
+    /** Returns the number of Raft snapshots that members have sent to any bystander. */
     int snapshots() {
         return snapshots;
     }

@@ -30,7 +30,7 @@ import java.util.Queue;
  * of the cluster. It serves only {@code Range} and {@code Put}, so that size must not exceed two. Not thread-safe.
  */
 final class DiscoveryService implements UnixSockets.Receiver {
-    /** The name of its socket in the working directory of the members. */
+    /** The Unix socket that {@code --discovery-endpoints} names, relative to the members' working directory. */
     static final String SOCKET = "discovery:1";
 
     private static final String REGISTERED_PEER = "registered=unix://absent:1";

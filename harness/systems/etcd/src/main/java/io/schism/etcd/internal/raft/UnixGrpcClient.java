@@ -93,7 +93,7 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
         };
     }
 
-    /** Returns a message with its prefix. */
+    /** Frames a serialized message with gRPC's compression flag and length prefix. */
     static ByteBuf frame(byte[] message) {
         return Unpooled.wrappedBuffer(
                 ByteBuffer.allocate(PREFIX_BYTES).putInt(1, message.length).array(), message);

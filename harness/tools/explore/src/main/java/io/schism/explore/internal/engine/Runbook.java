@@ -252,7 +252,7 @@ public final class Runbook {
         }
     }
 
-    /** Waits for a node that {@linkplain SteppedNode#mustExit must exit}, and starts it again. */
+    /** Reports a violation unless a node exits within {@link #TICKS_TO_EXIT} ticks, and restarts it if it does. */
     private void requireExit(SteppedNode node, String signature, String violation) throws IOException {
         for (int i = 0; i < TICKS_TO_EXIT && node.running(); i++) {
             stepper.drain();

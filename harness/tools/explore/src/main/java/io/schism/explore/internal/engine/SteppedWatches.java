@@ -48,7 +48,7 @@ final class SteppedWatches {
 
     /** The requested removal of a node, which may have failed. */
     interface Removal {
-        /** Returns whether the node has begun to shut down because of it. */
+        /** Returns whether the node has learned of its removal and is shutting down. */
         boolean hasTakenEffect() throws IOException;
     }
 
