@@ -247,6 +247,7 @@ public final class EtcdDriver implements LockStep.Driver {
             status = HttpResponseStatus.NO_CONTENT;
         } else if (carriesMessage) {
             Link link = new Link(identifySender(peer, connection, request.headers()), peer);
+            transport.checkSingleRequest(link);
             byte[] payload = ByteBufUtil.getBytes(request.content());
             ByteBuffer message = ByteBuffer.wrap(payload);
             // A snapshot message has a length prefix, because the database follows it.

@@ -13,6 +13,9 @@ import java.util.Optional;
  * one and encodes the other, so even compact appends can be reordered. Not thread-safe.
  */
 final class PeerStreams {
+    /** Exceeds the 68 single requests that a member may have queued or begun before its stream came up. */
+    static final int MAX_BYPASSES = 80;
+
     private final boolean appendsOnly;
     private AppendStream encoder = new AppendStream();
 
@@ -23,6 +26,11 @@ final class PeerStreams {
 
     private Optional<Opposite> opposite = Optional.empty();
     private boolean broken;
+
+    /** Whether the member has written to its current stream, which proves that it could send messages there. */
+    private boolean attached;
+
+    private int bypasses;
 
     private record Opposite(Dialer dialer, HttpCodecs.Stream messages) {}
 
@@ -50,8 +58,12 @@ final class PeerStreams {
     /** Requests the member's stream unless that is up. The member refuses it until it knows the peer. */
     void dial() throws IOException {
         if (opposite.isPresent() && outbox.filter(Connection::isOpen).isEmpty()) {
+            attached = false;
+            bypasses = 0;
             HttpCodecs.Stream sink = message -> {
+                attached = true;
                 if (RaftPb.kind(message).isPresent()) {
+                    bypasses = 0;
                     opposite.orElseThrow().messages().add(message);
                 } else {
                     echoKeepAlive(message);
@@ -78,6 +90,12 @@ final class PeerStreams {
     /** Returns whether both streams are up. */
     boolean isOpen() {
         return isReadable() && outbox.filter(Connection::isOpen).isPresent();
+    }
+
+    /** Counts a message that the member has sent as a single request, and returns whether it ignores its stream. */
+    boolean countBypass() {
+        bypasses = attached && isOpen() ? bypasses + 1 : 0;
+        return bypasses > MAX_BYPASSES;
     }
 
     /** Returns whether the streams have been broken since the last call. */

@@ -66,12 +66,19 @@ final class PeerTransport {
         }
     }
 
-    /** Checks a request for a stream or with a message. Without these headers, a peer rejects it as incompatible. */
+    /** Checks a request for a stream or with a message. A peer needs these headers to check compatibility. */
     void checkRequest(Node sender, HttpHeaders headers) {
-        for (String required : List.of("X-Server-Version", "X-Etcd-Cluster-ID")) {
+        for (String required : List.of("X-Server-Version", "X-Min-Cluster-Version", "X-Etcd-Cluster-ID")) {
             if (headers.get(required, "").isEmpty()) {
                 violations.putIfAbsent(sender, "a request to a peer lacked the header " + required);
             }
+        }
+    }
+
+    /** Checks a message in a request of its own. Such requests are unordered, and a member drops most of a burst. */
+    void checkSingleRequest(Link link) {
+        if (streams(new Link(link.to(), link.from()), false).countBypass()) {
+            violations.putIfAbsent(link.from(), "its messages to " + link.to() + " bypassed a working stream");
         }
     }
 
