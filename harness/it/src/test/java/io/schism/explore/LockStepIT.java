@@ -352,6 +352,7 @@ class LockStepIT {
         "removal, --strict-reconfig-check=true, remove-local-member",
         "pile-up, --feature-gates=LeaseCheckpoint=false, expire-spread-leases",
         "retention, --snapshot-catchup-entries=1000, send-snapshot-to-slow-learner",
+        "hung-peers, --snapshot-catchup-entries=1000, begin-congested-transfer",
         "quota, --quota-backend-bytes=0, await-alarm-of-applied-put",
         "repair, --force-new-cluster=false, put-after-regaining-quorum",
         "recovery, --quota-backend-bytes=0, exceed-quota",

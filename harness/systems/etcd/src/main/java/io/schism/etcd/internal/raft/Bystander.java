@@ -53,17 +53,27 @@ final class Bystander {
     private Mode mode = Mode.SILENT;
     private Optional<Node> leader = Optional.empty();
 
-    /** How the bystanders react to Raft messages: to none, to all but appends, or as followers. */
+    /** How the bystanders react to Raft messages. */
     enum Mode {
         SILENT,
         /** They elect the member and confirm its leadership, but it can commit nothing. */
         STALLED,
+        /** Like {@link #STALLED}, but the transfer of a snapshot never ends. */
+        CONGESTED,
+
+        /** They accept connections, but never respond to a request of the transport, like a paused process. */
+        HUNG,
+
         FOLLOWING;
+
+        boolean withholdsResponseTo(String path) {
+            return (this == HUNG && path.startsWith("/raft")) || (this == CONGESTED && path.equals("/raft/snapshot"));
+        }
 
         boolean accepts(long type) {
             return type == RaftPb.MSG_APP
                     ? this == FOLLOWING
-                    : this != SILENT && (type == MSG_PRE_VOTE || type == MSG_VOTE || type == MSG_HEARTBEAT);
+                    : this != SILENT && this != HUNG && (type == MSG_PRE_VOTE || type == MSG_VOTE || type == MSG_HEARTBEAT);
         }
     }
 
@@ -163,8 +173,12 @@ final class Bystander {
                 respond(leader.get(), request, message);
             }
         }
-        connection.write(HttpCodecs.responseHead(status, Map.of()));
-        connection.close();
+        if (mode.withholdsResponseTo(request.uri())) {
+            connection.openedBy(leader.orElseThrow());
+        } else {
+            connection.write(HttpCodecs.responseHead(status, Map.of()));
+            connection.close();
+        }
     }
 
     private void respond(Node member, FullHttpRequest request, ProtoFields message) throws IOException {

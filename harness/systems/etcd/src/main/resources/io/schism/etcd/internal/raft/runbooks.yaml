@@ -24,6 +24,7 @@
 #   bystanders
 #           from this task on, the members at unix://bystander:1, :2 and so on are `following` the receiver, `stalled`
 #           (they respond to everything but appends), or `silent`, as they are at first
+#           `congested` ones are stalled and never end the transfer of a snapshot, and `hung` ones end no Raft request
 #   once    the first response must be the expected one
 #   exits   like `once`; the receiver must then exit, and starts as usual
 #   times   how often an HTTP request is sent in a row; $N counts from 1, and $KEY is <key0001>, <key0002> and so on
@@ -2890,4 +2891,68 @@
           bystanders: silent
         - restart
     - name: after-retention
+      each: [put]
+
+# Requests to a peer have no timeout, so only their cancellation ends them.
+- name: hung-peers
+  not-with: [wal-dir, max-learners]
+  since-minor: 6
+  tasks:
+    - partitioned:
+        - name: start-before-hung-peers
+          start: alone
+          flags: [--snapshot-count=2, --snapshot-catchup-entries=1, --enable-pprof]
+        - name: before-hung-peers
+          each: [put]
+          times: 8
+        - name: add-congested-learner
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:1"], isLearner: true}
+          bystanders: congested
+          expect: '"isLearner":true|Peer URLs already exists'
+        - name: with-congested-learner
+          each: [list-members]
+          expect: '"ID":"(\d+)"[^}]*"isLearner":true'
+          save: LEARNER
+        - name: before-congested-transfer
+          each: [put]
+          times: 8
+        - name: begin-congested-transfer
+          heard: snapshots
+          after-seconds: 1
+          expect: '^[1-9]'
+        - name: during-congested-transfer
+          each: [put, range]
+        - name: remove-congested-learner
+          post: cluster/member/remove
+          body: {ID: $LEARNER}
+          expect: '"members"|member not found'
+        - name: after-congested-learner
+          each: [put]
+        - name: cancel-requests-to-congested-learner
+          get: '/debug/pprof/goroutine?debug=1'
+          expect: '(?s)^goroutine profile(?!.*rafthttp\.\S*(?i:peer|pipeline|stream|snapshot))'
+        - name: add-hung-learner
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:2"], isLearner: true}
+          bystanders: hung
+          expect: '"isLearner":true|Peer URLs already exists'
+        - name: with-hung-learner
+          each: [list-members]
+          expect: '"ID":"(\d+)"[^}]*"isLearner":true'
+          save: LEARNER
+        - name: beside-hung-learner
+          each: [put, range]
+          after-seconds: 1
+        - name: remove-hung-learner
+          post: cluster/member/remove
+          body: {ID: $LEARNER}
+          expect: '"members"|member not found'
+        - name: after-hung-learner
+          each: [put]
+        - name: cancel-requests-to-hung-learner
+          get: '/debug/pprof/goroutine?debug=1'
+          expect: '(?s)^goroutine profile(?!.*rafthttp\.\S*(?i:peer|pipeline|stream|snapshot))'
+        - restart
+    - name: after-hung-peers
       each: [put]
