@@ -67,11 +67,12 @@ public final class EtcdRunbooks {
         COLLECT,
         ABANDON,
         FILE,
+        WAL,
         LIST;
 
         /** Returns whether it needs no request to a member. */
         boolean isLocal() {
-            return this == HEARD || this == COLLECT || this == ABANDON || this == FILE || this == LIST;
+            return this == HEARD || this == COLLECT || this == ABANDON || this == FILE || this == WAL || this == LIST;
         }
 
         String key() {

@@ -99,6 +99,7 @@ final class RunbookClient {
             case COLLECT -> verify(check, deferredResponses.getOrDefault(check.path(), "nothing yet"));
             case ABANDON -> abandonDeferred();
             case FILE -> verify(check, textOfLastMatch(scratch.resolve(check.path())));
+            case WAL -> verify(check, WalLayout.describe(scratch.resolve(check.path())));
             case LIST -> verify(check, namesIn(scratch.resolve(check.path())));
             default -> throw new IllegalArgumentException(check.target() + " needs a request");
         };

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 final class WalSegment implements RaftProtocol.FileDecoder {
     static final int METADATA = 1;
     static final int ENTRY = 2;
-    private static final int STATE = 3;
-    private static final int CHECKSUM = 4;
-    private static final int SNAPSHOT = 5;
+    static final int STATE = 3;
+    static final int CHECKSUM = 4;
+    static final int SNAPSHOT = 5;
     private static final int LENGTH_BITS = 56;
 
     private final RaftPb raft;

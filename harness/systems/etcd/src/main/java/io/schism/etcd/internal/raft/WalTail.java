@@ -21,6 +21,15 @@ enum WalTail {
     BLANK,
     /** The file ends just before the record does. */
     TRUNCATED,
+    /** The file ends right after its length. */
+    BODILESS,
+
+    /** The file ends within its length. */
+    CLIPPED,
+
+    /** It marks a snapshot, but the hard state that commits the snapshot did not reach the disk. */
+    UNCOMMITTED,
+
     /** It cannot be parsed, although no sector is missing. */
     GARBLED,
     /** It is intact, but its entry does not follow the previous one. */
@@ -39,6 +48,9 @@ enum WalTail {
 
     /** A {@code raftpb.Entry} in protobuf, with term 1 and index 2,097,152. */
     private static final byte[] DISTANT_ENTRY = {0x10, 0x01, 0x18, (byte) 0x80, (byte) 0x80, (byte) 0x80, 0x01};
+
+    /** A {@code walpb.Snapshot} with the same index and term. */
+    private static final byte[] DISTANT_SNAPSHOT = {0x08, (byte) 0x80, (byte) 0x80, (byte) 0x80, 0x01, 0x10, 0x01};
 
     /** The metadata of member 1 in cluster 1. */
     private static final byte[] OTHER_METADATA = {0x08, 0x01, 0x10, 0x01};
@@ -72,6 +84,9 @@ enum WalTail {
                     case DISCONTINUOUS -> intactFrame(WalSegment.ENTRY, DISTANT_ENTRY, checksum);
                     case FOREIGN -> intactFrame(WalSegment.METADATA, OTHER_METADATA, checksum);
                     case UNKNOWN -> intactFrame(UNKNOWN_TYPE, OTHER_METADATA, checksum);
+                    case UNCOMMITTED -> intactFrame(WalSegment.SNAPSHOT, DISTANT_SNAPSHOT, checksum);
+                    case BODILESS -> Arrays.copyOf(damagedFrame(end), Long.BYTES);
+                    case CLIPPED -> Arrays.copyOf(damagedFrame(end), Long.BYTES / 2);
                     default -> damagedFrame(end);
                 };
         byte[] bytes = Arrays.copyOf(old, end + frame.length);

@@ -15,6 +15,7 @@
 #           and the number of keys in the `largest` chunk
 #   list    instead, a part of the scratch directory, whose file names are the response
 #   file    instead, a glob in the scratch directory; the response is the printable text of its last match
+#   wal     instead, a WAL in the scratch directory; the response is its first defect, or `N intact segments`
 #   heard   instead, `bystander`; the response is the member IDs for which unix://bystander:1 has received messages
 #           or `snapshots`, whose response is how many of those the bystanders have received
 #   collect instead, the name of a deferred task, whose response it verifies
@@ -56,8 +57,8 @@
 #   environment
 #           further environment variables
 #   corrupt a text in the WAL of the scratch directory, in which one bit is flipped
-#   tail    a `holed`, `blank`, `truncated` or `garbled` record to append to the WAL of the scratch directory, or an
-#           intact one that is `discontinuous`, `foreign` or of an `unknown` type
+#   tail    a `holed`, `blank`, `truncated`, `bodiless`, `clipped` or `garbled` record to append to the WAL of the
+#           scratch directory, or an intact one that is `discontinuous`, `foreign`, `uncommitted` or of `unknown` type
 #   without paths to remove from the scratch directory, which may end in a glob
 #   with    files of garbage to add to it
 #   storage-version
@@ -2955,4 +2956,44 @@
           expect: '(?s)^goroutine profile(?!.*rafthttp\.\S*(?i:peer|pipeline|stream|snapshot))'
         - restart
     - name: after-hung-peers
+      each: [put]
+
+# Indexes reach three hexadecimal digits, and a torn record is in a segment whose checksum continues that of another.
+- name: long-wal
+  only-with: [wal-segment-bytes=2048]
+  not-with: [wal-dir]
+  since-minor: 7
+  tasks:
+    - partitioned:
+        - name: start-long-log
+          start: alone
+          flags: [--snapshot-count=20, --max-wals=0]
+        - name: fill-long-log
+          post: kv/put
+          body: {key: $KEY}
+          times: 280
+        - name: verify-wal-layout
+          wal: member/wal
+          expect: '^\d\d+ intact'
+        - name: recover-from-record-without-body
+          start: scratch
+          tail: bodiless
+        - name: after-record-without-body
+          each: [put]
+        - name: recover-from-partial-length
+          start: scratch
+          tail: clipped
+        - name: after-partial-length
+          each: [put]
+        - name: recover-from-uncommitted-snapshot
+          start: scratch
+          tail: uncommitted
+        - name: after-uncommitted-snapshot
+          each: [put]
+        - name: count-keys-of-long-log
+          post: kv/range
+          body: {key: <key>, range_end: <kez>, count_only: true}
+          expect: '"count":"280"'
+        - restart
+    - name: after-long-log
       each: [put]
