@@ -98,6 +98,8 @@ class SeededRatisIT {
         "impl/RaftConfigurationImpl, containsInOldConf, false, election, start-in-both-confs",
         "impl/PendingStepDown$PendingRequest, timeout, , administration, expire-pending-requests",
         "../grpc/server/GrpcLogAppender$StreamObservers, stop, , appender, stall-until-stream-is-ready",
+        "../grpc/server/GrpcServerProtocolService$1, replyInOrder, true, peer-service, reply-in-order",
+        "impl/ServerProtoUtils, isSuccess, true, peer-service, handle-error-of-each-call",
         "storage/RaftStorageImpl, unlockOnFailure, , storage, skip-unusable-volumes",
         "../grpc/server/GrpcLogAppender$Event, isError, false, catch-up, catch-up-with-chunks",
         "impl/LeaderStateImpl, isRunning, true, failures, shut-down-threads",

@@ -76,6 +76,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
     public static ServerBuilder<?> addService(
             ServerBuilder<?> builder, ServerServiceDefinition service, EmbeddedRatis node) {
         node.transportOfNewServer().addService(service);
+        node.testbed.addService(service);
         return builder;
     }
 

@@ -139,7 +139,7 @@ final class ScriptedPeer {
         Expectations.settle();
     }
 
-    private RaftRpcRequestProto header(RaftServer server) {
+    RaftRpcRequestProto header(RaftServer server) {
         return RaftRpcRequestProto.newBuilder()
                 .setRequestorId(peer.getId().toByteString())
                 .setReplyId(server.getId().toByteString())

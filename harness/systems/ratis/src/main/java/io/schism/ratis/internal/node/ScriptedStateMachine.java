@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -20,6 +21,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
@@ -69,6 +71,9 @@ final class ScriptedStateMachine extends BaseStateMachine {
 
     /** The leader's address in each call of {@link #notifyInstallSnapshotFromLeader}. */
     final List<String> downloadSources = new CopyOnWriteArrayList<>();
+
+    /** The index in the last call of {@link #notifyConfigurationChanged}. */
+    volatile long announcedConfiguration = RaftLog.INVALID_LOG_INDEX;
 
     /** Whether entries omit their command, which makes a large one cheap. */
     volatile boolean omitsCommands;
@@ -209,6 +214,11 @@ final class ScriptedStateMachine extends BaseStateMachine {
     @Override
     public void notifySnapshotInstalled(InstallSnapshotResult result, long index, RaftPeer peer) {
         announce(result);
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        announcedConfiguration = index;
     }
 
     @Override

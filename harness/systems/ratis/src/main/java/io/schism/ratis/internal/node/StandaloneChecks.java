@@ -119,6 +119,22 @@ public final class StandaloneChecks {
                             new Operation(
                                     "wait-until-conf-is-committed", LeaderStateChecks::waitUntilConfIsCommitted))),
             Map.entry(
+                    "peer-service",
+                    List.of(
+                            new Operation(
+                                    "handle-error-of-each-call",
+                                    PeerServiceChecks.of(PeerServiceChecks::handleErrorOfEachCall)),
+                            new Operation("reply-in-order", PeerServiceChecks.of(PeerServiceChecks::replyInOrder)),
+                            new Operation(
+                                    "replace-resent-entries",
+                                    PeerServiceChecks.of(PeerServiceChecks::replaceResentEntries)),
+                            new Operation(
+                                    "set-configuration-from-snapshot",
+                                    PeerServiceChecks.of(PeerServiceChecks::setConfigurationFromSnapshot)),
+                            new Operation(
+                                    "report-installed-index",
+                                    PeerServiceChecks.of(PeerServiceChecks::reportInstalledIndex)))),
+            Map.entry(
                     "protocol",
                     List.of(
                             new Operation("append-to-segment-cache", ProtocolChecks::appendToSegmentCache),

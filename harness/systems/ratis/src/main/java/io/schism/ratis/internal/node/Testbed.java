@@ -1,18 +1,23 @@
 package io.schism.ratis.internal.node;
 
+import io.schism.ratis.internal.raft.RatisDecoder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 
 /** The scratch directory and the scripted followers of one node's {@link StandaloneServer}. Thread-safe. */
 final class Testbed {
     private final Path directory;
     private final long modelSeed;
     private final Map<ByteString, ScriptedFollower> byId = new ConcurrentHashMap<>();
+    private final Map<String, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
     private volatile boolean usesBlockingAppender;
 
     /** An operation of a standalone runbook. */
@@ -48,6 +53,17 @@ final class Testbed {
 
     Path directory() {
         return directory;
+    }
+
+    void addService(ServerServiceDefinition service) {
+        service.getMethods()
+                .forEach(
+                        method -> methods.put("/" + method.getMethodDescriptor().getFullMethodName(), method));
+    }
+
+    /** Starts a gRPC call of a peer to the server that was built last. */
+    PeerCall<?, ?> call(String method) {
+        return new PeerCall<>(Objects.requireNonNull(methods.get(RatisDecoder.SERVICE + method)));
     }
 
     /** Creates a follower, which replaces any earlier one of that name. */
