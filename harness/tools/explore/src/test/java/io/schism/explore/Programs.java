@@ -120,6 +120,13 @@ public final class Programs {
         say("done");
     }
 
+    public static void sleepsForZero(Path data) throws InterruptedException {
+        Thread.currentThread().interrupt();
+        TimeUnit.SECONDS.sleep(0);
+        say("returned");
+        sleep(0);
+    }
+
     public static void forks(Path data) throws Exception {
         Stream.of(1, 2, 3).toList().parallelStream().forEach(Programs::say);
         IntStream.range(4, 7).parallel().forEach(Programs::say);

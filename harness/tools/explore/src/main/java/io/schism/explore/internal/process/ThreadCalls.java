@@ -89,17 +89,20 @@ public final class ThreadCalls {
 
     @Replaces(Thread.class)
     public static void sleep(long millis) throws InterruptedException {
-        sleep(MILLISECONDS, millis);
+        sleep(millis, 0);
     }
 
     @Replaces(Thread.class)
     public static void sleep(long millis, int nanos) throws InterruptedException {
-        sleep(TimeUnit.NANOSECONDS, MILLISECONDS.toNanos(millis) + nanos);
+        Strand.require().await(() -> false, MILLISECONDS.toNanos(millis) + nanos);
     }
 
+    /** Unlike {@code Thread.sleep}, this ignores an interrupt unless the time is positive. */
     @Replaces
     public static void sleep(TimeUnit unit, long time) throws InterruptedException {
-        Strand.require().await(() -> false, unit.toNanos(time));
+        if (time > 0) {
+            Strand.require().await(() -> false, unit.toNanos(time));
+        }
     }
 
     @Replaces(Thread.class)

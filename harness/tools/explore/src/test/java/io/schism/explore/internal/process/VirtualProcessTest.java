@@ -115,6 +115,13 @@ class VirtualProcessTest {
     }
 
     @Test
+    void onlyThreadSleepNoticesAnInterruptWhenTheTimeIsZero() throws IOException {
+        start("sleepsForZero");
+
+        assertThat(output()).isEqualTo("returned interrupted");
+    }
+
+    @Test
     void parallelStreamsAndForkJoinPoolsRunInTheProcess() throws IOException {
         VirtualProcess process = start("forks");
 
