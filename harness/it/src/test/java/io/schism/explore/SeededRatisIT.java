@@ -99,6 +99,8 @@ class SeededRatisIT {
         "impl/PendingStepDown$PendingRequest, timeout, , administration, expire-pending-requests",
         "../grpc/server/GrpcLogAppender$StreamObservers, stop, , appender, stall-until-stream-is-ready",
         "../grpc/server/GrpcServerProtocolService$1, replyInOrder, true, peer-service, reply-in-order",
+        "../grpc/server/GrpcLogAppender, timeoutAppendRequest, , senders, time-out-append-request",
+        "leader/LogAppenderDefault, handleException, , blocking, catch-up-with-blocking-appender",
         "impl/ServerProtoUtils, isSuccess, true, peer-service, handle-error-of-each-call",
         "storage/RaftStorageImpl, unlockOnFailure, , storage, skip-unusable-volumes",
         "../grpc/server/GrpcLogAppender$Event, isError, false, catch-up, catch-up-with-chunks",

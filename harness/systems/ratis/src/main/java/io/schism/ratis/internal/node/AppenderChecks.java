@@ -250,7 +250,7 @@ final class AppenderChecks {
         }
     }
 
-    private static void electAndPurge(ScriptedGroup group) throws IOException {
+    static void electAndPurge(ScriptedGroup group) throws IOException {
         group.node().set("log.appender.retry.policy", QUICK_RETRIES);
         group.node().set("log.purge.gap", 1).set("log.purge.upto.snapshot.index", true);
         group.elect();

@@ -38,11 +38,12 @@ final class BlockingRpc {
     /** Sends an append or a snapshot chunk, and waits for the response. */
     Object call(RaftRpcRequestProto header, Message request) throws IOException {
         if (ScriptedPeer.receives(header)) {
-            Optional<ScriptedFollower> peer = testbed.receiverOf(header);
+            Optional<ScriptedFollower> peer = testbed.receiverOf(header).filter(follower -> follower.connected);
             CompletableFuture<Message> response = new CompletableFuture<>();
             if (peer.isPresent() && peer.get().serve(header, request, response::complete) == Outcome.RESPONSE) {
                 return IOUtils.getFromFuture(response, () -> "the call to a scripted follower");
             }
+            peer.ifPresent(follower -> follower.connected = false);
             Expectations.sleep(timeout);
             throw new IOException("the peer is unreachable");
         }

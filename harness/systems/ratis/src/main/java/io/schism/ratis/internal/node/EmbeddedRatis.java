@@ -29,6 +29,7 @@ import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpc;
@@ -107,6 +108,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
         boolean blocks = leader.getRaftServer().equals(node.server)
                 ? node.usesBlockingAppender()
                 : node.testbed.usesBlockingAppender();
+        node.testbed.follower(follower.getId()).ifPresent(scripted -> scripted.viewOfLeader = follower);
         return blocks
                 ? LogAppender.newLogAppenderDefault(leader, state, follower)
                 : factory.newLogAppender(leader, state, follower);
@@ -129,6 +131,14 @@ public final class EmbeddedRatis implements EmbeddedNode {
     public static InstallSnapshotReplyProto installSnapshot(
             RaftServerRpc rpc, InstallSnapshotRequestProto request, EmbeddedRatis node) throws IOException {
         return (InstallSnapshotReplyProto) node.blocking.call(request.getServerRequest(), request);
+    }
+
+    /** Reconnects to a scripted follower, which a blocking transport does only when it is told of an error. */
+    @Intercepts
+    public static void handleException(
+            RaftServerRpc rpc, RaftPeerId peer, Exception error, boolean reconnect, EmbeddedRatis node) {
+        node.testbed.follower(peer).ifPresent(scripted -> scripted.connected = true);
+        rpc.handleException(peer, error, reconnect);
     }
 
     /** Ends a server that has closed its group, because it is not in its own configuration or in that of the leader. */

@@ -3,6 +3,7 @@ package io.schism.ratis.internal.node;
 import static io.schism.ratis.internal.node.Expectations.await;
 import static io.schism.ratis.internal.node.Expectations.expectSuccess;
 import static io.schism.ratis.internal.node.Expectations.require;
+import static io.schism.ratis.internal.node.Expectations.succeeded;
 
 import io.schism.ratis.internal.node.ScriptedFollower.Outcome;
 import java.io.IOException;
@@ -10,17 +11,20 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
+import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * Elects a leader whose followers have short, long and diverged logs, and whose first calls fail at random. All
- * followers must get its log and its commit index. Single-use.
+ * followers must get its log and its commit index, and it must never overestimate their progress. Single-use.
  */
 final class LeaderModel {
     /** Each term has a log segment of its own. The terms are even, which leaves the odd ones to diverged logs. */
@@ -72,6 +76,7 @@ final class LeaderModel {
             }
             ScriptedFollower current = createCurrentFollower();
             followers.add(current);
+            followers.add(createLongerFollower());
             List<RaftPeer> voters = new ArrayList<>(List.of(StandaloneServer.SELF));
             followers.forEach(follower -> voters.add(follower.peer()));
             try (StandaloneServer node = StandaloneServer.follower(testbed, voters.toArray(RaftPeer[]::new))) {
@@ -80,6 +85,14 @@ final class LeaderModel {
                 require(
                         current.takeRequests(InstallSnapshotRequestProto.class).isEmpty(),
                         "a follower with the whole log was sent a snapshot after a connection error");
+                require(
+                        sendsChunks || node.stateMachine().events.contains(InstallSnapshotResult.SUCCESS),
+                        "notifySnapshotInstalled is missing at the leader");
+                ScriptedFollower returning = testbed.createFollower("returning", 1);
+                returning.log.install(TermIndex.valueOf(HISTORY.get(HISTORY.size() - 1)));
+                voters.add(returning.peer());
+                var change = node.client().setMembers(voters, List.of());
+                await(() -> succeeded(change), "a peer with a later snapshot than the leader's was not added");
             }
         }
     }
@@ -112,6 +125,16 @@ final class LeaderModel {
         ScriptedFollower follower = testbed.createFollower("current", 1);
         follower.log.reset(HISTORY.stream().map(TermIndex::valueOf).toList());
         follower.outcomes.addAll(Collections.nCopies(2, Outcome.LOST_REQUEST));
+        return follower;
+    }
+
+    /** It has more entries of the previous term than the leader, so it accepts a heartbeat while their logs differ. */
+    private ScriptedFollower createLongerFollower() {
+        ScriptedFollower follower = testbed.createFollower("longer", 1);
+        long term = HISTORY.get(HISTORY.size() - 1).getTerm() + 1;
+        follower.log.reset(IntStream.range(0, HISTORY.size() + 2)
+                .mapToObj(i -> i < HISTORY.size() ? TermIndex.valueOf(HISTORY.get(i)) : TermIndex.valueOf(term, i))
+                .toList());
         return follower;
     }
 
@@ -150,6 +173,11 @@ final class LeaderModel {
             await(
                     () -> follower.log.hasCommitted(expected),
                     follower.peer().getId() + " did not catch up with a log that starts at " + log.getStartIndex());
+            require(
+                    !follower.overestimated,
+                    "a leader overestimated the progress of " + follower.peer().getId());
         }
+        var watch = node.client().submit(RaftClientRequest.watchRequestType(last, ReplicationLevel.ALL_COMMITTED));
+        await(() -> succeeded(watch), "a leader did not learn that all followers have committed a write");
     }
 }

@@ -18,6 +18,7 @@ final class ModelLog {
 
     private TermIndex snapshot = TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX);
     private long commitIndex = RaftLog.INVALID_LOG_INDEX;
+    private long lastAccepted = RaftLog.INVALID_LOG_INDEX;
 
     /** Replaces the whole log, as if its disk had been exchanged. */
     synchronized void reset(List<TermIndex> content) {
@@ -47,6 +48,7 @@ final class ModelLog {
             }
         }
         commitIndex = Math.max(commitIndex, Math.min(request.getLeaderCommit(), last));
+        lastAccepted = Math.max(lastAccepted, last);
         return OptionalLong.empty();
     }
 
@@ -73,6 +75,11 @@ final class ModelLog {
 
     synchronized long snapshotIndex() {
         return snapshot.getIndex();
+    }
+
+    /** Returns the highest index up to which a leader can have learned that their logs match. */
+    synchronized long matchIndex() {
+        return Math.max(lastAccepted, commitIndex);
     }
 
     synchronized long commitIndex() {

@@ -1,6 +1,7 @@
 package io.schism.ratis.internal.node;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,12 +26,14 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
 
 /** Responds to the requests of a {@link StandaloneServer}, like a follower with a {@link ModelLog}. Thread-safe. */
 final class ScriptedFollower {
@@ -48,6 +51,24 @@ final class ScriptedFollower {
 
     /** The IDs of the calls in which the server may still send requests. */
     final Set<Long> openCalls = ConcurrentHashMap.newKeySet();
+
+    /** The IDs of the gRPC calls that have carried heartbeats. */
+    final Set<Long> heartbeatCalls = ConcurrentHashMap.newKeySet();
+
+    /** The IDs of the gRPC calls that have carried entries. */
+    final Set<Long> entryCalls = ConcurrentHashMap.newKeySet();
+
+    /** What its latest leader believes about it. */
+    volatile @Nullable FollowerInfo viewOfLeader;
+
+    /** Whether that view was ever ahead of its log when a request arrived. */
+    volatile boolean overestimated;
+
+    /** Whether {@link BlockingRpc} has a connection to it. A failed call closes that. */
+    volatile boolean connected = true;
+
+    /** How long it takes to store a snapshot chunk. */
+    volatile Duration chunkDelay = Duration.ZERO;
 
     volatile boolean reachable = true;
     volatile boolean inLaterTerm;
@@ -131,6 +152,12 @@ final class ScriptedFollower {
     /** Passes on the responses in the order of their requests. For any other outcome, the caller must end the call. */
     synchronized Outcome serve(RaftRpcRequestProto header, Message request, Consumer<Message> client) {
         requests.add(request);
+        FollowerInfo view = viewOfLeader;
+        overestimated |=
+                view != null && (view.getMatchIndex() > log.matchIndex() || view.getCommitIndex() > log.commitIndex());
+        if (request instanceof InstallSnapshotRequestProto && !chunkDelay.isZero()) {
+            lastResponse = lastResponse.thenRunAsync(() -> Expectations.sleep(chunkDelay));
+        }
         if (request instanceof AppendEntriesRequestProto batch
                 && batch.getEntriesList().stream().anyMatch(entry -> entry.getIndex() == holdAtIndex)) {
             holdAtIndex = RaftLog.INVALID_LOG_INDEX;
@@ -172,6 +199,12 @@ final class ScriptedFollower {
             return append(append, reply);
         } else if (request instanceof RequestVoteRequestProto candidacy) {
             return decide(candidacy, reply);
+        } else if (request instanceof InstallSnapshotRequestProto stale && inLaterTerm) {
+            return InstallSnapshotReplyProto.newBuilder()
+                    .setServerReply(reply.setSuccess(false))
+                    .setTerm(stale.getLeaderTerm() + TERMS_AHEAD)
+                    .setResult(InstallSnapshotResult.NOT_LEADER)
+                    .build();
         } else if (request instanceof InstallSnapshotRequestProto snapshot && snapshot.hasSnapshotChunk()) {
             return installChunk(snapshot, reply);
         } else if (request instanceof InstallSnapshotRequestProto notification) {
@@ -238,13 +271,17 @@ final class ScriptedFollower {
     private Message installChunk(InstallSnapshotRequestProto request, RaftRpcReplyProto.Builder reply) {
         boolean installs = !refusesNextChunk;
         refusesNextChunk = false;
+        InstallSnapshotResult result =
+                log.commitIndex() < request.getSnapshotChunk().getTermIndex().getIndex()
+                        ? InstallSnapshotResult.SUCCESS
+                        : InstallSnapshotResult.ALREADY_INSTALLED;
         if (installs && request.getSnapshotChunk().getDone()) {
             log.install(TermIndex.valueOf(request.getSnapshotChunk().getTermIndex()));
         }
         return InstallSnapshotReplyProto.newBuilder()
                 .setServerReply(reply.setSuccess(installs))
                 .setTerm(request.getLeaderTerm())
-                .setResult(installs ? InstallSnapshotResult.SUCCESS : InstallSnapshotResult.SNAPSHOT_EXPIRED)
+                .setResult(installs ? result : InstallSnapshotResult.SNAPSHOT_EXPIRED)
                 .setRequestIndex(request.getSnapshotChunk().getRequestIndex())
                 .build();
     }

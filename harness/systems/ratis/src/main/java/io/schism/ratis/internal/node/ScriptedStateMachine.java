@@ -24,6 +24,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -81,7 +82,18 @@ final class ScriptedStateMachine extends BaseStateMachine {
     /** Whether its server has started, before which it has no division. */
     volatile boolean started;
 
-    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+    /** Where it keeps {@link #externalSnapshot}, if not in the storage directory of its group. */
+    volatile @Nullable File snapshotDirectory;
+
+    /** Its latest snapshot, as soon as the first file exists. */
+    volatile @Nullable SnapshotInfo externalSnapshot;
+
+    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage() {
+        @Override
+        public @Nullable File getSnapshotDir() {
+            return snapshotDirectory;
+        }
+    };
 
     enum Event {
         CLOSED,
@@ -135,6 +147,14 @@ final class ScriptedStateMachine extends BaseStateMachine {
     @Override
     public StateMachineStorage getStateMachineStorage() {
         return storage;
+    }
+
+    @Override
+    public SnapshotInfo getLatestSnapshot() {
+        SnapshotInfo external = externalSnapshot;
+        return external != null && Files.exists(external.getFiles().get(0).getPath())
+                ? external
+                : super.getLatestSnapshot();
     }
 
     @Override

@@ -178,6 +178,22 @@ public final class StandaloneChecks {
                             new Operation("link-stream-in-write-log", SegmentChecks::linkStreamInWriteLog),
                             new Operation("check-log-state-after-close", SegmentChecks::checkLogStateAfterClose))),
             Map.entry(
+                    "senders",
+                    List.of(
+                            new Operation("send-heartbeats", SenderChecks::sendHeartbeats),
+                            new Operation("time-out-append-request", SenderChecks::timeOutAppendRequest),
+                            new Operation("extend-lease-from-send-time", SenderChecks::extendLeaseFromSendTime),
+                            new Operation("transfer-snapshot-files", SnapshotTransfer.of(/* inOwnDirectory= */ true)),
+                            new Operation(
+                                    "send-blocking-heartbeats",
+                                    Testbed.withBlockingAppender(SenderChecks::sendHeartbeats)),
+                            new Operation(
+                                    "handle-blocking-replies",
+                                    Testbed.withBlockingAppender(SenderChecks::handleBlockingReplies)),
+                            new Operation(
+                                    "transfer-files-with-blocking-appender",
+                                    Testbed.withBlockingAppender(SnapshotTransfer.of(/* inOwnDirectory= */ false))))),
+            Map.entry(
                     "state-machine",
                     List.of(
                             new Operation("await-data-write-and-flush", StateMachineChecks::awaitDataWriteAndFlush),

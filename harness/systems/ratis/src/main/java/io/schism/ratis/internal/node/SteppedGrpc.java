@@ -247,6 +247,9 @@ final class SteppedGrpc {
                 return;
             }
             peer.get().openCalls.add(id);
+            if (request instanceof AppendEntriesRequestProto append) {
+                (append.getEntriesCount() == 0 ? peer.get().heartbeatCalls : peer.get().entryCalls).add(id);
+            }
             boolean last = CallRequest.isLast(request);
             peer.get()
                     .serve(header, request, reply -> respond(new CallResponse(id, responses, reply, last)))

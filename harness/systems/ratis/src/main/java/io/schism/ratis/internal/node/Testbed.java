@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
@@ -75,6 +76,10 @@ final class Testbed {
 
     Optional<ScriptedFollower> receiverOf(RaftRpcRequestProto header) {
         return Optional.ofNullable(byId.get(header.getReplyId()));
+    }
+
+    Optional<ScriptedFollower> follower(RaftPeerId id) {
+        return Optional.ofNullable(byId.get(id.toByteString()));
     }
 
     void endCall(long id) {
