@@ -145,7 +145,9 @@ public final class EmbeddedRatis implements EmbeddedNode {
     @Intercepts
     public static void notifyServerShutdown(
             StateMachine.EventApi events, RoleInfoProto role, boolean allGroups, EmbeddedRatis node) {
-        if (!node.shuttingDown && !(events instanceof ScriptedStateMachine)) {
+        if (events instanceof ScriptedStateMachine scripted) {
+            scripted.notifyServerShutdown(role, allGroups);
+        } else if (!node.shuttingDown) {
             Runtime.getRuntime().halt(allGroups ? 1 : 0);
         }
     }

@@ -22,6 +22,8 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
@@ -79,6 +81,9 @@ final class ScriptedFollower {
 
     /** The next request with this entry causes a {@link #hold}. */
     volatile long holdAtIndex = RaftLog.INVALID_LOG_INDEX;
+
+    /** The read index that it returns as a leader. With a negative one, it refuses. */
+    volatile long readIndex = RaftLog.INVALID_LOG_INDEX;
 
     volatile Vote vote = Vote.GRANT;
     volatile InstallSnapshotResult installation = InstallSnapshotResult.SNAPSHOT_UNAVAILABLE;
@@ -204,6 +209,11 @@ final class ScriptedFollower {
                     .setServerReply(reply.setSuccess(false))
                     .setTerm(stale.getLeaderTerm() + TERMS_AHEAD)
                     .setResult(InstallSnapshotResult.NOT_LEADER)
+                    .build();
+        } else if (request instanceof ReadIndexRequestProto) {
+            return ReadIndexReplyProto.newBuilder()
+                    .setServerReply(reply.setSuccess(readIndex >= 0))
+                    .setReadIndex(readIndex)
                     .build();
         } else if (request instanceof InstallSnapshotRequestProto snapshot && snapshot.hasSnapshotChunk()) {
             return installChunk(snapshot, reply);

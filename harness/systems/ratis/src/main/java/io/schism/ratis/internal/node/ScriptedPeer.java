@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -14,11 +15,15 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -78,6 +83,16 @@ final class ScriptedPeer {
         return server.appendEntriesAsync(request.build());
     }
 
+    /** Sends the heartbeat for a peer that must catch up before it is added. */
+    void stage(RaftServer server, long term) throws IOException {
+        server.appendEntries(AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(header(server))
+                .setLeaderTerm(term)
+                .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+                .setInitializing(true)
+                .build());
+    }
+
     RequestVoteReplyProto requestVote(RaftServer server, long term, TermIndex last) throws IOException {
         return server.requestVote(voteRequest(server, term, last).build());
     }
@@ -97,6 +112,14 @@ final class ScriptedPeer {
                 .setServerRequest(header(server))
                 .setCandidateTerm(term)
                 .setCandidateLastEntry(last.toProto());
+    }
+
+    CompletableFuture<ReadIndexReplyProto> requestReadIndex(StandaloneServer node) throws IOException {
+        var read = node.client().request(RaftClientRequest.readRequestType(), Message.EMPTY);
+        var request = ReadIndexRequestProto.newBuilder()
+                .setServerRequest(header(node.server()))
+                .setClientRequest(ClientProtoUtils.toRaftClientRequestProto(read.build()));
+        return node.server().readIndexAsync(request.build());
     }
 
     /** Asks a server to campaign at once, and returns whether it agreed. */

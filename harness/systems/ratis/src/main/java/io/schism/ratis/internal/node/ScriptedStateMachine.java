@@ -4,10 +4,13 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
@@ -67,6 +70,11 @@ final class ScriptedStateMachine extends BaseStateMachine {
     /** What {@link #preAppendTransaction} waits for, while Ratis holds the lock of the server. */
     volatile CompletableFuture<Void> preAppended = CompletableFuture.allOf();
 
+    /** What the next calls of {@link #startTransaction} wait for. */
+    final Queue<CompletableFuture<Void>> nextStarts = new ConcurrentLinkedQueue<>();
+
+    final List<TransactionContext> cancelled = new CopyOnWriteArrayList<>();
+
     /** What {@link #preAppendTransaction} throws. */
     volatile @Nullable StateMachineException veto;
 
@@ -94,12 +102,14 @@ final class ScriptedStateMachine extends BaseStateMachine {
             return snapshotDirectory;
         }
     };
+    private final Map<TermIndex, Set<Optional<TransactionContext>>> contexts = new ConcurrentHashMap<>();
 
     enum Event {
         CLOSED,
         GROUP_REMOVED,
         LOG_FAILED,
         NO_LEADER,
+        SERVER_SHUT_DOWN,
         SNAPSHOT_TAKEN
     }
 
@@ -177,6 +187,7 @@ final class ScriptedStateMachine extends BaseStateMachine {
 
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
+        Optional.ofNullable(nextStarts.poll()).ifPresent(CompletableFuture::join);
         return TransactionContext.newBuilder()
                 .setStateMachine(this)
                 .setClientRequest(request)
@@ -191,9 +202,27 @@ final class ScriptedStateMachine extends BaseStateMachine {
             throw new UnsupportedOperationException("scripted failure");
         }
         LogEntryProto entry = transaction.getLogEntry();
+        recordContext(entry, transaction);
         applied.add(TermIndex.valueOf(entry));
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         return applyResult;
+    }
+
+    @Override
+    public TransactionContext cancelTransaction(TransactionContext transaction) {
+        cancelled.add(transaction);
+        return transaction;
+    }
+
+    /** Returns the contexts that came with an entry until it was applied. An empty one stands for null. */
+    Set<Optional<TransactionContext>> contextsOf(TermIndex entry) {
+        return contexts.computeIfAbsent(entry, unused -> ConcurrentHashMap.newKeySet());
+    }
+
+    private void recordContext(LogEntryProto entry, @Nullable TransactionContext transaction) {
+        if (!applied.contains(TermIndex.valueOf(entry))) {
+            contextsOf(TermIndex.valueOf(entry)).add(Optional.ofNullable(transaction));
+        }
     }
 
     @Override
@@ -202,7 +231,8 @@ final class ScriptedStateMachine extends BaseStateMachine {
     }
 
     @Override
-    public CompletableFuture<?> write(LogEntryProto entry) {
+    public CompletableFuture<?> write(LogEntryProto entry, @Nullable TransactionContext transaction) {
+        recordContext(entry, transaction);
         if (rejectsData) {
             throw new UnsupportedOperationException("scripted failure");
         }
@@ -210,7 +240,8 @@ final class ScriptedStateMachine extends BaseStateMachine {
     }
 
     @Override
-    public CompletableFuture<ByteString> read(LogEntryProto entry) {
+    public CompletableFuture<ByteString> read(LogEntryProto entry, @Nullable TransactionContext transaction) {
+        recordContext(entry, transaction);
         return Objects.requireNonNullElse(nextReads.poll(), CompletableFuture.completedFuture(DATA));
     }
 
@@ -249,6 +280,13 @@ final class ScriptedStateMachine extends BaseStateMachine {
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failed) {
         announce(Event.LOG_FAILED);
+    }
+
+    @Override
+    public void notifyServerShutdown(RoleInfoProto role, boolean allGroups) {
+        if (!allGroups) {
+            announce(Event.SERVER_SHUT_DOWN);
+        }
     }
 
     @Override
