@@ -282,7 +282,7 @@ final class FollowerModel {
         return random.nextInt(3) == 0 ? withData(entry) : entry;
     }
 
-    private static LogEntryProto withData(LogEntryProto entry) {
+    static LogEntryProto withData(LogEntryProto entry) {
         LogEntryProto.Builder builder = entry.toBuilder();
         builder.getStateMachineLogEntryBuilder()
                 .getStateMachineEntryBuilder()
@@ -309,6 +309,8 @@ final class FollowerModel {
         AppendEntriesReplyProto reply = append.reply().join();
         requireEqual(reply.getResult(), AppendResult.SUCCESS, "the result of a matching append");
         requireEqual(reply.getMatchIndex(), append.lastIndex(), "the match index");
+        // The blocking appender derives its match index from this field.
+        requireEqual(reply.getNextIndex(), append.lastIndex() + 1, "the next index in an acknowledgement");
     }
 
     private void pipeline() throws IOException {
