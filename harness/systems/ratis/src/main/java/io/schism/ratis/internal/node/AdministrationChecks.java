@@ -72,7 +72,7 @@ final class AdministrationChecks {
     }
 
     /** Ratis' asynchronous methods block while they wait for the lock of the server. */
-    private static CompletableFuture<RaftClientReply> inBackground(Expectations.Submission request) {
+    static CompletableFuture<RaftClientReply> inBackground(Expectations.Submission request) {
         CompletableFuture<RaftClientReply> reply = CompletableFuture.completedFuture(request)
                 .thenComposeAsync(DirectClient::withoutThrowing, task -> new Thread(task).start());
         settle();

@@ -22,6 +22,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /** The {@linkplain RunbookChecks operations} in which a {@link StandaloneServer} campaigns. */
@@ -62,6 +63,63 @@ final class CandidateChecks {
             group.second().hold();
             group.first().caller.nominate(group.node());
             await(() -> !group.info().isAlive(), "a candidate ignored a shutdown request");
+        }
+    }
+
+    /** A voter reveals an empty log, and its vote then counts only until the first commit. Since Ratis 3.2. */
+    static void requireNonEmptyLog(Testbed testbed) throws IOException {
+        if (RequestVoteReplyProto.getDescriptor().findFieldByName("lastEntry") == null) {
+            return;
+        }
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            group.node().start();
+            ScriptedPeer rival = group.second().caller;
+            TermIndex first = TermIndex.valueOf(1, 0);
+            long index = rival.requestPreVote(group.node().server(), first)
+                    .getLastEntry()
+                    .getIndex();
+            requireEqual(index, RaftLog.INVALID_LOG_INDEX, "the last index in the vote of an empty log");
+            campaign(group, Vote.GRANT_WITH_EMPTY_LOG, CANDIDATE, Vote.DENY, FOLLOWER);
+            requireEqual(
+                    TermIndex.valueOf(
+                            rival.requestPreVote(group.node().server(), first).getLastEntry()),
+                    first,
+                    "the last entry in a vote");
+        }
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            group.first().vote = Vote.GRANT_WITH_EMPTY_LOG;
+            group.second().vote = Vote.GRANT_WITH_EMPTY_LOG;
+            group.node().setFirstElectionTimeout("100ms");
+            group.node().start();
+            await(group.info()::isLeader, "a new group elected no leader");
+        }
+    }
+
+    /** A new leader must reach the members that it knows only from its log, and later only from its snapshot. */
+    static void inheritRaftConf(Testbed testbed) throws IOException {
+        ScriptedFollower voter = testbed.createFollower("voter", 1);
+        ScriptedFollower listener = testbed.createFollower("listener", 0);
+        StandaloneServer node = StandaloneServer.follower(testbed);
+        try (ScriptedGroup group = new ScriptedGroup(node, voter, listener)) {
+            node.set("log.purge.gap", 1)
+                    .set("log.purge.upto.snapshot.index", true)
+                    .start();
+            LogEntryProto.Builder entry = LogEntryProto.newBuilder().setTerm(1);
+            entry.getConfigurationEntryBuilder()
+                    .addPeers(StandaloneServer.SELF.getRaftPeerProto())
+                    .addPeers(voter.peer().getRaftPeerProto())
+                    .addListeners(listener.peer().getRaftPeerProto().toBuilder().setStartupRole(RaftPeerRole.LISTENER));
+            voter.caller
+                    .append(node.server(), 1, null, List.of(entry.build()), 0)
+                    .join();
+            voter.caller.nominate(node);
+            await(group.info()::isLeaderReady, "an added voter did not become a ready leader");
+            node.fill();
+            group.requireCatchUp("with a leader that inherited it");
+            expectSuccess(node.client().snapshot(1));
+            group.write(1);
+            group.elect();
+            group.requireCatchUp("with a leader that restarted from a snapshot");
         }
     }
 
@@ -181,8 +239,7 @@ final class CandidateChecks {
     }
 
     /** Sends the server a joint configuration as the leader of a new term. */
-    private static void appendJointVoters(ScriptedGroup group, List<RaftPeer> old, List<RaftPeer> next)
-            throws IOException {
+    static void appendJointVoters(ScriptedGroup group, List<RaftPeer> old, List<RaftPeer> next) throws IOException {
         RaftLog log = group.node().division().getRaftLog();
         LogEntryProto entry = LogEntryProto.newBuilder()
                 .setTerm(group.info().getCurrentTerm() + 1)

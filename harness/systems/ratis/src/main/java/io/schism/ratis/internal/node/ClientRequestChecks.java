@@ -1,6 +1,7 @@
 package io.schism.ratis.internal.node;
 
 import static io.schism.ratis.internal.node.Expectations.await;
+import static io.schism.ratis.internal.node.Expectations.expectError;
 import static io.schism.ratis.internal.node.Expectations.expectSuccess;
 import static io.schism.ratis.internal.node.Expectations.require;
 import static io.schism.ratis.internal.node.Expectations.requireEqual;
@@ -10,14 +11,19 @@ import static io.schism.ratis.internal.node.Expectations.succeeded;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.ReadRequestTypeProto;
 import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
@@ -55,6 +61,43 @@ final class ClientRequestChecks {
                         ClientProtoUtils.toRaftClientRequestProto(stream).toByteString());
                 long index = requireOwnReply(client, client.request(RaftClientRequest.forwardRequestType(), forwarded));
                 requireEqual(indexesOf(stream, group), List.of(index), "the list of entries for a forwarded stream");
+            }
+        }
+    }
+
+    /** An addition is idempotent, because a client repeats it after a lost response. */
+    static void addExistingPeer(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            group.elect();
+            RaftServer server = group.node().server();
+            DirectClient client = group.node().client();
+            var addition = SetConfigurationRequest.Arguments.newBuilder()
+                    .setMode(SetConfigurationRequest.Mode.ADD)
+                    .setServersInNewConf(List.of(group.first().peer()));
+            expectSuccess(server.setConfigurationAsync(new SetConfigurationRequest(
+                    client.id(), server.getId(), RatisConfiguration.GROUP, client.nextCallId(), addition.build())));
+            requireEqual(Set.copyOf(client.voters()), Set.copyOf(group.voters()), "the set of voters");
+        }
+    }
+
+    /** Ratis issues reads of its own, which a state machine could not parse. Since Ratis 3.3. */
+    static void skipQueryForDummyRead(Testbed testbed) throws IOException {
+        if (ReadRequestTypeProto.getDescriptor().findFieldByName("dummy") == null) {
+            return;
+        }
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            group.node().set("read.option", "LINEARIZABLE");
+            group.elect();
+            group.node().stateMachine().queryResult =
+                    CompletableFuture.failedFuture(new StateMachineException("invalid query"));
+            DirectClient client = group.node().client();
+            // A pending transfer rules out only writes.
+            var unused = client.transferTo(group.first().peer().getId());
+            for (boolean local : List.of(true, false)) {
+                RaftClientRequest.Type ordinary = RaftClientRequest.readRequestType(local);
+                expectError(StateMachineException.class, () -> client.submit(ordinary));
+                requireOwnReply(client, client.request(ordinary, Message.valueOf("DUMMY")));
+                expectSuccess(client.submit(RaftClientRequest.readRequestType(local, false, true)));
             }
         }
     }
@@ -140,7 +183,7 @@ final class ClientRequestChecks {
         return TermIndex.valueOf(entry);
     }
 
-    private static List<Long> indexesOf(RaftClientRequest write, ScriptedGroup group) throws IOException {
+    static List<Long> indexesOf(RaftClientRequest write, ScriptedGroup group) throws IOException {
         RaftLog log = group.node().division().getRaftLog();
         List<Long> indexes = new ArrayList<>();
         for (long index = 0; index < log.getNextIndex(); index++) {

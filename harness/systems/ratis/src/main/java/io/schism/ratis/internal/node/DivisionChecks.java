@@ -11,11 +11,15 @@ import static io.schism.ratis.internal.node.Expectations.sleep;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -25,8 +29,10 @@ import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReadIndexException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
@@ -79,6 +85,25 @@ final class DivisionChecks {
                 node.stateMachine().dataFlushed.complete(null);
             }
             copies.forEach(CompletableFuture::join);
+        }
+    }
+
+    /** A follower may reject entries that it has committed, but then has to tell the leader to send later ones. */
+    static void skipCommittedEntries(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            group.node().start();
+            List<LogEntryProto> entries = new ArrayList<>();
+            for (long index = 0; index < 3; index++) {
+                entries.add(ScriptedPeer.entry(1, index, 1));
+                group.append(1).join();
+                ScriptedPeer leader = group.first().caller;
+                leader.append(group.node().server(), 1, TermIndex.valueOf(1, index), List.of(), index)
+                        .join();
+                var reply = leader.append(group.node().server(), 1, null, entries, index)
+                        .join();
+                requireEqual(reply.getNextIndex(), index + 1, "the next index after committed entries");
+                requireEqual(reply.getFollowerCommit(), index, "the reported commit index");
+            }
         }
     }
 
@@ -276,6 +301,68 @@ final class DivisionChecks {
             expectError(
                     ServerNotReadyException.class,
                     () -> node.client().submitBlocking(RaftClientRequest.staleReadRequestType(0), Message.EMPTY));
+        }
+    }
+
+    /** Requests for another group must have no effect, and neither may those to a server that has closed. */
+    static void assertGroupAndRunningState(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            StandaloneServer node = group.node();
+            group.elect();
+            RaftGroupId foreign = RaftGroupId.valueOf(new UUID(1, 1));
+            expectError(
+                    GroupMismatchException.class,
+                    () -> node.client().submit(node.client().emptyWrite().setGroupId(foreign)));
+            expectSuccess(node.client().transferTo(null));
+            long term = group.info().getCurrentTerm();
+            node.division().close();
+            ScriptedPeer peer = group.first().caller;
+            for (Expectations.Condition accepted : List.<Expectations.Condition>of(
+                    () -> peer.requestVote(node.server(), LONG_LOG.getTerm(), LONG_LOG)
+                            .getServerReply()
+                            .getSuccess(),
+                    () -> peer.append(node.server(), term + 1, null, List.of(), 0)
+                            .join()
+                            .getServerReply()
+                            .getSuccess(),
+                    () -> peer.handOver(node.server(), TermIndex.valueOf(term, 1)))) {
+                require(isRefused(accepted), "a closed server accepted the request of a peer");
+                requireEqual(group.info().getCurrentTerm(), term, "the term of a closed server");
+            }
+        }
+    }
+
+    /** A server must not act on a term or a vote that it cannot store, even if the candidate asks again. */
+    static void failToPersistMetadata(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            group.node().start();
+            RaftServer server = group.node().server();
+            ScriptedPeer peer = group.first().caller;
+            Path metadata = group.node().directory().resolve("current/raft-meta");
+            Files.deleteIfExists(metadata);
+            Files.createDirectories(metadata.resolve("obstacle"));
+            require(
+                    isRefused(() -> peer.append(server, 1, null, List.of(), RaftLog.INVALID_LOG_INDEX)
+                            .join()
+                            .getServerReply()
+                            .getSuccess()),
+                    "a follower accepted a term that it could not store");
+            for (int attempt = 0; attempt < 2; attempt++) {
+                require(
+                        isRefused(() -> peer.requestVote(server, 2, SHORT_LOG)
+                                .getServerReply()
+                                .getSuccess()),
+                        "a follower granted a vote that it could not store");
+            }
+        }
+    }
+
+    private static boolean isRefused(Expectations.Condition accepted) throws IOException {
+        try {
+            return !accepted.holds();
+        } catch (IOException | CompletionException refusal) {
+            require(!Expectations.involvesNullPointer(refusal), "a refusal was caused by " + refusal);
+            return true;
         }
     }
 

@@ -14,6 +14,14 @@ public final class StandaloneChecks {
                             new Operation("overlap-pending-requests", AdministrationChecks::overlapPendingRequests),
                             new Operation("expire-pending-requests", AdministrationChecks::expirePendingRequests))),
             Map.entry(
+                    "admission",
+                    List.of(
+                            new Operation("append-or-cancel-transaction", TransactionChecks::appendOrCancelTransaction),
+                            new Operation("get-transaction-context", TransactionChecks::getTransactionContext),
+                            new Operation("skip-query-for-dummy-read", ClientRequestChecks::skipQueryForDummyRead),
+                            new Operation("assert-group-and-running-state", DivisionChecks::assertGroupAndRunningState),
+                            new Operation("skip-committed-entries", DivisionChecks::skipCommittedEntries))),
+            Map.entry(
                     "appender",
                     List.of(
                             new Operation("reject-until-leader-ready", AppenderChecks::rejectUntilLeaderReady),
@@ -33,6 +41,14 @@ public final class StandaloneChecks {
                             new Operation(
                                     "install-snapshot-after-refusal", AppenderChecks::installSnapshotAfterRefusal),
                             new Operation("restart-log-appender-daemon", AppenderChecks::restartLogAppenderDaemon))),
+            Map.entry(
+                    "ballots",
+                    List.of(
+                            new Operation(
+                                    "recognize-leaders-and-candidates", VoterModel::recognizeLeadersAndCandidates),
+                            new Operation("require-non-empty-log", CandidateChecks::requireNonEmptyLog),
+                            new Operation("fail-to-persist-metadata", DivisionChecks::failToPersistMetadata),
+                            new Operation("inherit-raft-conf", CandidateChecks::inheritRaftConf))),
             Map.entry(
                     "blocking",
                     List.of(
@@ -87,6 +103,15 @@ public final class StandaloneChecks {
                                     "count-joint-votes-and-single-mode",
                                     CandidateChecks::countJointVotesAndSingleMode))),
             Map.entry(
+                    "election-timer",
+                    List.of(
+                            new Operation("update-last-rpc-time", ElectionTimerChecks::updateLastRpcTime),
+                            new Operation("await-outstanding-op", ElectionTimerChecks::awaitOutstandingOp),
+                            new Operation("ask-for-votes-after-timeout", ElectionTimerChecks::askForVotesAfterTimeout),
+                            new Operation("pass-in-single-mode", ElectionTimerChecks::passInSingleMode),
+                            new Operation("end-step-down-wait-time", ElectionTimerChecks::endStepDownWaitTime),
+                            new Operation("shut-down-if-not-in-conf", ElectionTimerChecks::shutDownIfNotInConf))),
+            Map.entry(
                     "failures",
                     List.of(
                             new Operation("stop-updater-after-exception", ContainmentChecks::stopUpdaterAfterException),
@@ -97,6 +122,16 @@ public final class StandaloneChecks {
                             new Operation("step-down-for-later-term", ContainmentChecks::stepDownForLaterTerm),
                             new Operation("wait-for-failed-reply", ContainmentChecks::waitForFailedReply),
                             new Operation("shut-down-threads", ContainmentChecks::shutDownThreads))),
+            Map.entry(
+                    "follower-reads",
+                    List.of(
+                            new Operation(
+                                    "reply-to-read-index-in-each-role", ReadIndexChecks::replyToReadIndexInEachRole),
+                            new Operation("wait-to-advance-to-read-index", ReadIndexChecks::waitToAdvanceToReadIndex),
+                            new Operation(
+                                    "fail-reads-during-installation", ReadIndexChecks::failReadsDuringInstallation),
+                            new Operation(
+                                    "read-after-latest-write-index", ReadIndexChecks::readAfterLatestWriteIndex))),
             Map.entry(
                     "leader-state",
                     List.of(
@@ -155,6 +190,7 @@ public final class StandaloneChecks {
                     "requests",
                     List.of(
                             new Operation("reply-to-each-request-type", ClientRequestChecks::replyToEachRequestType),
+                            new Operation("add-existing-peer", ClientRequestChecks::addExistingPeer),
                             new Operation(
                                     "retry-under-successive-leaders",
                                     ClientRequestChecks::retryUnderSuccessiveLeaders))),
