@@ -51,7 +51,7 @@ final class RunbookChecks {
 
     private static final Message PING = StateMachineProbe.message(Request.ping().command());
     private static final Pattern CLOSED_SEGMENT = Pattern.compile("log_\\d+-(\\d+)");
-    private static final List<ReplicationLevel> LEVELS = List.of(
+    static final List<ReplicationLevel> LEVELS = List.of(
             ReplicationLevel.MAJORITY,
             ReplicationLevel.ALL,
             ReplicationLevel.MAJORITY_COMMITTED,

@@ -229,6 +229,7 @@ final class ScriptedFollower {
                     .setServerReply(reply.setSuccess(false))
                     .setTerm(request.getLeaderTerm() + TERMS_AHEAD)
                     .setResult(AppendResult.NOT_LEADER)
+                    .setFollowerCommit(log.commitIndex())
                     .build();
         }
         int count = request.getEntriesCount();

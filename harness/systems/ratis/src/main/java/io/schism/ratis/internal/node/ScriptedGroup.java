@@ -9,6 +9,7 @@ import static io.schism.ratis.internal.node.Expectations.succeeded;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -32,6 +33,14 @@ record ScriptedGroup(StandaloneServer node, ScriptedFollower first, ScriptedFoll
                 StandaloneServer.follower(testbed, StandaloneServer.SELF, first.peer(), second.peer()), first, second);
     }
 
+    /** Like {@link #in}, with two or more followers. The other methods cover only the first two. */
+    static ScriptedGroup withVoters(Testbed testbed, List<ScriptedFollower> followers) throws IOException {
+        RaftPeer[] voters = Stream.concat(
+                        Stream.of(StandaloneServer.SELF), followers.stream().map(ScriptedFollower::peer))
+                .toArray(RaftPeer[]::new);
+        return new ScriptedGroup(StandaloneServer.follower(testbed, voters), followers.get(0), followers.get(1));
+    }
+
     DivisionInfo info() {
         return node.division().getInfo();
     }
@@ -40,6 +49,13 @@ record ScriptedGroup(StandaloneServer node, ScriptedFollower first, ScriptedFoll
         node.start();
         first.caller.nominate(node);
         await(info()::isLeaderReady, "a leader did not become ready");
+    }
+
+    /** After {@link #elect}, the appenders pause for a second, because the followers rejected their first request. */
+    void electWithoutBackoff() throws IOException {
+        node.set("log.appender.retry.policy", "1ms,1000");
+        elect();
+        settle();
     }
 
     void write(int count) throws IOException {

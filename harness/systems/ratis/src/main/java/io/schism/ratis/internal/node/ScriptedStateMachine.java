@@ -64,6 +64,9 @@ final class ScriptedStateMachine extends BaseStateMachine {
     /** Whether {@link #applyTransaction} and {@link #takeSnapshot} throw. */
     volatile boolean broken;
 
+    /** What the next calls of {@link #takeSnapshot} return without taking one. */
+    final Queue<Long> nextSnapshotIndexes = new ConcurrentLinkedQueue<>();
+
     /** Whether {@link #write} throws instead of returning a future. */
     volatile boolean rejectsData;
 
@@ -110,6 +113,7 @@ final class ScriptedStateMachine extends BaseStateMachine {
         LOG_FAILED,
         NO_LEADER,
         SERVER_SHUT_DOWN,
+        SLOW_FOLLOWER,
         SNAPSHOT_TAKEN
     }
 
@@ -173,7 +177,10 @@ final class ScriptedStateMachine extends BaseStateMachine {
         if (broken) {
             throw new IOException("scripted failure");
         }
-        return writeSnapshot(getLastAppliedTermIndex()).getIndex();
+        Long scripted = nextSnapshotIndexes.poll();
+        return scripted != null
+                ? scripted
+                : writeSnapshot(getLastAppliedTermIndex()).getIndex();
     }
 
     /** Stores a snapshot that ends with an entry, and returns that entry. */
@@ -275,6 +282,12 @@ final class ScriptedStateMachine extends BaseStateMachine {
     @Override
     public void notifyExtendedNoLeader(RoleInfoProto role) {
         announce(Event.NO_LEADER);
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // an older application has only this variant
+    public void notifyFollowerSlowness(RoleInfoProto leader) {
+        announce(Event.SLOW_FOLLOWER);
     }
 
     @Override

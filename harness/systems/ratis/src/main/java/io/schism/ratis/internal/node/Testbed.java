@@ -3,10 +3,12 @@ package io.schism.ratis.internal.node;
 import io.schism.ratis.internal.raft.RatisDecoder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -72,6 +74,13 @@ final class Testbed {
         ScriptedFollower follower = new ScriptedFollower(new ScriptedPeer(name, priority));
         byId.put(follower.peer().getId().toByteString(), follower);
         return follower;
+    }
+
+    /** Creates followers that have the priority of the server. */
+    List<ScriptedFollower> createFollowers(int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(number -> createFollower("follower" + number, 1))
+                .toList();
     }
 
     Optional<ScriptedFollower> receiverOf(RaftRpcRequestProto header) {
