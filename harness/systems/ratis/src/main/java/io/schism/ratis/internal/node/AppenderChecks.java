@@ -76,9 +76,14 @@ final class AppenderChecks {
     }
 
     static void limitFollowerGap(Testbed testbed) throws IOException {
+        limitFollowerGap(testbed, WRITES, 0.5);
+        limitFollowerGap(testbed, WRITES / 2, 1);
+    }
+
+    private static void limitFollowerGap(Testbed testbed, int pendingLimit, double ratio) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
-            group.node().set("write.element-limit", WRITES).set("write.follower.gap.ratio.max", 0.5);
-            group.elect();
+            group.node().set("write.element-limit", pendingLimit).set("write.follower.gap.ratio.max", ratio);
+            group.electWithoutBackoff();
             group.second().hold();
             group.write(WRITES / 2);
             CompletableFuture<RaftClientReply> beyond = group.node().write("beyond the gap");
@@ -192,6 +197,8 @@ final class AppenderChecks {
                 expectError(TransferLeadershipException.class, () -> rejected);
             }
 
+            settle();
+            group.second().hold();
             long start = System.nanoTime();
             CompletableFuture<RaftClientReply> ignored =
                     client.transferTo(group.second().peer().getId(), TRANSFER_TIMEOUT);
@@ -200,6 +207,7 @@ final class AppenderChecks {
                     System.nanoTime() - start > TRANSFER_TIMEOUT.toNanos() / 2,
                     "a transfer ended long before its timeout");
             expectError(TransferLeadershipException.class, () -> ignored);
+            group.second().release();
             group.write(1);
             group.holdResponses();
             group.requireConfirmedRead("after a failed transfer");
@@ -220,6 +228,10 @@ final class AppenderChecks {
             group.first().reachable = false;
             group.first().release();
             settle();
+            // A rival must not depose a leader whose followers have had no time to respond.
+            var unused = group.second()
+                    .caller
+                    .requestPreVote(node.server(), node.division().getRaftLog().getLastEntryTermIndex());
             expectError(LeaderNotReadyException.class, () -> node.client().submit(RaftClientRequest.readRequestType()));
             expectError(LeaderNotReadyException.class, () -> node.write("early"));
         }

@@ -139,6 +139,8 @@ final class ContainmentChecks {
         Set<Thread> earlier = Thread.getAllStackTraces().keySet();
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().set("rpc.timeout.min", "1s").set("rpc.timeout.max", "1100ms");
+            // This type has a thread of its own.
+            group.node().set("read.read-index.type", "REPLIED_INDEX");
             group.elect();
             group.first().caller.nominate(group.node());
             group.holdResponses();
