@@ -133,6 +133,21 @@ public final class StandaloneChecks {
                             new Operation(
                                     "read-after-latest-write-index", ReadIndexChecks::readAfterLatestWriteIndex))),
             Map.entry(
+                    "leader-events",
+                    List.of(
+                            new Operation(
+                                    "update-commit-before-configuration",
+                                    LeaderEventChecks::updateCommitBeforeConfiguration),
+                            new Operation(
+                                    "submit-step-down-behind-events", LeaderEventChecks::submitStepDownBehindEvents),
+                            new Operation(
+                                    "commit-after-appender-restart", LeaderEventChecks::commitAfterAppenderRestart),
+                            new Operation(
+                                    "check-progress-and-fail-staging", LeaderEventChecks::checkProgressAndFailStaging),
+                            new Operation(
+                                    "check-leadership-beside-listener",
+                                    LeaderEventChecks::checkLeadershipBesideListener))),
+            Map.entry(
                     "leader-state",
                     List.of(
                             new Operation(
@@ -185,7 +200,27 @@ public final class StandaloneChecks {
                                     ProtocolChecks::notifyStateMachineOfUnknownLeader))),
             Map.entry(
                     "quorum",
-                    List.of(new Operation("count-old-and-new-majority", QuorumModel::countOldAndNewMajority))),
+                    List.of(
+                            new Operation("count-old-and-new-majority", QuorumModel::countOldAndNewMajority),
+                            new Operation("update-watch-indexes", WatchModel::updateWatchIndexes),
+                            new Operation("handle-watch-timeout", WatchModel::handleWatchTimeout))),
+            Map.entry(
+                    "paused-requests",
+                    List.of(
+                            new Operation("race-to-add-watch", RaceChecks::raceToAddWatch),
+                            new Operation("race-to-get-read-index", RaceChecks::raceToGetReadIndex),
+                            new Operation("race-to-add-pending-request", RaceChecks::raceToAddPendingRequest))),
+            Map.entry(
+                    "read-index",
+                    List.of(
+                            new Operation(
+                                    "get-read-index-and-flush-replies", LeaderReadChecks::getReadIndexAndFlushReplies),
+                            new Operation("skip-heartbeat-check", LeaderReadChecks::skipHeartbeatCheck),
+                            new Operation(
+                                    "receive-invalid-heartbeat-acks",
+                                    Testbed.withBlockingAppender(LeaderReadChecks::receiveInvalidHeartbeatAcks)),
+                            new Operation(
+                                    "extend-lease-with-majority-ack", LeaderReadChecks::extendLeaseWithMajorityAck))),
             Map.entry(
                     "requests",
                     List.of(
@@ -235,8 +270,12 @@ public final class StandaloneChecks {
                             new Operation("await-data-write-and-flush", StateMachineChecks::awaitDataWriteAndFlush),
                             new Operation("exceed-data-sync-timeout", StateMachineChecks::exceedDataSyncTimeout),
                             new Operation("exceed-pending-limits", StateMachineChecks::exceedPendingLimits),
+                            new Operation("round-up-pending-bytes", StateMachineChecks::roundUpPendingBytes),
                             new Operation("exceed-read-timeout", StateMachineChecks::exceedReadTimeout),
                             new Operation("fail-query-and-apply", StateMachineChecks::failQueryAndApply),
+                            new Operation(
+                                    "take-snapshot-with-invalid-index",
+                                    StateMachineChecks::takeSnapshotWithInvalidIndex),
                             new Operation("snapshot-after-apply", StateMachineChecks::snapshotAfterApply),
                             new Operation(
                                     "trigger-and-retain-snapshots", StateMachineChecks::triggerAndRetainSnapshots),

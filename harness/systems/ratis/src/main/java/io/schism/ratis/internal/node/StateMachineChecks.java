@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.Message;
@@ -22,6 +23,8 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.exceptions.ReadException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
@@ -30,6 +33,7 @@ import org.apache.ratis.util.SizeInBytes;
  */
 final class StateMachineChecks {
     private static final int PENDING_LIMIT = 3;
+    private static final int SIZED_WRITES = 46;
     private static final int SNAPSHOT_THRESHOLD = 5;
     private static final int SNAPSHOTS = 4;
     private static final int RETAINED_SNAPSHOTS = 2;
@@ -114,6 +118,47 @@ final class StateMachineChecks {
         }
     }
 
+    /** Writes of random sizes end in a random order. The byte limit must not drift, but may be off by its unit. */
+    static void roundUpPendingBytes(Testbed testbed) throws IOException {
+        SplittableRandom random = new SplittableRandom(testbed.seed(1));
+        int unit = SizeInBytes.ONE_MB.getSizeInt();
+        int limit = PENDING_LIMIT * unit;
+        ByteString bytes = ByteString.copyFrom(new byte[limit]);
+        record Pending(int size, CompletableFuture<Message> result) {}
+        List<Pending> pending = new ArrayList<>();
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
+            node.set("write.byte-limit", limit)
+                    .set("log.segment.size.max", "8KB")
+                    .start();
+            node.stateMachine().omitsCommands = true;
+            try {
+                for (int i = 0; i < SIZED_WRITES; i++) {
+                    boolean takesAll = i % (SIZED_WRITES / 3) == 0;
+                    while (!pending.isEmpty() && (takesAll || random.nextInt(4) == 0)) {
+                        pending.remove(random.nextInt(pending.size())).result().complete(Message.EMPTY);
+                        settle();
+                    }
+                    int size = takesAll ? limit : random.nextInt(1, 3 * unit / 2);
+                    int total = size + pending.stream().mapToInt(Pending::size).sum();
+                    node.stateMachine().applyResult = new CompletableFuture<>();
+                    Message command = Message.valueOf(bytes.substring(0, size), () -> "sized");
+                    var write =
+                            node.client().submit(node.client().request(RaftClientRequest.writeRequestType(), command));
+                    settle();
+                    String subject = "a write that makes " + total + " of " + limit + " bytes pending";
+                    if (write.isDone()) {
+                        require(!takesAll && total > limit - unit, subject + " was rejected");
+                    } else {
+                        pending.add(new Pending(size, node.stateMachine().applyResult));
+                        require(total <= limit + unit, subject + " was accepted");
+                    }
+                }
+            } finally {
+                pending.forEach(write -> write.result().complete(Message.EMPTY));
+            }
+        }
+    }
+
     /** A read that must see an uncommitted write of its client waits for it, and others do not. */
     static void exceedReadTimeout(Testbed testbed) throws IOException {
         try (StandaloneServer node = StandaloneServer.leader(testbed)) {
@@ -179,6 +224,41 @@ final class StateMachineChecks {
                             .count(),
                     2L * RETAINED_SNAPSHOTS,
                     "the number of retained snapshots and digests");
+        }
+    }
+
+    /** Neither a skipped snapshot nor an index that was never applied may cost the server its log. */
+    static void takeSnapshotWithInvalidIndex(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
+            node.set("log.purge.gap", 1)
+                    .set("log.purge.upto.snapshot.index", true)
+                    .start();
+            DirectClient client = node.client();
+            ScriptedStateMachine machine = node.stateMachine();
+            expectSuccess(node.write("covered"));
+            expectSuccess(client.snapshot(1));
+            machine.applyResult = new CompletableFuture<>();
+            var write = node.write("slow");
+            settle();
+            machine.nextSnapshotIndexes.add(RaftLog.INVALID_LOG_INDEX);
+            // The second request arrives while the thread that takes snapshots is still responding to the first.
+            var repeated = client.snapshot(1)
+                    .handle((reply, error) -> AdministrationChecks.inBackground(() -> client.snapshot(1)))
+                    .thenCompose(reply -> reply);
+            settle();
+            machine.applyResult.complete(Message.EMPTY);
+            await(repeated::isDone, "a request after a skipped snapshot got no response");
+            long index = expectSuccess(repeated).getLogIndex();
+            require(index >= expectSuccess(write).getLogIndex(), "a snapshot after a skipped one lacks an entry");
+
+            node.fill();
+            machine.nextSnapshotIndexes.add(node.division().getRaftLog().getNextIndex());
+            var unused = client.snapshot(1);
+            await(machine.nextSnapshotIndexes::isEmpty, "takeSnapshot was not called");
+            settle();
+            require(
+                    node.division().getRaftLog().getStartIndex() <= index + 1,
+                    "a snapshot beyond the applied index purged the log");
         }
     }
 
