@@ -27,6 +27,8 @@ class StoreToursIT {
 
     @ParameterizedTest
     @CsvSource({
+        "watch-groups, cancel n1",
+        "watch-crowd, timeout n1 .*watch is compacted",
         "watch-backlog, timeout n1 .*watch is compacted",
         "store-snapshots, deliver snapshot",
         "store-restarts, maintain n1 list-alarms",

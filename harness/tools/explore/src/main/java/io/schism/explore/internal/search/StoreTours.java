@@ -29,6 +29,8 @@ final class StoreTours extends TourPolicy {
     /** More revisions than the 1,000 that etcd sends to a watch in one response. */
     private static final int BACKLOG = 1_020;
 
+    private static final int SHORT_BACKLOG = 20;
+
     /** Over twice the 128 responses that etcd buffers for a stream, so that even a retry leaves some watches behind. */
     private static final int CROWD = 300;
 
@@ -43,6 +45,8 @@ final class StoreTours extends TourPolicy {
     /** Single keys and ranges, which overlap. */
     private static final List<KeyRange> WATCHED =
             List.of(ALL, KeyRange.one("k00"), KeyRange.one("k01"), KeyRange.prefix("k0"), KeyRange.one("k99"));
+
+    private static final List<KeyRange> OVERLAPPING = List.of(ALL, KeyRange.prefix("k0"), KeyRange.one("k00"));
 
     private final StoreTraffic traffic;
 
@@ -62,19 +66,56 @@ final class StoreTours extends TourPolicy {
                 this::burst);
     }
 
-    /** Builds a backlog of revisions and unsynced watches that etcd needs several sync rounds to work off. */
-    void catchUpWatches() throws IOException {
-        long first = delivered() + 1;
-        for (int i = 0; i < BACKLOG && isHealthy(); i++) {
-            request(new Put("k0" + i % 3, "backlog" + i));
+    /** Opens several watches of each range, which a server may index together, and cancels them one at a time. */
+    void shareWatchedKeys() throws IOException {
+        changeWatchedKeys("first");
+        for (List<KeyRange> ranges : List.of(List.of(KeyRange.one("k00")), List.of(ALL), OVERLAPPING)) {
+            long latest = delivered();
+            List<Long> starts = List.of(0L, Math.max(1, latest - 1), latest + 2, latest);
+            for (long from : starts) {
+                for (KeyRange keys : ranges) {
+                    watch(keys, from);
+                }
+            }
+            for (int i = 0; i < starts.size() * ranges.size() && isHealthy(); i++) {
+                apply(StepKind.TICK, leader());
+                changeWatchedKeys("after" + delivered());
+                apply(StepKind.PROGRESS, leader());
+                apply(StepKind.CANCEL, leader());
+            }
         }
-        if (isHealthy() && delivered() >= BACKLOG) {
+    }
+
+    private void changeWatchedKeys(String value) throws IOException {
+        request(new Put("k00", value));
+        request(new Delete("k00"));
+    }
+
+    /** Opens more watches than etcd serves at once. The history is short, so that a failure replays quickly. */
+    void crowdWatches() throws IOException {
+        long first = delivered() + 1;
+        if (buildBacklog(SHORT_BACKLOG)) {
             crowdWatchStream();
-            watchBacklog(first);
-            drainWatchStream();
-            overtakeWatches(first + BURST_OF_WRITES);
+            overtakeWatches(first + BURST_OF_WRITES, MIXED_CROWD);
             closeCrowdedStream();
         }
+    }
+
+    /** Builds a backlog of revisions that etcd needs several sync rounds to work off. */
+    void catchUpWatches() throws IOException {
+        long first = delivered() + 1;
+        if (buildBacklog(BACKLOG)) {
+            watchBacklog(first);
+            drainWatchStream();
+            overtakeWatches(first + BURST_OF_WRITES, CROWD);
+        }
+    }
+
+    private boolean buildBacklog(int revisions) throws IOException {
+        for (int i = 0; i < revisions && isHealthy(); i++) {
+            request(new Put("k0" + i % 3, "backlog" + i));
+        }
+        return isHealthy() && delivered() >= revisions;
     }
 
     void replicated() throws IOException {
@@ -137,8 +178,8 @@ final class StoreTours extends TourPolicy {
     }
 
     /** Opens watches of all kinds, and compacts the start of a third of them before any time passes. */
-    private void overtakeWatches(long compacted) throws IOException {
-        for (int i = 1; i <= MIXED_CROWD; i++) {
+    private void overtakeWatches(long compacted, int watches) throws IOException {
+        for (int i = 1; i <= watches; i++) {
             if (i % FAR_BEHIND == 0) {
                 watch(ALL, compacted + 1);
             } else {

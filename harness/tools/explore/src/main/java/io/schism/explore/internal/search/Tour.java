@@ -165,6 +165,8 @@ public final class Tour {
         List<Tour> tours = new ArrayList<>();
         if (fewestVoters == 1) {
             tours.add(new Family<>(smallest, StoreTours::new).tour(StoreTours::alone, "store-alone"));
+            tours.add(new Family<>(smallest, StoreTours::new).tour(StoreTours::shareWatchedKeys, "watch-groups"));
+            tours.add(new Family<>(smallest, StoreTours::new).tour(StoreTours::crowdWatches, "watch-crowd"));
             tours.add(new Family<>(smallest, StoreTours::new).tour(StoreTours::catchUpWatches, "watch-backlog"));
         }
         tours.add(new Family<>(replicated, StoreRecoveryTours::new)
