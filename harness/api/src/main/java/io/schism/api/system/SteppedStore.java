@@ -53,6 +53,11 @@ public interface SteppedStore {
         /** Takes a response. */
         void received(StoreResponse response);
 
+        /** Takes a watch response whose header names a revision of the store, which may be ahead of its events. */
+        default void received(StoreResponse response, long headerRevision) {
+            received(response);
+        }
+
         /** Takes the error that ends the request or the watch. */
         void failed(StoreException error);
 

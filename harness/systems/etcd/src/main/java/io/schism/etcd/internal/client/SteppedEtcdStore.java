@@ -297,7 +297,8 @@ public final class SteppedEtcdStore implements SteppedStore {
                 if (watch.request().watched() == null) {
                     watch.hash().add(message.getEventsList());
                 }
-                watch.listener().received(StoreRpcs.toWatchResponse(message, true));
+                long headerRevision = message.getHeader().getRevision();
+                watch.listener().received(StoreRpcs.toWatchResponse(message, true), headerRevision);
             }
         }
 

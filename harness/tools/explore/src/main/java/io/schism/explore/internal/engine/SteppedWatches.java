@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The watches of an episode. Those of the schedule share one stream per node. Each node also has an observer: a watch
@@ -37,6 +38,9 @@ final class SteppedWatches {
 
     /** The revision of the latest event that each node has delivered since its start. */
     private final Map<Node, Long> latestEvents = new HashMap<>();
+
+    /** The highest revision that each node has named in a header since its start, where that exceeded the events. */
+    private final Map<Node, Long> announced = new HashMap<>();
 
     /** The nodes that have shown since their start that they serve watches, which a learner does not. */
     private final Set<Node> serving = new HashSet<>();
@@ -115,6 +119,14 @@ final class SteppedWatches {
                     delivered = Math.max(delivered, response.revision());
                 }
                 next = Math.max(next, response.revision() + 1);
+            }
+        }
+
+        private void checkHeader(StoreResponse response, long revision) {
+            if (revision < response.revision()) {
+                reportHeader(node, revision, "one of them had revision " + response.revision());
+            } else if (revision > response.revision()) {
+                announced.merge(node, revision, Math::max);
             }
         }
 
@@ -223,6 +235,24 @@ final class SteppedWatches {
         }
     }
 
+    /** Returns a check for the revision of a later read: it must not be below the headers that the node has sent. */
+    LongConsumer headerCheck(Node node) {
+        long header = announced.getOrDefault(node, 0L);
+        return read -> {
+            if (read < header) {
+                reportHeader(node, header, "then returned revision " + read + " to a read");
+            }
+        };
+    }
+
+    private void reportHeader(Node node, long header, String conflict) {
+        history.violated(
+                Anomaly.of("wrong-watch-header"),
+                node,
+                "Wrong watch header: " + node + " delivered events with header revision " + header + ", but "
+                        + conflict);
+    }
+
     void create(Node node, Changes request) throws IOException {
         create(new Watch(node, request, false, stream(node)));
     }
@@ -230,7 +260,9 @@ final class SteppedWatches {
     private void create(Watch watch) throws IOException {
         open.add(watch);
         watch.stream.create(
-                watch.process, watch.request, history.listener(watch.process, watch::received, watch::failed));
+                watch.process,
+                watch.request,
+                history.listener(watch.process, watch::received, watch::checkHeader, watch::failed));
     }
 
     void cancel(Watch watch) throws IOException {
@@ -269,6 +301,7 @@ final class SteppedWatches {
         streams.remove(node);
         observers.remove(node);
         latestEvents.remove(node);
+        announced.remove(node);
         serving.remove(node);
         interruptions.remove(node);
     }

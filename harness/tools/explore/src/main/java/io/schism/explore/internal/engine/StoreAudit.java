@@ -24,7 +24,9 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /**
  * The part of {@code settle} and {@code heal} that concerns the store. It runs while all messages are delivered. A node
@@ -57,8 +59,10 @@ final class StoreAudit {
     void inspect() throws IOException {
         store.watches.forgetEndedObservers();
         Map<SteppedNode, Call> reads = new LinkedHashMap<>();
+        Map<SteppedNode, LongConsumer> headerChecks = new LinkedHashMap<>();
         for (SteppedNode node : stepper.running()) {
             if (!node.removalRequested) {
+                headerChecks.put(node, store.watches.headerCheck(node.name()));
                 reads.put(node, execute(node, new Get(ALL, 0, 0, null, Part.ENTRIES, true)));
             }
         }
@@ -67,7 +71,9 @@ final class StoreAudit {
         }
         for (Map.Entry<SteppedNode, Call> read : reads.entrySet()) {
             if (read.getValue().response.isPresent()) {
-                inspect(read.getKey(), (GetResult) read.getValue().response.get());
+                GetResult data = (GetResult) read.getValue().response.get();
+                Objects.requireNonNull(headerChecks.get(read.getKey())).accept(data.revision());
+                inspect(read.getKey(), data);
             } else if (!stepper.ended()) {
                 cluster.log.tolerate(Tolerance.UNAUDITED);
             }

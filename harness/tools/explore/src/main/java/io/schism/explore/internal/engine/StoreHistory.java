@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 
 /** The history of a {@code store} episode, and the violations that only lock-step can see. Not thread-safe. */
 public final class StoreHistory {
@@ -63,10 +64,25 @@ public final class StoreHistory {
 
     /** Returns a listener whose calls wait for {@link #flush}. */
     SteppedStore.Listener listener(int process, Consumer<StoreResponse> received, Consumer<StoreException> failed) {
+        return listener(process, received, (response, revision) -> {}, failed);
+    }
+
+    /** Returns such a listener that also passes on the header revisions of a watch. */
+    SteppedStore.Listener listener(
+            int process,
+            Consumer<StoreResponse> received,
+            ObjLongConsumer<StoreResponse> header,
+            Consumer<StoreException> failed) {
         return new SteppedStore.Listener() {
             @Override
             public void received(StoreResponse response) {
                 arrivals.add(new Arrival(process, () -> received.accept(response)));
+            }
+
+            @Override
+            public void received(StoreResponse response, long headerRevision) {
+                received(response);
+                arrivals.add(new Arrival(process, () -> header.accept(response, headerRevision)));
             }
 
             @Override

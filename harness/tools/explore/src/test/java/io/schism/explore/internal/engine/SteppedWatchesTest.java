@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.SteppedStore;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.StoreException;
 import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,18 +50,30 @@ class SteppedWatchesTest {
         node.removalRequested = removed || state.equals("leaving");
         node.terminating = state.equals("terminating");
 
-        assertThat(audit(watchOn(new RejectedWatches()))).isEqualTo(verdict);
+        assertThat(audit(watchOn(rejectedWatches()))).isEqualTo(verdict);
         assertThat(log.count(Tolerance.ENDED_WATCH)).isEqualTo(tolerated);
     }
 
     @Test
     void aNodeThatExitsMayEndItsWatchesInThatReaction() throws IOException {
-        SteppedWatches watches = watchOn(new RejectedWatches());
+        SteppedWatches watches = watchOn(rejectedWatches());
         history.flush();
 
         watches.abandon(node.name());
 
         assertThat(audit(watches)).isEqualTo(Verdict.VALID);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, INVALID", "5, VALID", "7, VALID", "8, INVALID"})
+    void aHeaderLiesBetweenItsEventsAndALaterRead(long header, Verdict verdict) throws IOException {
+        WatchResponse events = new WatchResponse(5, List.of(Entry.deletion("k00", 5)));
+        SteppedWatches watches = watchOn(new ScriptedWatches(listener -> listener.received(events, header)));
+        history.flush();
+
+        watches.headerCheck(node.name()).accept(7);
+
+        assertThat(audit(watches)).isEqualTo(verdict);
     }
 
     private SteppedWatches watchOn(SteppedStore.Watches stream) throws IOException {
@@ -73,10 +89,15 @@ class SteppedWatchesTest {
         return history.results().get(1).verdict();
     }
 
-    private static final class RejectedWatches implements SteppedStore.Watches {
+    private static SteppedStore.Watches rejectedWatches() {
+        return new ScriptedWatches(
+                listener -> listener.failed(new StoreException(StoreException.Kind.UNAVAILABLE, "stopped", null)));
+    }
+
+    private record ScriptedWatches(Consumer<SteppedStore.Listener> script) implements SteppedStore.Watches {
         @Override
         public void create(long id, StoreRequest.Changes watch, SteppedStore.Listener listener) {
-            listener.failed(new StoreException(StoreException.Kind.UNAVAILABLE, "stopped", null));
+            script.accept(listener);
         }
 
         @Override
