@@ -350,6 +350,8 @@ class LockStepIT {
         "followers, --strict-reconfig-check=false, refuse-to-promote-fourth-voting-member",
         "migration, --snapshot-count=1, refuse-to-migrate-with-incompatible-entry",
         "removal, --strict-reconfig-check=true, remove-local-member",
+        "backend, --backend-batch-limit=10000, commit-at-batch-limit",
+        "checkpoints, --feature-gates=LeaseCheckpoint=false, time-to-live-from-checkpoint-of-previous-term",
         "pile-up, --feature-gates=LeaseCheckpoint=false, expire-spread-leases",
         "retention, --snapshot-catchup-entries=1000, send-snapshot-to-slow-learner",
         "hung-peers, --snapshot-catchup-entries=1000, begin-congested-transfer",

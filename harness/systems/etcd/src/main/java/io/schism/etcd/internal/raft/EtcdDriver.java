@@ -419,6 +419,8 @@ public final class EtcdDriver implements LockStep.Driver {
             response.accept(runbooks.inspect(check.get(), bystander));
         } else if (check.isPresent() && check.get().target() == Target.STREAM) {
             runbooks.stream(check.get(), client(node), response);
+        } else if (check.isPresent() && check.get().target() == Target.CANCEL) {
+            response.accept(runbooks.cancel(check.get(), client(node)));
         } else if (check.isPresent()) {
             faults.setForwarding(check.get().forwarding());
             send(node, check.get(), 1, response);

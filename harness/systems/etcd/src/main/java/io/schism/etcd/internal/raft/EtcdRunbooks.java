@@ -63,16 +63,18 @@ public final class EtcdRunbooks {
         PEER,
         WATCH,
         STREAM,
+        CANCEL,
         HEARD,
         COLLECT,
         ABANDON,
+        REMOVE,
         FILE,
         WAL,
         LIST;
 
         /** Returns whether it needs no request to a member. */
         boolean isLocal() {
-            return this == HEARD || this == COLLECT || this == ABANDON || this == FILE || this == WAL || this == LIST;
+            return Set.of(HEARD, COLLECT, ABANDON, REMOVE, FILE, WAL, LIST).contains(this);
         }
 
         String key() {

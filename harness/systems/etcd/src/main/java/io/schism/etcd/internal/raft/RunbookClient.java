@@ -98,6 +98,10 @@ final class RunbookClient {
                                 : bystander.addressees());
             case COLLECT -> verify(check, deferredResponses.getOrDefault(check.path(), "nothing yet"));
             case ABANDON -> abandonDeferred();
+            case REMOVE -> {
+                DirectoryTree.remove(scratch.resolve(check.path()));
+                yield new Response(Optional.empty(), List.of());
+            }
             case FILE -> verify(check, textOfLastMatch(scratch.resolve(check.path())));
             case WAL -> verify(check, WalLayout.describe(scratch.resolve(check.path())));
             case LIST -> verify(check, namesIn(scratch.resolve(check.path())));
@@ -182,6 +186,12 @@ final class RunbookClient {
     void stream(Check check, UnixGrpcClient client, Consumer<Response> result) throws IOException {
         new StreamedRange(whole -> result.accept(verify(check, whole)))
                 .send(client, headersOf(check), expand(check.body()));
+    }
+
+    /** Sends {@link CancelledReads}. Only later tasks can show their effect. */
+    Response cancel(Check check, UnixGrpcClient client) throws IOException {
+        new CancelledReads(client).send(StreamedRange.parse(expand(check.body())));
+        return new Response(Optional.empty(), List.of());
     }
 
     private Map<String, String> headersOf(Check check) {

@@ -3,6 +3,7 @@ package io.schism.etcd.internal.raft;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeRequest.SortOrder;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseOp;
 import io.grpc.Status;
@@ -25,16 +26,21 @@ final class StreamedRange implements SteppedEtcdStore.Receiver {
 
     /** Sends a range request that is written as for the gateway. */
     void send(UnixGrpcClient client, Map<String, String> headers, String body) throws IOException {
+        client.call("etcdserverpb.KV/RangeStream", headers, this)
+                .send(parse(body).toByteArray(), true);
+    }
+
+    static RangeRequest parse(String body) throws IOException {
         JsonNode fields = GatewayCall.JSON.readTree(body);
-        RangeRequest request = RangeRequest.newBuilder()
+        return RangeRequest.newBuilder()
                 .setKey(ByteString.copyFrom(fields.required("key").binaryValue()))
                 .setRangeEnd(ByteString.copyFrom(fields.required("range_end").binaryValue()))
                 .setLimit(fields.path("limit").asLong())
                 .setRevision(fields.path("revision").asLong())
+                .setSortOrder(SortOrder.valueOf(fields.path("sort_order").asText("NONE")))
                 .setCountOnly(fields.path("count_only").asBoolean())
                 .setSerializable(fields.path("serializable").asBoolean())
                 .build();
-        client.call("etcdserverpb.KV/RangeStream", headers, this).send(request.toByteArray(), true);
     }
 
     @Override

@@ -13,6 +13,8 @@
 #   watch   instead, the requests of a watch stream, which is closed once its responses contain `expect`
 #   stream  instead, a streamed range; the response is its keys in plain text, then `more`, `count` and `revision`,
 #           and the number of keys in the `largest` chunk
+#   cancel  instead, `reads`; sends the range in `body` alone, streamed and in a transaction, and cancels each at once
+#   remove  instead, a part of the scratch directory to delete while its member runs
 #   list    instead, a part of the scratch directory, whose file names are the response
 #   file    instead, a glob in the scratch directory; the response is the printable text of its last match
 #   wal     instead, a WAL in the scratch directory; the response is its first defect, or `N intact segments`
@@ -528,6 +530,7 @@
         - {key: <b2>, range_end: <b1>}
         - {key: <b2>, range_end: <b1>, limit: 1, keys_only: true}
         - {key: <b>, range_end: <b1>}
+        - {key: AA==, range_end: AAE=}
         - {key: <b>, range_end: <c>, revision: 1}
         - {key: <b>, range_end: <c>, min_mod_revision: $MAX}
         - {key: <b>, range_end: <c>, min_mod_revision: $UPPER, max_mod_revision: $LOWER}
@@ -903,6 +906,13 @@
               - request_range: {key: <x>, range_end: <zz>, sort_target: VERSION, sort_order: ASCEND, limit: 1}
               - request_range: {key: <x>, range_end: <zz>, sort_order: DESCEND, limit: 1}
           expect: '<z>.*<x>.*<y>.*<y>.*<z>.*<x>.*<y>.*<x>.*<z>.*<z>.*<y>.*<z>.*<z>'
+        - name: sort-oldest-or-newest-first
+          post: kv/txn
+          body:
+            success:
+              - request_range: {key: <a>, range_end: <zz>, sort_target: MOD, sort_order: ASCEND, limit: 1}
+              - request_range: {key: <a>, range_end: <zz>, sort_target: MOD, sort_order: DESCEND, limit: 1}
+          expect: '"key":"<a>".*"key":"<x>"'
         - name: filter-range-results-before-limit
           post: kv/txn
           body:
@@ -1008,6 +1018,235 @@
     - name: put-after-history
       post: kv/put
       body: {key: <key>}
+
+# At first the backend commits only when it must, so reads depend on its buffer. A small quota keeps its file small.
+- name: backend
+  not-with: [wal-dir, max-request-bytes, quota-backend-bytes, auto-compaction-retention, compaction-sleep-interval]
+  since-minor: 6
+  tasks:
+    - name: report-default-backend-quota
+      get: /metrics
+      expect: '\netcd_server_quota_backend_bytes [1-9]'
+    - partitioned:
+        - name: start-without-periodic-commits
+          start: alone
+          flags: [--snapshot-count=1000, --quota-backend-bytes=1000000, --backend-batch-interval=1h]
+        - name: put-into-write-buffer
+          post: kv/put
+          bodies: [{key: <a>}, {key: <b>}, {key: <c>}]
+        - name: await-cluster-version-to-hash
+          peer: GET /version
+          expect: '"etcdcluster":"$CURRENT'
+        - name: commit-term-before-migration
+          post: maintenance/hash
+          expect: '"hash":(\d+)'
+          save: UNMIGRATED
+        - name: read-storage-version-from-buffer
+          post: maintenance/status
+          after-seconds: 5
+          expect: '"storageVersion":"$CURRENT'
+        - name: read-storage-version-for-snapshot
+          post: maintenance/snapshot
+          expect: '"version":"$CURRENT'
+        - name: ignore-storage-version-in-hash
+          post: maintenance/hash
+          expect: '"hash":$UNMIGRATED\b'
+        # The compact hash check compares these hashes. No deletion forces a commit between the compactions.
+        - name: buffer-first-finished-compaction
+          post: kv/compaction
+          body: {revision: 2}
+        - name: store-hash-of-first-compaction
+          post: maintenance/hashkv
+          body: {revision: 2}
+          expect: '"compact_revision":"-1"'
+        - name: read-finished-compaction-from-buffer
+          post: kv/compaction
+          body: {revision: 3}
+        - name: store-hash-of-next-compaction
+          post: maintenance/hashkv
+          body: {revision: 3}
+          expect: '"compact_revision":"2"'
+        - name: enable-downgrade-in-buffer
+          post: maintenance/downgrade
+          body: {action: ENABLE, version: $PREVIOUS}
+        - name: merge-previous-storage-version-into-buffer
+          post: maintenance/status
+          after-seconds: 5
+          expect: '"storageVersion":"$PREVIOUS'
+        - name: cancel-downgrade-in-buffer
+          post: maintenance/downgrade
+          body: {action: CANCEL}
+        - name: dedupe-storage-versions-in-buffer
+          post: maintenance/status
+          after-seconds: 5
+          expect: '"storageVersion":"$CURRENT'
+        - name: restart-with-batch-limit
+          start: scratch
+          flags:
+            - --snapshot-count=1000
+            - --quota-backend-bytes=1000000
+            - --backend-batch-interval=1h
+            - --backend-batch-limit=3
+        - name: put-up-to-batch-limit
+          post: kv/put
+          body: {key: $KEY}
+          times: 3
+        - name: commit-at-batch-limit
+          file: member/snap/db
+          expect: 'key0001'
+          once: true
+        - name: restart-with-batch-interval
+          start: scratch
+          flags:
+            - --snapshot-count=1000
+            - --quota-backend-bytes=1000000
+            - --backend-batch-interval=100ms
+            - --max-snapshots=0 # a purge would need the directory that is removed below
+        - name: before-first-batch-interval
+          each: [put]
+        - name: put-after-first-batch-interval
+          post: kv/put
+          body: {key: <periodic>}
+          after-seconds: 1
+        - name: commit-after-batch-interval
+          file: member/snap/db
+          after-seconds: 1
+          expect: 'periodic'
+          once: true
+        - name: range-keys-with-cancelled-context
+          cancel: reads
+          body: {key: <a>, range_end: <z>, serializable: true}
+        - name: compact-after-cancelled-reads
+          post: kv/compaction
+          body: {revision: 4}
+        - name: defrag-without-open-read-tx
+          post: maintenance/defragment
+          expect: '^\{(}|"header")'
+        - name: remove-directory-of-backend
+          remove: member/snap
+        - name: report-failed-defrag
+          post: maintenance/defragment
+          error: '"code":(?!14\b)\d'
+          once: true
+        - name: after-failed-defrag
+          each: [put, range]
+        - name: count-key-in-cost-of-put
+          post: kv/put
+          body: {key: $LARGE}
+          error: 'space exceeded'
+          once: true
+        - restart
+    - name: after-backend
+      each: [put]
+
+# Peers compare hashes with equal revisions, so a compaction that has not seen all of its history must not report one.
+- name: compaction
+  not-with: [wal-dir, auto-compaction-retention, max-txn-ops, compaction-sleep-interval]
+  since-minor: 6
+  tasks:
+    - partitioned:
+        - name: start-to-interrupt-compaction
+          start: alone
+          flags: [--compaction-batch-limit=2, --compaction-sleep-interval=1h]
+        - name: to-compact-in-batches
+          each: [put]
+          times: 7
+        - name: schedule-first-compaction
+          post: kv/compaction
+          body: {revision: 2, physical: true}
+        - name: hash-before-interrupted-compaction
+          post: maintenance/hashkv
+          body: {revision: 7}
+          expect: '"hash":(\d+),"compact_revision":"2"'
+          save: WHOLE
+        - name: schedule-compaction-to-interrupt
+          post: kv/compaction
+          body: {revision: 7}
+        - name: resume-compaction-with-default-batch-limit
+          start: scratch
+          flags: [--compaction-batch-limit=0, --backend-batch-interval=1h, --snapshot-count=1000]
+        - name: check-prev-compaction-completed-before-storing-hash
+          post: maintenance/hashkv
+          body: {revision: 7}
+          expect: '"compact_revision":"7"|"hash":$WHOLE,"compact_revision":"2"'
+          once: true
+        - name: of-last-key
+          each: [delete]
+          expect: '"revision":"9"'
+        - name: compact-all-but-last-tombstone
+          post: kv/compaction
+          body: {revision: 9, physical: true}
+        - name: restore-only-tombstone-into-index
+          start: scratch
+        - name: of-restored-tombstone
+          each: [range]
+          expect: '^(?!.*"(kvs|count)").*"revision":"9"'
+        - name: watch-tombstone-at-compaction
+          watch: [create_request: {key: <private>, start_revision: 9}]
+          expect: '"type":"DELETE","kv":\{"key":"<private>","mod_revision":"9"'
+        - name: over-restored-tombstone
+          each: [put]
+        - name: compact-restored-tombstone
+          post: kv/compaction
+          body: {revision: 10, physical: true}
+        - name: of-generation-after-restored-tombstone
+          each: [range]
+          expect: '"create_revision":"10","mod_revision":"10","version":"1"'
+        - name: with-put-at-compaction
+          each: [hash]
+          expect: '"hash":2845006784,"compact_revision":"10"'
+        # etcd overlooks this overlap, so the key changes twice in one revision.
+        - name: tombstone-at-greater-sub-revision
+          post: kv/txn
+          body: {success: [request_put: {key: <z>}, request_delete_range: {key: <z>, range_end: AA==}]}
+          expect: '"deleted":"1"|"code":3\b'
+        - restart
+    - name: after-compaction
+      each: [put]
+
+# A follower installs a snapshot while its physical compaction sleeps between two batches.
+- name: overtaken-compaction
+  only-with: [--snapshot-count=3, --snapshot-catchup-entries=1]
+  not-with: [auto-compaction-retention, compaction-sleep-interval]
+  since-minor: 6
+  tasks:
+    - name: start-follower-with-slow-compaction
+      start: own
+      flags: [--compaction-batch-limit=1, --compaction-sleep-interval=1h]
+    - name: before-slow-compaction
+      each: [put]
+      times: 4
+    - name: schedule-compaction-that-restore-stops
+      post: kv/compaction
+      body: {revision: 4, physical: true}
+      deferred: true
+    - name: during-slow-compaction
+      each: [put, range]
+      after-seconds: 1
+    - partitioned:
+        - name: sleep-between-compaction-batches
+          collect: schedule-compaction-that-restore-stops
+          after-seconds: 1
+          expect: 'nothing yet'
+          once: true
+        - name: until-compacting-follower-needs-snapshot
+          at: leader
+          each: [put]
+          times: 8
+    - name: after-overtaken-compaction
+      each: [range]
+    - name: release-compact-barrier-after-restore
+      collect: schedule-compaction-that-restore-stops
+      expect: '"header"|"code":(?!14\b)\d'
+    - name: of-leader-after-overtaken-compaction
+      at: leader
+      each: [hash]
+      expect: '"hash":(\d+),"compact_revision":"4"'
+      save: LEADING
+    - name: after-overtaken-compaction
+      each: [hash]
+      expect: '"hash":$LEADING,"compact_revision":"4"'
+    - restart
 
 # Any member that runs out of space raises the alarm, even if no client talks to it.
 - name: quota
@@ -2472,6 +2711,9 @@
         - name: range-stream-within-first-chunk
           stream: {key: <key>, range_end: <kez>, limit: 3}
           expect: '^key0001 key0002 key0003 more=true count=200 '
+        - name: range-stream-in-explicit-default-ordering
+          stream: {key: <key>, range_end: <kez>, limit: 3, sort_order: ASCEND}
+          expect: '^key0001 key0002 key0003 more=true count=200 '
         - name: range-stream-of-exactly-its-limit
           stream: {key: <key>, range_end: <key0031>, limit: 30}
           expect: '^key0001 (key\d+ ){28}key0030 more=false count=30 '
@@ -2622,6 +2864,122 @@
           without: ["member/wal/*0-*"]
           refused: true
     - name: after-damage
+      each: [put]
+
+# While its follower is stalled, the revocations, checkpoints and keep-alives of a leader queue up in a known order.
+- name: checkpoints
+  not-with: [wal-dir, max-learners, max-txn-ops, auto-compaction-retention]
+  since-minor: 6
+  tasks:
+    - partitioned:
+        - name: start-lessor-with-checkpoints
+          start: alone
+          flags: [--snapshot-count=1000, --feature-gates=LeaseCheckpoint=true]
+        - name: grant-leases-to-checkpoint
+          post: lease/grant
+          body: {ID: 1$N, TTL: 1000}
+          times: 3
+        - name: grant-lease-with-unsorted-keys
+          post: lease/grant
+          body: {ID: 14, TTL: 100}
+        - name: attach-unsorted-keys
+          post: kv/put
+          bodies: [{key: <c>, lease: 14}, {key: <b>, lease: 14}, {key: <a>, lease: 14}]
+        - name: renew-soon-after-grant
+          post: lease/keepalive
+          body: {ID: 14}
+          after-seconds: 2
+          expect: '"TTL":"100"'
+        - name: outlive-expiry-before-renewal
+          post: lease/leases
+          after-seconds: 99
+          expect: '"ID":"14"'
+          once: true
+        - name: expire-soon-after-renewed-ttl
+          post: lease/leases
+          after-seconds: 4
+          expect: '^(?!.*"ID":"14").*"ID":"11"'
+          once: true
+        # The hash depends on this order, so all members and versions must agree on it.
+        - name: revoke-keys-in-sorted-order
+          watch: [create_request: {key: <a>, range_end: <z>, start_revision: 5}]
+          expect: '"<a>".*"<b>".*"<c>"'
+        - name: add-follower-of-lessor
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:1"], isLearner: true}
+          bystanders: following
+          expect: '"member":\{"ID":"(\d+)"'
+          save: FOLLOWER
+        - name: promote-follower-of-lessor
+          post: cluster/member/promote
+          body: {ID: $FOLLOWER}
+        - name: grant-to-expire-while-stalled
+          post: lease/grant
+          body: {ID: 15, TTL: 100}
+        - name: revoke-ahead-of-checkpoint
+          post: lease/revoke
+          body: {ID: 12}
+          bystanders: stalled
+          deferred: true
+        - name: renew-behind-expiry
+          post: lease/keepalive
+          body: {ID: 15}
+          after-seconds: 210
+          deferred: true
+        - name: after-checkpoint-of-revoked-lease
+          each: [put]
+          bystanders: following
+        - name: refuse-to-renew-expired-lease
+          collect: renew-behind-expiry
+          expect: '"ID":"15"}'
+        - name: revoke-ahead-of-renewal
+          post: lease/revoke
+          body: {ID: 13}
+          bystanders: stalled
+          deferred: true
+        - name: renew-behind-revocation
+          post: lease/keepalive
+          body: {ID: 13}
+          deferred: true
+        - name: after-clearing-checkpoint-of-revoked-lease
+          each: [put]
+          bystanders: following
+        - name: renew-before-or-after-revocation
+          collect: renew-behind-revocation
+          expect: '"ID":"13"(,"TTL":"1000")?}'
+        - name: hash-backend-before-election
+          post: maintenance/hash
+          expect: '"hash":(\d+)'
+          save: EARLIER
+        - name: to-demote-lessor
+          each: [status]
+          bystanders: silent
+          expect: '^(?!.*"leader").*"raftTerm"'
+        - name: to-promote-lessor-again
+          each: [list-alarms]
+          bystanders: following
+        - name: ignore-term-in-hash
+          post: maintenance/hash
+          expect: '"hash":$EARLIER\b'
+        - name: from-checkpoint-of-previous-term
+          each: [time-to-live]
+          expect: '"TTL":"[4-7]\d\d"'
+        - name: remove-follower-of-lessor
+          post: cluster/member/remove
+          body: {ID: $FOLLOWER}
+          after-seconds: 310
+          expect: '"members":\[\{[^}]*}]|member not found'
+        - name: recover-lessor-without-checkpointer
+          start: scratch
+        - name: without-checkpointed-revocations
+          each: [list-leases]
+          bystanders: silent
+          expect: '"leases":\[\{"ID":"11"}]'
+        - name: without-checkpointer
+          each: [renew]
+          expect: '"TTL":"1000"'
+        - restart
+    - name: after-checkpoints
       each: [put]
 
 # A new leader spreads the expiry of 1,000 or more leases over several seconds, so that their revocations leave room for

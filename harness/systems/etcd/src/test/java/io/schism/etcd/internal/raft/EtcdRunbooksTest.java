@@ -89,6 +89,17 @@ class EtcdRunbooksTest {
     }
 
     @Test
+    void detectsThePartialHashOfAResumedCompaction() {
+        String hash = "{\"hash\":%d,\"compact_revision\":\"%d\"}";
+        client.verify(task("hash-before-interrupted-compaction"), hash.formatted(41, 2));
+        EtcdRunbooks.Check resumed = task("check-prev-compaction-completed-before-storing-hash");
+
+        assertThat(client.verify(resumed, hash.formatted(41, 2)).error()).isEmpty();
+        assertThat(client.verify(resumed, hash.formatted(42, 7)).error()).isEmpty();
+        assertThat(client.verify(resumed, hash.formatted(42, 2)).error()).isPresent();
+    }
+
+    @Test
     void detectsOneLeaseOfAPileThatExpiresEarlyOrLate() {
         EtcdRunbooks.Check before = task("expire-no-spread-lease-early");
         EtcdRunbooks.Check after = task("expire-spread-leases");
