@@ -99,6 +99,7 @@ final class SegmentChecks {
             Files.write(segment, Arrays.copyOf(intact, intact.length + 2 * MAX_ENTRY_BYTES));
             requireRecovered(node, COMMAND_BYTES.size(), "large entries and preallocated space");
             // Truncating entries with state machine data can leave them behind the end that the name gives.
+            Files.write(segment, Arrays.copyOf(intact, intact.length + 2 * MAX_ENTRY_BYTES));
             Files.move(segment, segment.resolveSibling("log_0-0"));
             requireRecovered(node, 1, "truncated entries");
             TermIndex latest = node.stateMachine().writeSnapshot(TermIndex.valueOf(1, 10));

@@ -87,6 +87,8 @@ final class StateMachineChecks {
                     () -> node.stateMachine().events.contains(Event.LOG_FAILED),
                     "notifyLogFailed is missing after the last retry");
             require(!succeeded(write), "a write succeeded without its data");
+            CompletableFuture<RaftClientReply> later = node.write("later");
+            await(() -> later.isDone() && !succeeded(later), "a leader whose log has failed did not reject a write");
         }
     }
 

@@ -112,6 +112,9 @@ final class StorageChecks {
             node.set("log.async-flush.enabled", true)
                     .set("log.unsafe-flush.enabled", true)
                     .requireRefusal(StartupOption.RECOVER, "two flush modes");
+            node.set("log.unsafe-flush.enabled", false)
+                    .set("log.write.buffer.size", "2KB")
+                    .requireRefusal(StartupOption.RECOVER, "a write buffer without room for its largest entry");
         }
     }
 
