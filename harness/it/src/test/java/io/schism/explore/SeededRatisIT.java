@@ -114,6 +114,9 @@ class SeededRatisIT {
         "storage/RaftStorageImpl, unlockOnFailure, , storage, skip-unusable-volumes",
         "../grpc/server/GrpcLogAppender$Event, isError, false, catch-up, catch-up-with-chunks",
         "impl/LeaderStateImpl, isRunning, true, failures, shut-down-threads",
+        "raftlog/segmented/SegmentedRaftLogWorker, unsafeFlushOutStream, , log, queue-tasks-in-each-flush-mode",
+        "raftlog/segmented/SegmentedRaftLogWorker$WriteLogTasks, offer, false, log-worker, complete-write-after-flush",
+        "../statemachine/impl/SimpleStateMachineStorage, cleanupOldSnapshots, , files, find-and-clean-up-snapshots",
         "raftlog/segmented/SegmentedRaftLogInputStream, close, , storage, format-and-lock",
         "raftlog/segmented/SegmentedRaftLogReader, verifyTerminator, , segments, verify-header-and-terminator",
         "raftlog/segmented/SegmentedRaftLogWorker$StateMachineDataPolicy, getFromFuture, , state-machine, await-data-write-and-flush"

@@ -70,6 +70,11 @@ final class ScriptedStateMachine extends BaseStateMachine {
     /** Whether {@link #write} throws instead of returning a future. */
     volatile boolean rejectsData;
 
+    /** Whether {@link #flush} throws instead of returning a future. */
+    volatile boolean rejectsFlush;
+
+    volatile @Nullable DataStream lastLinked;
+
     /** What {@link #preAppendTransaction} waits for, while Ratis holds the lock of the server. */
     volatile CompletableFuture<Void> preAppended = CompletableFuture.allOf();
 
@@ -254,6 +259,9 @@ final class ScriptedStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Void> flush(long index) {
+        if (rejectsFlush) {
+            throw new UnsupportedOperationException("scripted failure");
+        }
         return dataFlushed;
     }
 
@@ -314,6 +322,7 @@ final class ScriptedStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<?> link(@Nullable DataStream stream, LogEntryProto entry) {
+        lastLinked = stream;
         return streamLinked;
     }
 

@@ -144,7 +144,7 @@ final class ServerInvariants {
     }
 
     /** Requires a restart to find the same entries after the latest snapshot as the running server has. */
-    private void checkStoredLog() throws IOException {
+    void checkStoredLog() throws IOException {
         NavigableMap<Long, LogEntryProto> stored = readSegments();
         require(
                 stored.higherKey(lastIndex()) == null,

@@ -148,6 +148,14 @@ public final class StandaloneChecks {
                                     "check-leadership-beside-listener",
                                     LeaderEventChecks::checkLeadershipBesideListener))),
             Map.entry(
+                    "files",
+                    List.of(
+                            new Operation("read-partial-entry", FileChecks::readPartialEntry),
+                            new Operation("damage-each-field", FileChecks::damageEachField),
+                            new Operation("persist-metadata", FileChecks::persistMetadata),
+                            new Operation("refuse-unusable-storage", FileChecks::refuseUnusableStorage),
+                            new Operation("find-and-clean-up-snapshots", FileChecks::findAndCleanUpSnapshots))),
+            Map.entry(
                     "leader-state",
                     List.of(
                             new Operation(
@@ -184,6 +192,25 @@ public final class StandaloneChecks {
                             new Operation(
                                     "report-installed-index",
                                     PeerServiceChecks.of(PeerServiceChecks::reportInstalledIndex)))),
+            Map.entry(
+                    "log",
+                    List.of(
+                            new Operation("queue-tasks-in-each-flush-mode", LogModel::queueTasksInEachFlushMode),
+                            new Operation("update-commit-and-snapshot-index", LogChecks::updateCommitAndSnapshotIndex),
+                            new Operation("recover-last-metadata-entry", LogChecks::recoverLastMetadataEntry),
+                            new Operation("purge-around-preserved-entries", LogChecks::purgeAroundPreservedEntries),
+                            new Operation("read-missing-state-machine-data", LogChecks::readMissingStateMachineData))),
+            Map.entry(
+                    "log-worker",
+                    List.of(
+                            new Operation("flush-at-force-sync-num", LogWorkerChecks::flushAtForceSyncNum),
+                            new Operation("complete-write-after-flush", LogWorkerChecks::completeWriteAfterFlush),
+                            new Operation("combine-write-with-data", LogWorkerChecks::combineWriteWithData),
+                            new Operation("fail-truncate-log", LogWorkerChecks::failTruncateLog),
+                            new Operation("ignore-obsolete-failure", LogWorkerChecks::ignoreObsoleteFailure),
+                            new Operation("report-unchecked-exception", LogWorkerChecks::reportUncheckedException),
+                            new Operation("close-during-write", LogWorkerChecks::closeDuringWrite),
+                            new Operation("link-received-stream", LogWorkerChecks::linkReceivedStream))),
             Map.entry(
                     "protocol",
                     List.of(
