@@ -73,7 +73,9 @@ final class Bystander {
         boolean accepts(long type) {
             return type == RaftPb.MSG_APP
                     ? this == FOLLOWING
-                    : this != SILENT && this != HUNG && (type == MSG_PRE_VOTE || type == MSG_VOTE || type == MSG_HEARTBEAT);
+                    : this != SILENT
+                            && this != HUNG
+                            && (type == MSG_PRE_VOTE || type == MSG_VOTE || type == MSG_HEARTBEAT);
         }
     }
 

@@ -57,7 +57,8 @@ final class WalLayout {
             }
             frame = WalSegment.takeRecord(frames);
         }
-        List<Integer> head = types.stream().takeWhile(type -> type != WalSegment.ENTRY).toList();
+        List<Integer> head =
+                types.stream().takeWhile(type -> type != WalSegment.ENTRY).toList();
         boolean standsAlone = head.containsAll(List.of(WalSegment.CHECKSUM, WalSegment.METADATA, WalSegment.STATE));
         return sequence == 0 || standsAlone
                 ? Optional.empty()

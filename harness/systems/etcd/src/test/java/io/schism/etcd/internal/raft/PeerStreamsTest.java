@@ -2,10 +2,10 @@ package io.schism.etcd.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.nemesis.control.Node;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.schism.etcd.internal.raft.UnixSockets.Connection;
 import io.schism.etcd.internal.raft.UnixSockets.Receiver;
+import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -26,7 +26,8 @@ class PeerStreamsTest {
         try (UnixSockets sockets = new UnixSockets()) {
             Path socket = directory.resolve("s");
             sockets.listen(socket, () -> DISCARD);
-            Connection connection = sockets.connect(new Node("n1"), socket, new byte[0], DISCARD).orElseThrow();
+            Connection connection = sockets.connect(new Node("n1"), socket, new byte[0], DISCARD)
+                    .orElseThrow();
             List<Receiver> dialed = new ArrayList<>();
             PeerStreams.Dialer dialer = receiver -> {
                 dialed.add(receiver);
@@ -35,7 +36,9 @@ class PeerStreamsTest {
             streams.open(connection, dialer, message -> {});
             Receiver stream = dialed.get(0);
             stream.received(connection, ByteBuffer.wrap(HttpCodecs.responseHead(HttpResponseStatus.OK, Map.of())));
-            assertThat(bypass(2 * PeerStreams.MAX_BYPASSES)).as("before the first frame").isFalse();
+            assertThat(bypass(2 * PeerStreams.MAX_BYPASSES))
+                    .as("before the first frame")
+                    .isFalse();
 
             for (int round = 0; round < 2; round++) {
                 stream.received(connection, heartbeat());
@@ -58,6 +61,9 @@ class PeerStreamsTest {
 
     private static ByteBuffer heartbeat() {
         byte[] message = Bystander.staleHeartbeat(Map.of("X-Server-From", "1", "X-Raft-To", "2"));
-        return ByteBuffer.allocate(Long.BYTES + message.length).putLong(message.length).put(message).flip();
+        return ByteBuffer.allocate(Long.BYTES + message.length)
+                .putLong(message.length)
+                .put(message)
+                .flip();
     }
 }

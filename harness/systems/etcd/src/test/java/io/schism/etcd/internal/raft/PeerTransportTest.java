@@ -19,7 +19,8 @@ class PeerTransportTest {
 
     @Test
     void reportsOnlyTheMemberThatOmitsAHeader() {
-        HttpHeaders headers = new DefaultHttpHeaders().add("X-Etcd-Cluster-ID", "c1").add("X-Min-Cluster-Version", "3.0.0");
+        HttpHeaders headers =
+                new DefaultHttpHeaders().add("X-Etcd-Cluster-ID", "c1").add("X-Min-Cluster-Version", "3.0.0");
         transport.checkRequest(N1, headers);
         transport.checkRequest(N2, headers.add("X-Server-Version", "3.7.5"));
 

@@ -25,10 +25,10 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /** The {@linkplain RunbookChecks operations} on both sides of a linearizable read at a follower. */
-final class ReadIndexChecks {
+final class FollowerReadChecks {
     private static final int ENTRIES = 4;
 
-    private ReadIndexChecks() {}
+    private FollowerReadChecks() {}
 
     /** Only a leader with a quorum returns an index. Any other server must still respond. */
     static void replyToReadIndexInEachRole(Testbed testbed) throws IOException {
