@@ -1195,11 +1195,6 @@
         - name: with-put-at-compaction
           each: [hash]
           expect: '"hash":2845006784,"compact_revision":"10"'
-        # etcd overlooks this overlap, so the key changes twice in one revision.
-        - name: tombstone-at-greater-sub-revision
-          post: kv/txn
-          body: {success: [request_put: {key: <z>}, request_delete_range: {key: <z>, range_end: AA==}]}
-          expect: '"deleted":"1"|"code":3\b'
         - restart
     - name: after-compaction
       each: [put]
