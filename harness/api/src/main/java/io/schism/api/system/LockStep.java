@@ -123,8 +123,11 @@ public interface LockStep extends VariedSettings {
      *     at which a leader must transfer its leadership without waiting for a timer
      * @param atLeader whether the leader gets it, or else a voter that follows the leader
      * @param delay how far the receiver's clock jumps before the first attempt, to fire timers with long periods
+     * @param site where a thread of the partitioned follower is parked, as in the step {@code park}. Of consecutive
+     *     tasks with the same site, the first must lead a thread there; otherwise the others are skipped. The thread
+     *     continues after the last one, or at {@link Option#UNPARKS}.
      */
-    record Task(Request request, boolean atLeader, Set<Option> options, Duration delay) {
+    record Task(Request request, boolean atLeader, Set<Option> options, Duration delay, Optional<String> site) {
         /** Changes how a task runs. */
         public enum Option {
             /** The first attempt must succeed. For an operation that does not depend on the state of the cluster. */
@@ -141,6 +144,8 @@ public interface LockStep extends VariedSettings {
              * timeout of at most ten ticks.
              */
             PARTITIONED,
+            /** The thread at the task's site continues first. */
+            UNPARKS,
             /**
              * For a {@link Request.ShutDown}: the node is killed, and must exit with status 0 or 1 during its next
              * start, for a reason that an earlier task has set up. The start after that must succeed.
@@ -158,10 +163,18 @@ public interface LockStep extends VariedSettings {
             this(request, atLeader, Set.of(), Duration.ZERO);
         }
 
+        /** Creates a task during which no thread is parked. */
+        public Task(Request request, boolean atLeader, Set<Option> options, Duration delay) {
+            this(request, atLeader, options, delay, Optional.empty());
+        }
+
         public Task {
             options = Set.copyOf(options);
             if (delay.isNegative()) {
                 throw new IllegalArgumentException("the delay (" + delay + ") of a task must not be negative");
+            }
+            if (site.isPresent() && !options.contains(Option.PARTITIONED)) {
+                throw new IllegalArgumentException("a task with a site (" + site.get() + ") needs PARTITIONED");
             }
             if (options.contains(Option.REFUSES_TO_START) && !(request instanceof Request.ShutDown)) {
                 throw new IllegalArgumentException("REFUSES_TO_START needs a shutdown, not " + request);
@@ -177,7 +190,12 @@ public interface LockStep extends VariedSettings {
         public Task with(Option option) {
             Set<Option> all = EnumSet.of(option);
             all.addAll(options);
-            return new Task(request, atLeader, all, delay);
+            return new Task(request, atLeader, all, delay, site);
+        }
+
+        /** Returns a copy with a site, and with {@link Option#PARTITIONED}. */
+        public Task parkedAt(String newSite) {
+            return new Task(request, atLeader, with(Option.PARTITIONED).options, delay, Optional.of(newSite));
         }
     }
 

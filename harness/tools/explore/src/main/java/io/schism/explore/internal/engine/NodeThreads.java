@@ -28,6 +28,9 @@ final class NodeThreads {
     /** Set if the steps name the sites of another build. */
     @Nullable ParkTranslation translation;
 
+    /** The site that a runbook has armed. Its stop is not recorded, because it has no step to translate or vary. */
+    private Optional<String> siteOfRunbook = Optional.empty();
+
     NodeThreads(SteppedCluster cluster) {
         this.cluster = cluster;
     }
@@ -49,6 +52,15 @@ final class NodeThreads {
         }
         return node.process != null
                 && node.process.preemption().arm(step.subject(), trapFor(node, step.subject(), step.option("skip")));
+    }
+
+    /** Resumes all threads of a node, and then arms the site of a runbook's task, if it has one. */
+    void armForRunbook(SteppedNode node, Optional<String> site) throws IOException {
+        release(node);
+        siteOfRunbook = site;
+        if (site.isPresent() && node.process != null) {
+            var unused = node.process.preemption().arm(site.get(), new Preemption.Trap(site.get(), 0));
+        }
     }
 
     private Preemption.Trap trapFor(SteppedNode node, String site, int skip) {
@@ -106,6 +118,9 @@ final class NodeThreads {
 
     private void recordStops(SteppedNode node, ControlledProcess process) {
         for (Preemption.Stop stop : process.preemption().takeStops()) {
+            if (siteOfRunbook.equals(Optional.of(stop.name()))) {
+                continue;
+            }
             String source = " (" + stop.arrival().source() + ")";
             if (stop.chosen()) {
                 cluster.log.insert(ScheduleStep.of(StepKind.PARK, node.name())

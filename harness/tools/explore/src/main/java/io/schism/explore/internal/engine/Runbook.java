@@ -43,6 +43,7 @@ public final class Runbook {
     private final List<Task> tasks;
     private List<SteppedNode> voters = List.of();
     private Optional<SteppedNode> partitioned = Optional.empty();
+    private Optional<String> site = Optional.empty();
 
     Runbook(Stepper stepper, ScheduleStep step) {
         this.stepper = stepper;
@@ -86,8 +87,18 @@ public final class Runbook {
         }
         Abridgment abridgment = stepper.shape().abridgment();
         List<Task> selected = abridgment.select(name, tasks);
+        boolean missedSite = false;
         for (int i = 0; i < selected.size(); i++) {
             Task task = selected.get(i);
+            boolean changesSite = !task.site().equals(site);
+            if (changesSite) {
+                arm(task.site());
+            } else if (missedSite) {
+                cluster.log.tolerate(Tolerance.WAIVED);
+                continue;
+            } else if (task.options().contains(Option.UNPARKS) && partitioned.isPresent()) {
+                cluster.threads.release(partitioned.get());
+            }
             if (!needsPartition(task)) {
                 endPartition();
             }
@@ -98,8 +109,24 @@ public final class Runbook {
             } else {
                 complete(task, i == selected.size() - 1 && abridgment.shortensLastOf(name, selected));
             }
+            missedSite = changesSite && site.isPresent() && !hasParkedThread() && !stepper.ended();
+        }
+        if (site.isPresent()) {
+            arm(Optional.empty());
         }
         endPartition();
+    }
+
+    private void arm(Optional<String> next) throws IOException {
+        site = next;
+        Optional<SteppedNode> follower = follower();
+        if (follower.isPresent() && !stepper.ended()) {
+            cluster.threads.armForRunbook(follower.get(), next);
+        }
+    }
+
+    private boolean hasParkedThread() {
+        return partitioned.filter(node -> !node.parked().isEmpty()).isPresent();
     }
 
     /** Returns whether a cluster suits a runbook. A partitioned member must time out within the rounds of a task. */
@@ -247,6 +274,7 @@ public final class Runbook {
         complete(task.with(Option.ONCE), false);
         for (SteppedNode voter : voters) {
             if (voter.mustExit) {
+                cluster.threads.release(voter);
                 requireExit(voter, "missing exit", "kept running after " + SteppedClients.name(task.request()));
             }
         }
