@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +25,7 @@ import java.util.regex.Pattern;
 
 /**
  * Peer URLs without a node. A runbook sees whether a member sends messages there, and decides which of them get a
- * response. A bystander stores no entries and never publishes a name, so it counts as not started. Not thread-safe.
+ * response. A bystander stores no entries and counts as not started until a task publishes it. Not thread-safe.
  */
 final class Bystander {
     private static final Pattern URL = Pattern.compile("unix://(bystander:\\d+)");
@@ -39,10 +40,17 @@ final class Bystander {
 
     // Fields of InternalRaftRequest
     private static final int REQUEST_HEADER = 100;
+    private static final int MEMBER_ATTRIBUTES = 1301;
+    private static final int DOWNGRADE_INFO = 1302;
     private static final int VERSION_TEST = 9900;
 
     /** Precedes the first election. */
     private static final int STALE_TERM = 1;
+
+    /** Exceeds the terms that a runbook reaches by elections. */
+    private static final int LATER_TERM = 1_000;
+
+    private static final int ENTRIES_OF_BATCH = 1_000;
 
     private final UnixSockets sockets;
     private final Path directory;
@@ -64,7 +72,9 @@ final class Bystander {
         /** They accept connections, but never respond to a request of the transport, like a paused process. */
         HUNG,
 
-        FOLLOWING;
+        FOLLOWING,
+        /** They respond that the member has been removed. */
+        EXCLUDING;
 
         boolean withholdsResponseTo(String path) {
             return (this == HUNG && path.startsWith("/raft")) || (this == CONGESTED && path.equals("/raft/snapshot"));
@@ -91,18 +101,36 @@ final class Bystander {
         return message(MSG_HEARTBEAT, STALE_TERM, headers);
     }
 
+    /** Returns a serialized heartbeat between the IDs in the headers, which makes its sender the leader. */
+    static byte[] heartbeatOfLaterTerm(Map<String, String> headers) {
+        return message(MSG_HEARTBEAT, LATER_TERM, headers);
+    }
+
     /**
-     * Returns a serialized proposal between the IDs in the headers. Its entry has no effect, but requires a version of
-     * etcd, such as {@code 3.7.0}. etcd defines this {@code DowngradeVersionTestRequest} for tests of downgrades.
+     * Returns a serialized proposal between the IDs in the headers. {@code runbooks.yaml} describes the kinds. The
+     * entry without an effect is a {@code DowngradeVersionTestRequest}, which etcd defines for its own tests.
      */
-    static byte[] proposalRequiring(String version, Map<String, String> headers) {
-        ByteString header =
-                UnknownFieldSet.newBuilder().mergeVarintField(1, 1).build().toByteString();
-        ByteString request =
-                field(REQUEST_HEADER, header).concat(field(VERSION_TEST, field(1, ByteString.copyFromUtf8(version))));
+    static byte[] proposal(String kind, String argument, Map<String, String> headers) {
+        ByteString text = ByteString.copyFromUtf8(argument);
+        long sender = Long.parseUnsignedLong(headers.getOrDefault("X-Server-From", "0"), 16);
+        ByteString operation =
+                switch (kind) {
+                    case "publication" ->
+                        field(MEMBER_ATTRIBUTES, field(1, sender).concat(field(2, field(1, text))));
+                    case "downgrade" -> field(DOWNGRADE_INFO, field(1, 1).concat(field(2, text)));
+                    default -> field(VERSION_TEST, field(1, text));
+                };
+        ByteString request = field(REQUEST_HEADER, field(1, 1)).concat(operation);
+        ByteString entry = field(RaftPb.ENTRIES, field(RaftPb.ENTRY_DATA, request));
         return ByteString.copyFrom(message(MSG_PROP, 0, headers))
-                .concat(field(RaftPb.ENTRIES, field(RaftPb.ENTRY_DATA, request)))
+                .concat(ByteString.copyFrom(Collections.nCopies(kind.equals("batch") ? ENTRIES_OF_BATCH : 1, entry)))
                 .toByteArray();
+    }
+
+    private static ByteString field(int number, long value) {
+        UnknownFieldSet.Field varint =
+                UnknownFieldSet.Field.newBuilder().addVarint(value).build();
+        return UnknownFieldSet.newBuilder().addField(number, varint).build().toByteString();
     }
 
     private static ByteString field(int number, ByteString value) {
@@ -167,6 +195,8 @@ final class Bystander {
         if (request.uri().equals("/raft/snapshot")) {
             snapshots++;
             status = HttpResponseStatus.NO_CONTENT;
+        } else if (request.uri().equals("/raft") && mode == Mode.EXCLUDING) {
+            status = HttpResponseStatus.FORBIDDEN;
         } else if (request.uri().equals("/raft")) {
             ProtoFields message = new ProtoFields(request.content().nioBuffer());
             addressees.add(Long.toUnsignedString(message.number(RaftPb.TO)));

@@ -139,6 +139,11 @@ public final class EtcdRunbooks {
             List<Task> inner = new ArrayList<>();
             task.path("partitioned").forEach(each -> inner.addAll(tasksOf(each, version)));
             return inner.stream().map(each -> each.with(Option.PARTITIONED)).toList();
+        } else if (task.has("parked")) {
+            String site = task.path("parked").asText();
+            List<Task> inner = new ArrayList<>();
+            task.path("tasks").forEach(each -> inner.addAll(tasksOf(each, version)));
+            return inner.stream().map(each -> each.parkedAt(site)).toList();
         } else if (task.has("each")) {
             return textsOf(task.path("each")).stream()
                     .flatMap(name -> tasksOf(withRequest(task, name), version).stream())
@@ -169,6 +174,8 @@ public final class EtcdRunbooks {
     private static Set<Option> optionsOf(JsonNode task) {
         if (task.path("exits").asBoolean()) {
             return Set.of(Option.STOPS_NODE);
+        } else if (task.path("unparks").asBoolean()) {
+            return Set.of(Option.UNPARKS, Option.ONCE);
         }
         return task.path("once").asBoolean() ? Set.of(Option.ONCE) : Set.of();
     }

@@ -26,6 +26,7 @@ final class PeerFaults {
             new Rejection(HttpResponseStatus.REQUEST_TIMEOUT, "timed out"),
             new Rejection(HttpResponseStatus.PRECONDITION_FAILED, "cluster ID mismatch"));
 
+    private static final Rejection OF_TRUNCATION = new Rejection(HttpResponseStatus.OK, "[{");
     private static final Rejection OF_REMOVAL = new Rejection(HttpResponseStatus.GONE, "removed member");
     private static final String FUTURE_VERSION = "9.0.0";
     private static final String OUTDATED_VERSION = "2.3.0";
@@ -46,6 +47,8 @@ final class PeerFaults {
         RELAYED,
         /** The first ones get each kind of error. A follower retries without a delay, so the errors must end. */
         REJECTED,
+        /** The response to the first one ends within its body. */
+        TRUNCATED,
         /** They get no response. */
         IGNORED
     }
@@ -109,6 +112,9 @@ final class PeerFaults {
             return true;
         } else if (forwarded && forwarding == Forwarding.REJECTED && rejectedForwards < OF_FORWARDING.size()) {
             reject(connection, OF_FORWARDING.get(rejectedForwards++));
+        } else if (forwarded && forwarding == Forwarding.TRUNCATED) {
+            forwarding = Forwarding.RELAYED;
+            reject(connection, OF_TRUNCATION);
         } else if (peersOf.apply(sender) == Peers.UNSTARTED && path.equals("/members")) {
             return false;
         } else if (peersOf.apply(sender) == Peers.PREVIOUS && (path.equals("/members") || path.equals("/version"))) {

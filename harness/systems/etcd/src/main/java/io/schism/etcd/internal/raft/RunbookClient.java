@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
  */
 final class RunbookClient {
     private static final Pattern VARIABLE = Pattern.compile("\\$([A-Z]+)");
-    private static final Pattern PROPOSAL = Pattern.compile("\"proposal (.+)\"");
+    private static final Pattern PROPOSAL = Pattern.compile("\"(proposal|batch|publication|downgrade) (.+)\"");
 
     /** Exceeds an empty database, even with pages of 64 KiB. */
     private static final int LARGE_BYTES = 1_200_000;
@@ -171,7 +171,9 @@ final class RunbookClient {
     private static byte[] peerBody(String body, Map<String, String> headers) {
         Matcher proposal = PROPOSAL.matcher(body);
         if (proposal.matches()) {
-            return Bystander.proposalRequiring(proposal.group(1), headers);
+            return Bystander.proposal(proposal.group(1), proposal.group(2), headers);
+        } else if (body.equals("\"takeover\"")) {
+            return Bystander.heartbeatOfLaterTerm(headers);
         }
         return body.equals("\"heartbeat\"") ? Bystander.staleHeartbeat(headers) : body.getBytes(StandardCharsets.UTF_8);
     }
@@ -182,10 +184,15 @@ final class RunbookClient {
         variables.put("KEY", GatewayCall.base64(String.format(Locale.ROOT, "key%04d", request)));
     }
 
-    /** Sends a streamed range, and verifies its result. */
+    /** Sends a streamed range, and verifies its result unless the task is deferred. */
     void stream(Check check, UnixGrpcClient client, Consumer<Response> result) throws IOException {
-        new StreamedRange(whole -> result.accept(verify(check, whole)))
-                .send(client, headersOf(check), expand(check.body()));
+        Consumer<String> receiver = whole -> result.accept(verify(check, whole));
+        if (!check.deferredAs().isEmpty()) {
+            deferredResponses.remove(check.deferredAs());
+            receiver = whole -> deferredResponses.put(check.deferredAs(), whole);
+            result.accept(new Response(Optional.empty(), List.of()));
+        }
+        new StreamedRange(receiver).send(client, headersOf(check), expand(check.body()));
     }
 
     /** Sends {@link CancelledReads}. Only later tasks can show their effect. */

@@ -17,6 +17,8 @@ enum WrongHash {
     AHEAD,
     /** Its compacted revision is in the future. */
     OVERCOMPACTED,
+    /** All of its hashes differ, because it has no compacted revision. */
+    INCOMPARABLE,
     /** It has no compacted revision. */
     UNCOMPACTED;
 
@@ -45,6 +47,7 @@ enum WrongHash {
                                 Integer.toUnsignedLong(sender.name().hashCode()));
             case AHEAD -> with(response, "revision", FUTURE_REVISION);
             case OVERCOMPACTED -> with(response, "compact_revision", FUTURE_REVISION);
+            case INCOMPARABLE -> UNCOMPACTED.alter(sender, with(response, "hash", flipped));
             case UNCOMPACTED -> with(response, "compact_revision", -1);
         };
     }

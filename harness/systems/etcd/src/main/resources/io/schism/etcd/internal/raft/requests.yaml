@@ -46,6 +46,24 @@ grant-permission: {post: auth/role/grant, body: {name: other, perm: {key: <priva
 revoke-permission: {post: auth/role/revoke, body: {role: other, key: <private>}}
 disable-auth: {post: auth/disable}
 
+# These save the IDs of a new cluster and of its only member, and add a bystander to it.
+identify-cluster: {post: kv/range, body: {key: <private>}, expect: '"cluster_id":"(\d+)"', save: CLUSTER}
+identify-member: {post: kv/range, body: {key: <private>}, expect: '"member_id":"(\d+)"', save: LONE}
+add-bystander:
+  post: cluster/member/add
+  body: {peerURLs: ["unix://bystander:1"], isLearner: true}
+  bystanders: following
+  expect: '"member":\{"ID":"(\d+)"'
+  save: PEER
+promote-bystander: {post: cluster/member/promote, body: {ID: $PEER}}
+remove-bystander: {post: cluster/member/remove, body: {ID: $PEER}}
+
+# The body of the task is a message from that bystander.
+send:
+  peer: POST /raft
+  headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Server-From: $HEXPEER, X-Raft-To: $HEXLONE}
+  expect: '^HTTP/1.. 204'
+
 # The peer port allows none of these methods.
 get-message: {peer: GET /raft}
 get-snapshot: {peer: GET /raft/snapshot}

@@ -28,11 +28,13 @@
 #           from this task on, the members at unix://bystander:1, :2 and so on are `following` the receiver, `stalled`
 #           (they respond to everything but appends), or `silent`, as they are at first
 #           `congested` ones are stalled and never end the transfer of a snapshot, and `hung` ones end no Raft request
+#           `excluding` ones respond that the receiver has been removed
 #   once    the first response must be the expected one
 #   exits   like `once`; the receiver must then exit, and starts as usual
+#   unparks like `once`; the parked goroutine continues first
 #   times   how often an HTTP request is sent in a row; $N counts from 1, and $KEY is <key0001>, <key0002> and so on
 #   forwarding
-#           the requests that a follower forwards over HTTP are `rejected` at first, or `ignored`
+#           the requests that a follower forwards over HTTP are `rejected` or `truncated` at first, or `ignored`
 #   since-minor
 #           leaves the task out on older versions
 #   before-minor
@@ -44,6 +46,8 @@
 #           `bulk` is a transaction that puts 3,600 keys, which depend on $N, and $LARGE a value of 1.2 MB
 #           `heartbeat` is a stale heartbeat from X-Server-From to X-Raft-To
 #           `proposal VERSION` proposes an entry in the same way, which earlier versions cannot read
+#           `batch VERSION` proposes 1,000, `publication NAME` the sender's name, and `downgrade VERSION` a target
+#           `takeover` is a heartbeat of a later term
 #   bodies  instead, several; each becomes a task, whose name ends with its position
 #   token   the authentication token
 #   expect  a regular expression that the response or the error must contain; by default, a response header
@@ -74,9 +78,13 @@
 #
 # During the tasks below `partitioned`, one follower is cut off from its peers, and gets the requests for a follower.
 #
+# `parked` names a site of that follower, and has `tasks`. The first one leads a goroutine there, which then waits. If
+# the build lacks the site, the others are skipped.
+#
 # During a task with `wrong-hash`, the peers of its first receiver get altered hashes from it: those of the `latest`
 # revision, or of a `compacted` one. $CORRUPT is its ID. With `ahead` and `overcompacted`, it reports a future revision
 # as its latest or its compacted one. `scattered` alters the compacted hashes of all members, each in another way.
+# With `incomparable`, it reports other hashes and no compaction.
 #
 # <text> stands for its Base64 form, $CURRENT and $PREVIOUS for minor versions, and $MIN and $MAX for the limits of an
 # int64. A request is repeated until it gets the expected response, so that must allow for an earlier attempt that took
@@ -1490,7 +1498,17 @@
       post: kv/compaction
       body: {revision: $COMPACTED}
       expect: '"header"|has been compacted|corrupt cluster'
-      wrong-hash: compacted
+      wrong-hash: incomparable
+    # The leader must neither compare these hashes nor count the revision as checked.
+    - name: while-hashes-are-checked
+      at: leader
+      each: [status]
+      after-seconds: 10
+      wrong-hash: incomparable
+    - name: skip-peer-hashes-of-other-compaction
+      post: maintenance/alarm
+      expect: '^\{("header":\{[^}]*})?}'
+      wrong-hash: incomparable
     - name: await-compaction-alarm
       post: maintenance/alarm
       expect: '"alarms":\[\{"memberID":"$CORRUPT","alarm":"CORRUPT"}]'
@@ -1559,7 +1577,12 @@
           body: {ID: 13}
           expect: 'timed out|no leader|deadline exceeded'
         - name: without-quorum
-          each: [range-txn, list-members]
+          each: [range-txn, list-members, promote-member]
+          expect: 'timed out|no leader|deadline exceeded'
+          once: true
+        - name: validate-downgrade-without-quorum
+          post: maintenance/downgrade
+          body: {action: VALIDATE, version: $PREVIOUS}
           expect: 'timed out|no leader|deadline exceeded'
           once: true
         - name: stream-range-without-quorum
@@ -1597,6 +1620,21 @@
           at: leader
           post: cluster/member/remove
           body: {ID: $ID}
+          expect: 'unhealthy cluster'
+          once: true
+        - name: identify-partitioned-member
+          post: maintenance/status
+          expect: '"member_id":"(\d+)"'
+          save: ISOLATED
+        - name: identify-connected-follower
+          at: leader
+          post: cluster/member/list
+          expect: '"ID":"(?!$ID"|$ISOLATED")(\d+)","name"'
+          save: CONNECTED
+        - name: remove-follower-of-active-quorum
+          at: leader
+          post: cluster/member/remove
+          body: {ID: $CONNECTED}
           expect: 'unhealthy cluster'
           once: true
         - name: remove-stranger-during-outage
@@ -2298,6 +2336,10 @@
       each: [promote-member]
       token: $ROOT
       error: 'member not found'
+    - name: over-http-with-token-of-grpc-client
+      each: [promote-member]
+      headers: {Grpc-Metadata-token: $ROOT}
+      error: 'member not found'
     - name: with-unknown-name
       each: [delete-user, grant-role, revoke-role, get-role, delete-role, grant-permission, revoke-permission]
       token: $ROOT
@@ -2641,7 +2683,351 @@
     - name: after-followers
       each: [put]
 
+# A member of 3.7 rejects proposals once it has over 5,000 committed entries to apply. With PriorityRequest, it accepts
+# revocations up to 10,000.
+- name: backlog
+  not-with: [wal-dir, max-learners]
+  since-minor: 7
+  before-minor: 8
+  tasks:
+    - partitioned:
+        - name: start-with-priority-requests
+          start: alone
+          flags: [--snapshot-count=100000, "--feature-gates=PriorityRequest=true,FastLeaseKeepAlive=true"]
+        - name: before-backlog
+          each: [identify-cluster, identify-member, add-bystander]
+        - name: grant-before-backlog
+          post: lease/grant
+          body: {ID: 12, TTL: 9999}
+        - parked: "apply.uberApplier.Apply:call"
+          tasks:
+            # A follower could have acknowledged this grant, so the leader must not deny that the lease exists.
+            - name: commit-grant-without-applying
+              post: lease/grant
+              body: {ID: 11, TTL: 9999}
+              deferred: true
+            - name: of-unapplied-lease
+              each: [renew, time-to-live]
+              expect: '"code":\d'
+              once: true
+            - name: tolerable-backlog
+              each: [send]
+              body: batch $CURRENT.0
+              bystanders: silent
+              times: 4
+            - name: behind-backlog
+              each: [promote-bystander]
+              expect: '"code":\d'
+              once: true
+            - name: renew-applied-lease-beside-backlog
+              post: lease/keepalive
+              body: {ID: 12}
+              expect: '"TTL":"9999"'
+              once: true
+            - name: within-request-limit
+              each: [put]
+              deferred: true
+            - name: long-backlog
+              each: [send]
+              body: batch $CURRENT.0
+            - name: beyond-request-limit
+              each: [put, grant]
+              error: 'too many requests'
+              once: true
+            - name: with-priority
+              each: [revoke]
+              deferred: true
+            - name: longest-backlog
+              each: [send]
+              body: batch $CURRENT.0
+              times: 5
+            - name: beyond-priority-limit
+              each: [revoke]
+              error: 'too many requests'
+              once: true
+            - name: apply-put-behind-backlog
+              collect: put-within-request-limit
+              unparks: true
+            - name: apply-priority-request
+              collect: revoke-with-priority
+              once: true
+            - name: with-applied-backlog
+              each: [put]
+        - name: start-without-fast-keep-alive
+          start: alone
+          flags: [--feature-gates=FastLeaseKeepAlive=false]
+        - name: grant-before-unapplied-revocation
+          post: lease/grant
+          body: {ID: 11, TTL: 9999}
+          expect: '"header"|already exists'
+        - parked: "apply.uberApplier.Apply:call"
+          tasks:
+            - name: without-applying
+              each: [revoke]
+              deferred: true
+            - name: behind-unapplied-revocation
+              each: [renew]
+              expect: '"code":\d'
+              once: true
+        - restart
+    - name: after-backlog
+      each: [put]
+
+# A leader whose WAL blocks cannot step down, although its peers may have elected another.
+- name: stale-leader
+  not-with: [wal-dir, max-learners]
+  since-minor: 7
+  tasks:
+    - partitioned:
+        - name: start-to-lose-leadership
+          start: alone
+          flags: [--snapshot-count=1000]
+        - name: before-wal-blocks
+          each: [identify-cluster, identify-member, add-bystander, promote-bystander]
+        - name: grant-before-wal-blocks
+          post: lease/grant
+          body: {ID: 11, TTL: 9999}
+        - name: enable-downgrade-without-commit
+          post: maintenance/downgrade
+          body: {action: ENABLE, version: $PREVIOUS}
+          bystanders: stalled
+          expect: '"code":\d'
+          once: true
+        - parked: "wal.WAL.Save:Lock"
+          tasks:
+            - name: into-blocked-wal
+              each: [put]
+              bystanders: silent
+              deferred: true
+            - name: without-ensured-leadership
+              each: [renew]
+              after-seconds: 10
+              expect: '"code":\d'
+              once: true
+            - name: heartbeat-of-successor
+              each: [send]
+              body: takeover
+            - name: at-stale-leader
+              each: [renew]
+              expect: '"code":\d'
+              once: true
+        - name: heartbeat-of-unknown-leader
+          peer: POST /raft
+          headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Server-From: 1, X-Raft-To: $HEXLONE}
+          body: takeover
+          expect: '^HTTP/1.. 204'
+        - name: until-server-stops
+          each: [range, put, renew, update-member]
+          deferred: true
+        # The responses get out before the process exits.
+        - parked: "lease.lessor.Stop:close"
+          tasks:
+            - name: heartbeat-of-excluding-peer
+              each: [send]
+              body: heartbeat
+              bystanders: excluding
+              exits: true
+        - name: fail-read-of-stopping-server
+          collect: range-until-server-stops
+          bystanders: silent
+          expect: '^(?!.*"header")'
+        - name: fail-conf-change-of-stopping-server
+          collect: update-member-until-server-stops
+          expect: '^(?!.*"header")'
+    - name: after-stale-leader
+      each: [put]
+
+# Writes overtake a read. They are deferred, because a member may also make them wait for it.
+- name: slow-reads
+  not-with: [wal-dir, auth-token, auto-compaction-retention]
+  since-minor: 7
+  tasks:
+    - partitioned:
+        - name: start-for-slow-reads
+          start: alone
+          flags: [--snapshot-count=1000, --auth-token-ttl=100]
+        - name: before-slow-reads
+          each: [range]
+        - name: put-keys-of-two-chunks
+          post: kv/put
+          body: {key: $KEY}
+          times: 12
+        - parked: "v3rpc.headerFillingRangeStream.Send:call"
+          tasks:
+            - name: begin-range-stream
+              stream: {key: <key>, range_end: <kez>}
+              deferred: true
+            - name: put-between-chunks
+              post: kv/txn
+              body: {success: [request_put: {key: <key0000>}, request_put: {key: <key0013>}]}
+              deferred: true
+            - name: range-stream-of-one-revision
+              collect: begin-range-stream
+              expect: '^key0001 .* count=12 revision=13 |^key0000 .* count=14 revision=14 '
+              unparks: true
+        - name: add-root-for-slow-reads
+          post: auth/user/add
+          body: {name: root, password: first}
+        - parked: "etcdserver.EtcdServer.rangeStream:Count"
+          tasks:
+            - name: begin-limited-range-stream
+              stream: {key: <key>, range_end: <kez>, limit: 2, revision: 12}
+              deferred: true
+            - name: compact-before-count
+              post: kv/compaction
+              body: {revision: 13}
+              deferred: true
+            - name: range-stream-of-compacted-count
+              collect: begin-limited-range-stream
+              expect: 'has been compacted|^key0001 key0002 more=true count=11 '
+              unparks: true
+        - name: add-slow-reader
+          post: auth/user/add
+          body: {name: other, password: first}
+        - name: make-root-for-slow-reads
+          post: auth/user/grant
+          body: {user: root, role: root}
+        - name: of-slow-reader
+          each: [add-role, grant-role, grant-permission]
+        - name: grant-for-slow-reader
+          post: lease/grant
+          body: {ID: 11, TTL: 20}
+        - name: enable-auth-for-slow-reads
+          post: auth/enable
+        - name: authenticate-slow-reader
+          post: auth/authenticate
+          body: {name: other, password: first}
+          expect: '"token":"([\w.-]+)"'
+          save: READER
+        - name: authenticate-despite-invalid-token
+          post: auth/authenticate
+          body: {name: root, password: first}
+          token: invalid.1
+          expect: '"token":"([\w.-]+)"'
+          save: ROOT
+        - parked: "etcdserver.EtcdServer.Range:Range"
+          tasks:
+            - name: with-outdated-permission
+              each: [range]
+              token: $READER
+              deferred: true
+            - name: during-range
+              each: [revoke-permission, put]
+              token: $ROOT
+              deferred: true
+            - name: withhold-key-written-after-revocation
+              collect: range-with-outdated-permission
+              expect: '^(?!.*"kvs").*"header"|"code":(3|7)\b'
+              unparks: true
+        - parked: "etcdserver.EtcdServer.LeaseTimeToLive:leaseTimeToLive"
+          tasks:
+            - name: with-outdated-role
+              each: [time-to-live]
+              token: $READER
+              deferred: true
+            - name: during-time-to-live
+              each: [revoke-role, attach]
+              token: $ROOT
+              deferred: true
+            - name: withhold-key-attached-after-revocation
+              collect: time-to-live-with-outdated-role
+              expect: '^(?!.*"keys").*"header"|"code":(3|7)\b'
+              unparks: true
+        - name: expire-lease-with-auth
+          post: lease/leases
+          token: $ROOT
+          after-seconds: 30
+          expect: '^(?!.*"leases").*"header"'
+        - name: with-expired-token
+          each: [range]
+          token: $ROOT
+          after-seconds: 110
+          error: 'invalid auth token'
+          once: true
+        - restart
+    - name: after-slow-reads
+      each: [put]
+
+# A member ID depends on the peer URL and the current second, so an addition can repeat one. Without snapshots, a
+# restart replays all changes.
+- name: reconfiguration
+  not-with: [wal-dir]
+  since-minor: 7
+  tasks:
+    - partitioned:
+        - name: start-to-reconfigure
+          start: alone
+          flags: [--snapshot-count=1000, --max-learners=3]
+        - name: to-reconfigure
+          each: [identify-cluster, identify-member, add-bystander]
+        - name: name-of-bystander
+          each: [send]
+          body: publication first
+        - name: move-published-bystander
+          post: cluster/member/update
+          body: {ID: $PEER, peerURLs: ["unix://bystander:2"]}
+          expect: '"name":"first","peerURLs":\["unix://bystander:2"],"isLearner":true'
+        - name: report-applied-conf-change
+          post: maintenance/status
+          expect: '"raftIndex":("\d+").*"raftAppliedIndex":\1'
+        - name: validate-id-of-moved-member
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:1"], isLearner: true}
+          expect: 'already exist|"member":\{"ID":"(?!$PEER")'
+          once: true
+        - name: after-move
+          each: [remove-bystander]
+        - name: validate-id-of-removed-member
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:1"], isLearner: true}
+          expect: 'member not found|already exist|"member":\{"ID":"(?!$PEER")'
+          once: true
+        - name: replay-attributes-of-removed-member
+          start: scratch
+          flags: [--snapshot-count=1000, --max-learners=3]
+        - name: after-replayed-removal
+          each: [list-members]
+          expect: '^(?!.*"$PEER").*"raft_term":"([3-9]|\d\d+)".*"members"'
+        - name: start-to-complete-downgrade
+          start: alone
+          flags: [--snapshot-count=1000, --max-learners=2, --strict-reconfig-check=true, --downgrade-check-time=5s]
+        - name: before-downgrade-completes
+          each: [identify-cluster, identify-member]
+        - name: add-learner-that-reports-no-version
+          post: cluster/member/add
+          body: {peerURLs: ["unix://absent:1"], isLearner: true}
+          expect: '"member":\{"ID":"(\d+)"'
+          save: PEER
+        # A member finds this state when it has replaced a later version.
+        - name: downgrade-to-running-version
+          each: [send]
+          body: downgrade $CURRENT.0
+        - name: monitor-downgrade-of-unreachable-member
+          peer: GET /downgrade/enabled
+          after-seconds: 10
+          expect: '\btrue$'
+        - name: that-delays-downgrade
+          each: [remove-bystander]
+        - name: monitor-downgrade-until-complete
+          peer: GET /downgrade/enabled
+          after-seconds: 10
+          expect: '\bfalse$'
+        - name: add-learner-beside-future-voter
+          post: cluster/member/add
+          body: {peerURLs: ["unix://absent:1"], isLearner: true}
+          expect: '"member":\{"ID":"(\d+)"'
+          save: LEARNER
+        - name: that-never-starts
+          each: [add-bystander, promote-bystander]
+        - name: remove-learner-without-started-quorum
+          post: cluster/member/remove
+          body: {ID: $LEARNER}
+        - restart
+    - name: after-reconfiguration
+      each: [put]
+
 - name: forwarding
+  not-with: [max-learners]
   since-minor: 7
   tasks:
     - name: grant-before-forwarding-fails
@@ -2656,13 +3042,17 @@
       each: [promote-member]
       forwarding: rejected
       error: 'member not found'
+    - name: after-truncated-response
+      each: [promote-member]
+      forwarding: truncated
+      error: 'member not found'
     - name: cancelled-while-forwarded
       each: [renew, time-to-live, promote-member]
       forwarding: ignored
       headers: {Grpc-Timeout: 100m}
       expect: 'timed out|(?i:deadline ?exceeded)|cancel'
     - name: without-response-of-leader
-      each: [time-to-live]
+      each: [renew, time-to-live, promote-member]
       forwarding: ignored
       expect: 'timed out|deadline exceeded'
     - name: to-cancel-while-forwarded
@@ -2671,6 +3061,21 @@
       deferred: true
     - name: cancel-forwarded-requests
       abandon: all
+    - name: to-promote-over-http
+      at: leader
+      each: [add-bystander]
+    - name: while-bystander-catches-up
+      at: leader
+      each: [status, range, put]
+      after-seconds: 1
+    # The trace lacks the messages of a bystander, so it must be silent as a voter.
+    - name: over-http
+      each: [promote-bystander]
+      bystanders: silent
+      expect: '"ID":"$PEER","peerURLs":\["[^"]+"]}'
+    - name: after-forwarded-promotion
+      each: [remove-bystander]
+      expect: '"members"|member not found'
     - name: after-failed-forwarding
       each: [revoke]
       expect: '"header"|lease not found'
@@ -2738,6 +3143,17 @@
         - name: range-stream-of-bounded-chunks
           stream: {key: <key>, range_end: <key0081>}
           expect: '^key0001 (key\d+ ){78}key0080 more=false count=80 .* largest=1?\d$'
+        # As Base64, these digits are 228 bytes. One such value exceeds twice the next target size.
+        - name: put-values-that-overfill-chunks
+          post: kv/put
+          body: {key: $KEY, value: $MAX$MAX$MAX$MAX$MAX$MAX$MAX$MAX$MAX$MAX$MAX$MAX$MAX$MAX$MAX$MAX}
+          times: 18
+        - name: restart-with-tiny-chunks
+          start: scratch
+          flags: [--max-request-bytes=110]
+        - name: range-stream-of-single-keys
+          stream: {key: <key>, range_end: <kez>, limit: 20}
+          expect: '^key0001 (key\d+ ){18}key0020 more=true count=200 '
         - restart
     - name: after-ranges
       each: [put]

@@ -36,6 +36,17 @@ class EtcdRunbooksTest {
                         "time-to-live-cancelled-while-forwarded",
                         "promote-member-cancelled-while-forwarded",
                         "time-to-live-without-response-of-leader",
+                        "renew-without-response-of-leader",
+                        "promote-member-without-response-of-leader",
+                        "renew-of-unapplied-lease",
+                        "time-to-live-of-unapplied-lease",
+                        "promote-bystander-behind-backlog",
+                        "renew-behind-unapplied-revocation",
+                        "enable-downgrade-without-commit",
+                        "renew-without-ensured-leadership",
+                        "renew-at-stale-leader",
+                        "fail-read-of-stopping-server",
+                        "fail-conf-change-of-stopping-server",
                         "time-out-uncommitted-proposal",
                         "withhold-renewal-of-demoted-lease",
                         "withhold-time-to-live-of-demoted-lease")
@@ -62,6 +73,15 @@ class EtcdRunbooksTest {
                 .allMatch(check -> check.expected().equals("space exceeded"))
                 .extracting(EtcdRunbooks.Check::path)
                 .containsExactly("kv/put", "lease/grant");
+    }
+
+    @Test
+    void aStaleLeaderMayNeitherRenewNorDenyALease() {
+        EtcdRunbooks.Check check = task("renew-at-stale-leader");
+
+        assertThat(List.of("{\"ID\":\"11\",\"TTL\":\"9999\"}", "{\"ID\":\"11\"}"))
+                .allMatch(response -> client.verify(check, response).error().isPresent());
+        assertThat(client.verify(check, "{\"error\":{\"code\":2}}").error()).isEmpty();
     }
 
     @Test
