@@ -32,7 +32,7 @@ final class SenderChecks {
 
     private SenderChecks() {}
 
-    /** Its leader has one outstanding append per follower. It is paced, or it would repeat heartbeats in a loop. */
+    /** Its leader has one outstanding append per follower. */
     private static ScriptedGroup createGroup(Testbed testbed) throws IOException {
         ScriptedGroup group = ScriptedGroup.in(testbed);
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(group.node().properties(), 1);
