@@ -52,6 +52,11 @@ public class PrimaryBackup extends ToyStore {
                         write.with(Option.PARTITIONED),
                         atFollower("lag").with(Option.PARTITIONED),
                         atFollower("catch-up")),
+                "missing-site",
+                List.of(
+                        write.parkedAt("Replica.removed:call"),
+                        atFollower("vacuum").with(Option.ISOLATED).parkedAt("Replica.removed:call"),
+                        atFollower("sweep").with(Option.ISOLATED)),
                 "no-partition",
                 List.of(write, atFollower("lag")),
                 "vacuum",

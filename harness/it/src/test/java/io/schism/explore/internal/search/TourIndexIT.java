@@ -41,6 +41,10 @@ class TourIndexIT {
             List<String> indexed = new ArrayList<>(TourIndex.of(system).tours());
             indexed.addAll(unlistedTours(system));
 
+            assertThat(tours)
+                    .as("the names of tours and runbooks")
+                    .doesNotHaveDuplicates()
+                    .doesNotContain(Tour.RACES);
             assertThat(indexed).containsExactlyInAnyOrderElementsOf(tours);
         }
     }

@@ -138,6 +138,15 @@ class SettlingTest {
     }
 
     @Test
+    void aMissingSiteWaivesOnlyTheTasksThatDependOnIt() throws IOException {
+        Episode control = run(new PrimaryBackup(), 3, "none", "runbook missing-site");
+
+        assertThat(control.failures()).isEmpty();
+        assertThat(control.counts().of(Tolerance.WAIVED)).isOne();
+        assertThat(failures("failing-admin", "runbook missing-site")).containsOnly("impossible-response (sweep)");
+    }
+
+    @Test
     void shrinkingFindsTheCauseOfAStallInItsFirstFailingTrial() throws IOException {
         Episode whole = run(
                 new PrimaryBackup(),
