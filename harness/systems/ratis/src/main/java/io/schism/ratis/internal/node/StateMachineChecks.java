@@ -245,8 +245,8 @@ final class StateMachineChecks {
             machine.nextSnapshotIndexes.add(RaftLog.INVALID_LOG_INDEX);
             // The second request arrives while the thread that takes snapshots is still responding to the first.
             var repeated = client.snapshot(1)
-                    .handle((reply, error) -> AdministrationChecks.inBackground(() -> client.snapshot(1)))
-                    .thenCompose(reply -> reply);
+                    .handle((reply, error) -> true)
+                    .thenCompose(ended -> AdministrationChecks.inBackground(() -> client.snapshot(1)));
             settle();
             machine.applyResult.complete(Message.EMPTY);
             await(repeated::isDone, "a request after a skipped snapshot got no response");
