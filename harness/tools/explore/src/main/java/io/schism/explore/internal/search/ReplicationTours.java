@@ -33,7 +33,7 @@ final class ReplicationTours extends TourPolicy {
                 () -> restartAll(StepKind.RESTART));
     }
 
-    void changeLeaders() throws IOException {
+    void changeLeaders(boolean forwardsWrites) throws IOException {
         inAnyOrder(
                 () -> administer(StepKind.TRANSFER),
                 () -> step(StepKind.CHECK_FAILOVER, ""),
@@ -42,6 +42,9 @@ final class ReplicationTours extends TourPolicy {
                 this::rejoinByHeartbeat,
                 this::campaignAlone,
                 () -> step(StepKind.CHECK_STABILITY, ""));
+        if (forwardsWrites) {
+            inOrder(this::forwardToFormerLeader);
+        }
         prefer(follower());
     }
 
@@ -155,6 +158,16 @@ final class ReplicationTours extends TourPolicy {
         deliverPromptly(held -> held.message().from().equals(leader));
         apply(StepKind.WRITE, leader);
         apply(StepKind.STEP_DOWN, leader);
+    }
+
+    /** Forwarded writes reach a member that knows no leader. They must not block the messages that end this state. */
+    private void forwardToFormerLeader() throws IOException {
+        Node former = leader();
+        Node follower = follower();
+        apply(StepKind.WRITE, follower);
+        apply(StepKind.WRITE, otherFollower(follower));
+        apply(StepKind.CRASH, former);
+        flow();
     }
 
     private void campaignAlone() throws IOException {

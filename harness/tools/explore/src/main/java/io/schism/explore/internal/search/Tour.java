@@ -106,7 +106,8 @@ public final class Tour {
         tours.add(replication.tour(ReplicationTours::replicate, "replicate"));
         tours.add(replication.tour(ReplicationTours::replaceDivergedLog, "diverge"));
         tours.add(recovery.tour(RecoveryTours::losePower, "lose-power"));
-        tours.add(replication.tour(ReplicationTours::changeLeaders, "change-leaders"));
+        boolean forwardsWrites = servers.guarantees().contains(LockStep.Guarantee.FOLLOWERS_SERVE_WRITES);
+        tours.add(replication.tour(policy -> policy.changeLeaders(forwardsWrites), "change-leaders"));
         if (servers.guarantees().contains(LockStep.Guarantee.COMPLETES_ADMINISTRATION)) {
             tours.addAll(ofMembership(new Family<>(plain, MembershipTours::new), servers));
         }
