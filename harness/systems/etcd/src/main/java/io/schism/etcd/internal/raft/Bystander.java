@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * response. A bystander stores no entries and counts as not started until a task publishes it. Not thread-safe.
  */
 final class Bystander {
-    private static final Pattern URL = Pattern.compile("unix://(bystander:\\d+)");
+    private static final Pattern URL = Pattern.compile("unix://((bystander|barrier):(\\d+))");
 
     private static final long MSG_PROP = 2;
     private static final long MSG_VOTE = 5;
@@ -56,6 +56,7 @@ final class Bystander {
     private final Path directory;
     private final Function<Node, Path> peerPorts;
     private final Set<String> addressees = new TreeSet<>();
+    private final Set<String> dialers = new TreeSet<>();
     private final Set<String> listening = new HashSet<>();
     private int snapshots;
     private Mode mode = Mode.SILENT;
@@ -172,7 +173,10 @@ final class Bystander {
         Matcher url = URL.matcher(check.body() + check.headers().getOrDefault("X-PeerURLs", ""));
         while (url.find()) {
             if (listening.add(url.group(1))) {
-                sockets.listen(directory.resolve(url.group(1)), () -> HttpCodecs.requestReceiver(this::serve));
+                HttpCodecs.Server server = url.group(2).equals("barrier")
+                        ? PeerFaults.barrier(Integer.parseInt(url.group(3)))
+                        : this::serve;
+                sockets.listen(directory.resolve(url.group(1)), () -> HttpCodecs.requestReceiver(server));
             }
         }
         if (check.bystanders().isPresent()) {
@@ -195,6 +199,9 @@ final class Bystander {
         if (request.uri().equals("/raft/snapshot")) {
             snapshots++;
             status = HttpResponseStatus.NO_CONTENT;
+        } else if (request.uri().startsWith("/raft/stream/")) {
+            String sender = request.headers().get("X-Server-From", "0");
+            dialers.add(Long.toUnsignedString(Long.parseUnsignedLong(sender, 16)));
         } else if (request.uri().equals("/raft") && mode == Mode.EXCLUDING) {
             status = HttpResponseStatus.FORBIDDEN;
         } else if (request.uri().equals("/raft")) {
@@ -235,6 +242,11 @@ final class Bystander {
     /** Returns the member IDs for which messages have arrived, separated by spaces. */
     String addressees() {
         return String.join(" ", addressees);
+    }
+
+    /** Returns the IDs of the members that have requested a stream, separated by spaces. */
+    String dialers() {
+        return String.join(" ", dialers);
     }
 
     /** Returns the number of Raft snapshots that members have sent to any bystander. */

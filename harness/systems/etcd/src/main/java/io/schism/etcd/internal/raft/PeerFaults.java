@@ -27,6 +27,7 @@ final class PeerFaults {
             new Rejection(HttpResponseStatus.PRECONDITION_FAILED, "cluster ID mismatch"));
 
     private static final Rejection OF_TRUNCATION = new Rejection(HttpResponseStatus.OK, "[{");
+    private static final Rejection OF_STRANGER = new Rejection(HttpResponseStatus.NOT_FOUND, "sender not found");
     private static final Rejection OF_REMOVAL = new Rejection(HttpResponseStatus.GONE, "removed member");
     private static final String FUTURE_VERSION = "9.0.0";
     private static final String OUTDATED_VERSION = "2.3.0";
@@ -131,6 +132,20 @@ final class PeerFaults {
         }
         connection.close();
         return true;
+    }
+
+    /** Returns a server that rejects every request with the same error, which its number from 1 to 5 selects. */
+    static HttpCodecs.Server barrier(int number) {
+        Rejection rejection = number <= OF_PARTITION.size() ? OF_PARTITION.get(number - 1) : OF_STRANGER;
+        return (connection, request) -> {
+            Map<String, String> headers = Map.of(
+                    "X-Server-Version", request.headers().get("X-Server-Version", ""),
+                    "Content-Length", Integer.toString(rejection.body().length()));
+            String head = new String(HttpCodecs.responseHead(rejection.status(), headers), StandardCharsets.UTF_8);
+            // etcd cancels a request once it has the head, so a later body would fail before the status is checked.
+            connection.write((head + rejection.body()).getBytes(StandardCharsets.UTF_8));
+            connection.close();
+        };
     }
 
     private void reject(Connection connection, Rejection rejection) throws IOException {

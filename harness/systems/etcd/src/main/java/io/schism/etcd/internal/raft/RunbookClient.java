@@ -90,12 +90,7 @@ final class RunbookClient {
     /** Performs a {@linkplain Target#isLocal local} task. */
     Response inspect(Check check, Bystander bystander) throws IOException {
         return switch (check.target()) {
-            case HEARD ->
-                verify(
-                        check,
-                        check.path().equals("snapshots")
-                                ? Integer.toString(bystander.snapshots())
-                                : bystander.addressees());
+            case HEARD -> verify(check, heard(check.path(), bystander));
             case COLLECT -> verify(check, deferredResponses.getOrDefault(check.path(), "nothing yet"));
             case ABANDON -> abandonDeferred();
             case REMOVE -> {
@@ -106,6 +101,14 @@ final class RunbookClient {
             case WAL -> verify(check, WalLayout.describe(scratch.resolve(check.path())));
             case LIST -> verify(check, namesIn(scratch.resolve(check.path())));
             default -> throw new IllegalArgumentException(check.target() + " needs a request");
+        };
+    }
+
+    private static String heard(String subject, Bystander bystander) {
+        return switch (subject) {
+            case "snapshots" -> Integer.toString(bystander.snapshots());
+            case "streams" -> bystander.dialers();
+            default -> bystander.addressees();
         };
     }
 

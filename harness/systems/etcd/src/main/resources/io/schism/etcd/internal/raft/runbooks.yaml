@@ -20,6 +20,7 @@
 #   wal     instead, a WAL in the scratch directory; the response is its first defect, or `N intact segments`
 #   heard   instead, `bystander`; the response is the member IDs for which unix://bystander:1 has received messages
 #           or `snapshots`, whose response is how many of those the bystanders have received
+#           or `streams`, whose response is the IDs of the members that have requested one from a bystander
 #   collect instead, the name of a deferred task, whose response it verifies
 #   abandon instead, `all`; closes the connections of the deferred tasks, which cancels their requests
 #   deferred
@@ -85,6 +86,8 @@
 # revision, or of a `compacted` one. $CORRUPT is its ID. With `ahead` and `overcompacted`, it reports a future revision
 # as its latest or its compacted one. `scattered` alters the compacted hashes of all members, each in another way.
 # With `incomparable`, it reports other hashes and no compaction.
+#
+# The peer URLs unix://barrier:1 to :5 reject all requests, each with another HTTP error.
 #
 # <text> stands for its Base64 form, $CURRENT and $PREVIOUS for minor versions, and $MIN and $MAX for the limits of an
 # int64. A request is repeated until it gets the expected response, so that must allow for an earlier attempt that took
@@ -197,10 +200,20 @@
       since-minor: 7
       post: cluster/member/list
       expect: '"unix://absent:2"[^}]*"isLearner":true'
+    # A follower sends nothing to a learner, so only its streams can lead it to the last URL.
+    - name: move-learner-behind-barriers
+      post: cluster/member/update
+      body:
+        ID: $LEARNER
+        peerURLs: ["unix://barrier:1", "unix://barrier:2", "unix://barrier:3", "unix://barrier:4", "unix://barrier:5",
+          "unix://bystander:1"]
+    - name: dial-next-url-after-http-error
+      heard: streams
+      expect: '\b$ID\b'
     - name: remove-absent-learner
       post: cluster/member/remove
       body: {ID: $LEARNER}
-      expect: '^(?!.*absent).*"members"|member not found'
+      expect: '^(?!.*"$LEARNER").*"members"|member not found'
     - name: stream-as-removed-member
       peer: GET /raft/stream/message/$HEXLEARNER
       headers: {X-Server-Version: $CURRENT.0}
@@ -2483,6 +2496,21 @@
           since-minor: 7
           heard: bystander
           expect: '\b2\b'
+        # A member dials no stream to an unknown sender, so only its responses can lead it to the last URL.
+        - name: add-remote-behind-barriers
+          peer: POST /raft
+          headers:
+            X-Server-Version: $CURRENT.0
+            X-Etcd-Cluster-ID: $HEXCLUSTER
+            X-Server-From: 4
+            X-Raft-To: $HEXLONE
+            X-PeerURLs: "unix://absent:1,unix://barrier:1,unix://barrier:2,unix://barrier:3,unix://barrier:4,unix://bystander:1"
+          body: heartbeat
+          times: 40
+          expect: '^HTTP/1.. 204'
+        - name: post-to-next-url-after-http-error
+          heard: bystander
+          expect: '\b4\b'
         - name: grant-before-quorum-is-lost
           post: lease/grant
           body: {ID: 31, TTL: 100}
