@@ -2611,6 +2611,7 @@
         - name: propose-before-election
           post: kv/put
           body: {key: <late>}
+          after-seconds: 110
           deferred: true
         - name: lead-without-first-commit
           post: maintenance/status
@@ -2618,6 +2619,10 @@
           expect: '"leader":"\d+"'
         - name: before-lessor-is-promoted
           each: [renew, time-to-live]
+          deferred: true
+        - name: time-to-live-beyond-expiry-of-previous-term
+          post: lease/timetolive
+          body: {ID: 12}
           deferred: true
         - name: time-out-uncommitted-proposal
           collect: propose-before-election
@@ -2629,6 +2634,9 @@
         - name: withhold-time-to-live-of-demoted-lease
           collect: time-to-live-before-lessor-is-promoted
           expect: '"TTL":"(9\d{3}|100\d\d)"|"code":\d'
+        - name: withhold-expiry-of-previous-term
+          collect: time-to-live-beyond-expiry-of-previous-term
+          expect: '"TTL":"\d{1,3}"|"code":\d'
         - name: after-first-commit
           each: [put]
           bystanders: following
@@ -2909,6 +2917,62 @@
               collect: begin-limited-range-stream
               expect: 'has been compacted|^key0001 key0002 more=true count=11 '
               unparks: true
+        - name: put-key-to-commit
+          post: kv/put
+          body: {key: <r1>, value: <old>}
+        - name: commit-key-of-slow-range
+          post: maintenance/hash
+        - name: put-key-to-buffer
+          post: kv/put
+          body: {key: <r2>, value: <old>}
+          expect: '"revision":"(\d+)"'
+          save: BUFFERED
+        - parked: "txn.Range:executeRange"
+          tasks:
+            - name: begin-range-of-database-and-buffer
+              post: kv/range
+              body: {key: <r>, range_end: <s>, revision: $BUFFERED}
+              deferred: true
+            - name: delete-keys-of-open-read-tx
+              post: kv/deleterange
+              body: {key: <r>, range_end: <s>}
+              deferred: true
+            - name: commit-beside-open-read-tx
+              post: maintenance/hash
+              deferred: true
+            - name: reuse-buffer-of-open-read-tx
+              post: kv/put
+              body: {key: <r3>}
+              deferred: true
+            - name: defrag-beside-open-read-tx
+              post: maintenance/defragment
+              deferred: true
+            - name: range-of-open-read-tx
+              collect: begin-range-of-database-and-buffer
+              expect: '"<r1>"[^}]*"<old>".*"<r2>"[^}]*"<old>"}],"count":"2"'
+              unparks: true
+            - name: defrag-after-read-tx-ends
+              collect: defrag-beside-open-read-tx
+              expect: '^\{(}|"header")'
+        # A stream buffers 128 responses. The store keeps the events of a watcher beyond those until it is cancelled.
+        - parked: "v3rpc.serverWatchStream.sendLoop:select"
+          tasks:
+            - name: watch-without-receiving
+              watch: [create_request: {key: <private>}]
+              deferred: true
+            - name: beside-blocked-watcher
+              each: [put]
+              times: 135
+            - name: cancel-blocked-watcher
+              abandon: all
+        - name: after-blocked-watcher
+          each: [delete]
+        - name: sync-watcher-after-blocked-one
+          watch: [create_request: {key: <r2>, start_revision: $BUFFERED}]
+          expect: '"<old>"'
+        - name: release-blocked-watcher
+          get: /metrics
+          expect: '(?s)^(?!.*\netcd_debugging_mvcc_(slow_)?watcher_total [^0]).*etcd_server_has_leader 1'
         - name: add-slow-reader
           post: auth/user/add
           body: {name: other, password: first}
@@ -3208,6 +3272,11 @@
         - name: serve-members-after-joining-previous-version
           peer: GET /members
           expect: '^HTTP/1.. 200'
+        - name: force-new-cluster-before-own-addition
+          start: scratch
+          flags: [--force-new-cluster]
+        - name: after-adding-itself
+          each: [put]
         - name: bootstrap-member-that-peers-await
           start: empty
           peers: unstarted
@@ -3730,6 +3799,13 @@
         - name: cancel-requests-to-congested-learner
           get: '/debug/pprof/goroutine?debug=1'
           expect: '(?s)^goroutine profile(?!.*rafthttp\.\S*(?i:peer|pipeline|stream|snapshot))'
+        - name: defrag-after-cancelled-transfer
+          post: maintenance/defragment
+          expect: '^\{(}|"header")'
+        - name: end-retention-for-cancelled-transfer
+          get: '/debug/pprof/goroutine?debug=1'
+          after-seconds: 120
+          expect: '(?s)^goroutine profile(?!.*sendMergedSnap)'
         - name: add-hung-learner
           post: cluster/member/add
           body: {peerURLs: ["unix://bystander:2"], isLearner: true}
@@ -3787,6 +3863,29 @@
           tail: uncommitted
         - name: after-uncommitted-snapshot
           each: [put]
+        - name: restart-to-purge-long-log
+          start: scratch
+          flags: [--snapshot-count=500, --max-wals=1]
+        - name: of-long-log
+          each: [identify-cluster, identify-member]
+        # The log grows by several segments between a snapshot and the release of the segments before it.
+        - parked: "storage.storage.Release:ReleaseLockTo"
+          tasks:
+            - name: until-snapshot
+              each: [send-as-stranger]
+              body: batch $CURRENT.0
+            - name: beyond-snapshot
+              each: [send-as-stranger]
+              body: proposal $CURRENT.0
+              times: 100
+        - name: after-late-release
+          each: [put]
+        - name: purge-segments-before-snapshot
+          list: member/wal
+          after-seconds: 31
+          expect: '^(?!.*\b0+-0+\.wal).*\.wal'
+        - name: recover-from-segments-after-snapshot
+          start: scratch
         - name: count-keys-of-long-log
           post: kv/range
           body: {key: <key>, range_end: <kez>, count_only: true}

@@ -48,6 +48,7 @@ class EtcdRunbooksTest {
                         "fail-read-of-stopping-server",
                         "fail-conf-change-of-stopping-server",
                         "time-out-uncommitted-proposal",
+                        "withhold-expiry-of-previous-term",
                         "withhold-renewal-of-demoted-lease",
                         "withhold-time-to-live-of-demoted-lease")
                 .<Request>map(Request.Maintain::new)
@@ -82,6 +83,24 @@ class EtcdRunbooksTest {
         assertThat(List.of("{\"ID\":\"11\",\"TTL\":\"9999\"}", "{\"ID\":\"11\"}"))
                 .allMatch(response -> client.verify(check, response).error().isPresent());
         assertThat(client.verify(check, "{\"error\":{\"code\":2}}").error()).isEmpty();
+    }
+
+    @Test
+    void aNewLeaderMayNotReportTheExpiryOfItsPreviousTerm() {
+        EtcdRunbooks.Check check = task("withhold-expiry-of-previous-term");
+
+        assertThat(client.verify(check, "{\"TTL\":\"-15\"}").error()).isPresent();
+        assertThat(client.verify(check, "{\"TTL\":\"100\"}").error()).isEmpty();
+    }
+
+    @Test
+    void aCancelledWatcherMayNotRemainSlow() {
+        EtcdRunbooks.Check check = task("release-blocked-watcher");
+        String leaked = "#\netcd_debugging_mvcc_slow_watcher_total 1\netcd_server_has_leader 1";
+        String released = leaked.replace("total 1", "total 0");
+
+        assertThat(client.verify(check, leaked).error()).isPresent();
+        assertThat(client.verify(check, released).error()).isEmpty();
     }
 
     @Test
