@@ -24,6 +24,7 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -39,6 +40,7 @@ final class ScriptedPeer {
     private static final String PREFIX = "scripted-";
 
     private final RaftPeer peer;
+    private final RaftGroupId group;
 
     ScriptedPeer(String name, int priority) {
         peer = RaftPeer.newBuilder()
@@ -46,6 +48,17 @@ final class ScriptedPeer {
                 .setAddress(EmbeddedRatis.address(PREFIX + name))
                 .setPriority(priority)
                 .build();
+        group = RatisConfiguration.GROUP;
+    }
+
+    private ScriptedPeer(RaftPeer peer, RaftGroupId group) {
+        this.peer = peer;
+        this.group = group;
+    }
+
+    /** Returns the same peer as a member of another group. */
+    ScriptedPeer in(RaftGroupId other) {
+        return new ScriptedPeer(peer, other);
     }
 
     /** Returns whether a request is addressed to such a peer. */
@@ -166,7 +179,7 @@ final class ScriptedPeer {
         return RaftRpcRequestProto.newBuilder()
                 .setRequestorId(peer.getId().toByteString())
                 .setReplyId(server.getId().toByteString())
-                .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(RatisConfiguration.GROUP.toByteString()))
+                .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString()))
                 .build();
     }
 

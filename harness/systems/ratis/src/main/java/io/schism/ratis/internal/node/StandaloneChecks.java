@@ -114,6 +114,11 @@ public final class StandaloneChecks {
                     new Operation("fail-reads-during-installation", FollowerReadChecks::failReadsDuringInstallation),
                     new Operation("read-after-latest-write-index", FollowerReadChecks::readAfterLatestWriteIndex)),
             runbook(
+                    "groups",
+                    new Operation("interleave-log-writes", GroupChecks::interleaveLogWrites),
+                    new Operation("interleave-snapshot-chunks", GroupChecks::interleaveSnapshotChunks),
+                    new Operation("add-remove-and-recover-groups", GroupChecks::addRemoveAndRecoverGroups)),
+            runbook(
                     "leader-events",
                     new Operation(
                             "update-commit-before-configuration", LeaderEventChecks::updateCommitBeforeConfiguration),

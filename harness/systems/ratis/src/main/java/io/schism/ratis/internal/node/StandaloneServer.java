@@ -131,7 +131,8 @@ final class StandaloneServer implements AutoCloseable {
                 .setGroup(RaftGroup.valueOf(RatisConfiguration.GROUP, members))
                 .setOption(option)
                 .setProperties(new RaftProperties(properties))
-                .setStateMachine(machine)
+                .setStateMachineRegistry(
+                        group -> group.equals(RatisConfiguration.GROUP) ? machine : new ScriptedStateMachine())
                 .build();
     }
 
