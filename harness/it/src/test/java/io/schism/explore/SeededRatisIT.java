@@ -118,6 +118,7 @@ class SeededRatisIT {
         "raftlog/segmented/SegmentedRaftLogWorker$WriteLogTasks, offer, false, log-worker, complete-write-after-flush",
         "../statemachine/impl/SimpleStateMachineStorage, cleanupOldSnapshots, , files, find-and-clean-up-snapshots",
         "impl/RaftServerProxy, initGroupDir, , groups, add-remove-and-recover-groups",
+        "raftlog/segmented/SegmentedRaftLogWorker$WriteLog, getSerializedSize, false, log-worker, limit-queued-bytes",
         "raftlog/segmented/SegmentedRaftLogInputStream, close, , storage, format-and-lock",
         "raftlog/segmented/SegmentedRaftLogReader, verifyTerminator, , segments, verify-header-and-terminator",
         "raftlog/segmented/SegmentedRaftLogWorker$StateMachineDataPolicy, getFromFuture, , state-machine, await-data-write-and-flush"

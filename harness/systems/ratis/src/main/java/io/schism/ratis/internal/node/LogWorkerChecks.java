@@ -38,6 +38,10 @@ final class LogWorkerChecks {
         return append(node, term, CompletableFuture.allOf());
     }
 
+    private static CompletableFuture<Void> slowWrite() {
+        return new CompletableFuture<Void>().completeOnTimeout(null, SLOW_WRITE_MS, TimeUnit.MILLISECONDS);
+    }
+
     /** Under constant load the queue is never empty, and only this limit makes entries durable. */
     static void flushAtForceSyncNum(Testbed testbed) throws IOException {
         try (StandaloneServer node = ScriptedGroup.in(testbed).node()) {
@@ -83,6 +87,37 @@ final class LogWorkerChecks {
             settle();
             written.completeExceptionally(new IOException("scripted failure"));
             await(append::isCompletedExceptionally, "an append did not fail with DataApi.write");
+        }
+    }
+
+    /** Without {@code statemachine.data.sync}, an asynchronous flush can outlast its segment. */
+    static void rollAndTruncateDuringFlush(Testbed testbed) throws IOException {
+        try (StandaloneServer node = ScriptedGroup.in(testbed).node()) {
+            node.set("log.async-flush.enabled", true).set("log.statemachine.data.sync", false);
+            node.start();
+            node.stateMachine().dataFlushed = new CompletableFuture<>();
+            RaftLog log = node.division().getRaftLog();
+            var tasks = List.of(append(node, 1), append(node, 2), append(node, 2), log.truncate(2), append(node, 3));
+            settle();
+            node.stateMachine().dataFlushed.complete(null);
+            await(
+                    () -> JavaUtils.isCompletedNormally(tasks.get(tasks.size() - 1)),
+                    "an append did not succeed in a segment that began during a flush");
+            new ServerInvariants(node.division()).checkStoredLog();
+        }
+    }
+
+    /** Only this limit bounds the memory of large entries behind a slow disk. */
+    static void limitQueuedBytes(Testbed testbed) throws IOException {
+        try (StandaloneServer node = ScriptedGroup.in(testbed).node()) {
+            node.set("log.queue.byte-limit", "2KB").start();
+            CompletableFuture<Void> written = slowWrite();
+            CompletableFuture<Long> last = append(node, 1, written);
+            for (int index = 1; index <= 4; index++) {
+                last = node.division().getRaftLog().appendEntry(ScriptedPeer.entry(1, index, 1024));
+            }
+            require(written.isDone(), "the queue of the log took twice its byte limit");
+            requireEqual(last.join(), 4L, "the index of an entry that waited for the queue");
         }
     }
 
@@ -144,10 +179,7 @@ final class LogWorkerChecks {
     static void closeDuringWrite(Testbed testbed) throws IOException {
         try (StandaloneServer node = ScriptedGroup.in(testbed).node()) {
             node.start();
-            CompletableFuture<Long> append = append(
-                    node,
-                    1,
-                    new CompletableFuture<Void>().completeOnTimeout(null, SLOW_WRITE_MS, TimeUnit.MILLISECONDS));
+            CompletableFuture<Long> append = append(node, 1, slowWrite());
             settle();
             node.close();
             require(append.isDone(), "a server closed while its log worker was writing");

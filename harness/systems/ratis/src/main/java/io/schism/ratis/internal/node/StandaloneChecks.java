@@ -155,6 +155,8 @@ public final class StandaloneChecks {
                     new Operation("flush-at-force-sync-num", LogWorkerChecks::flushAtForceSyncNum),
                     new Operation("complete-write-after-flush", LogWorkerChecks::completeWriteAfterFlush),
                     new Operation("combine-write-with-data", LogWorkerChecks::combineWriteWithData),
+                    new Operation("roll-and-truncate-during-flush", LogWorkerChecks::rollAndTruncateDuringFlush),
+                    new Operation("limit-queued-bytes", LogWorkerChecks::limitQueuedBytes),
                     new Operation("fail-truncate-log", LogWorkerChecks::failTruncateLog),
                     new Operation("ignore-obsolete-failure", LogWorkerChecks::ignoreObsoleteFailure),
                     new Operation("report-unchecked-exception", LogWorkerChecks::reportUncheckedException),
