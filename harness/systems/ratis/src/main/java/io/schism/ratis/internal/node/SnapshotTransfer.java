@@ -51,6 +51,40 @@ final class SnapshotTransfer {
         };
     }
 
+    /** A file is missing at first, and then too short. No failed attempt may leave its file or its stream open. */
+    static void retryUnreadableSnapshot(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            StandaloneServer node = group.node().set("log.appender.wait-time.min", "20ms");
+            AppenderChecks.electAndPurge(group);
+            SnapshotInfo taken = node.stateMachine().getLatestSnapshot();
+            FileInfo intact = taken.getFiles().get(0);
+            Path path = Files.writeString(intact.getPath().resolveSibling("unreadable"), "whole");
+            FileInfo unreadable = new FileInfo(path, null) {
+                @Override
+                public Path getPath() {
+                    // The appender, which calls this, logs a read error as an IllegalStateException.
+                    NodeLogging.expectError(path.toFile().length() < getFileSize());
+                    return super.getPath();
+                }
+            };
+            node.stateMachine().externalSnapshot =
+                    new FileListSnapshotInfo(List.of(intact, unreadable), taken.getTermIndex());
+            Files.delete(path);
+            ScriptedFollower follower = group.second();
+            follower.log.reset(List.of());
+            for (String content : List.of("who", "whole")) {
+                group.write(1);
+                sleep(Duration.ofMillis(200));
+                require(follower.log.snapshotIndex() < 0, "a leader completed a snapshot that it could not read");
+                Files.writeString(path, content);
+            }
+            group.requireCatchUp("after its snapshot had become readable");
+            follower.openCalls.removeAll(follower.heartbeatCalls);
+            follower.openCalls.removeAll(follower.entryCalls);
+            await(follower.openCalls::isEmpty, "the stream of a failed snapshot stays open");
+        }
+    }
+
     private List<SnapshotChunkProto> send() throws IOException {
         try (ScriptedGroup group = createGroup()) {
             StandaloneServer node = group.node();

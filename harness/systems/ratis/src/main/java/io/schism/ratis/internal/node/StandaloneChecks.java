@@ -230,6 +230,7 @@ public final class StandaloneChecks {
                     new Operation("send-heartbeats", SenderChecks::sendHeartbeats),
                     new Operation("time-out-append-request", SenderChecks::timeOutAppendRequest),
                     new Operation("extend-lease-from-send-time", SenderChecks::extendLeaseFromSendTime),
+                    new Operation("retry-unreadable-snapshot", SnapshotTransfer::retryUnreadableSnapshot),
                     new Operation("transfer-snapshot-files", SnapshotTransfer.of(/* inOwnDirectory= */ true)),
                     new Operation(
                             "send-blocking-heartbeats", Testbed.withBlockingAppender(SenderChecks::sendHeartbeats)),
