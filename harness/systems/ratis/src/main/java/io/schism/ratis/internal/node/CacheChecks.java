@@ -8,7 +8,9 @@ import static io.schism.ratis.internal.node.Expectations.settle;
 import static io.schism.ratis.internal.node.StandaloneServer.WRITES;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -118,6 +120,28 @@ final class CacheChecks {
                 return;
             }
             throw new Expectations.Violation("reading an entry that its segment has lost caused no error");
+        }
+    }
+
+    /** Checksums and the corruption policy also apply to a segment that is read again after its eviction. */
+    static void reloadWithCorruptionPolicy(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
+            node.set(MAX_SEGMENTS, 2).set("log.corruption.policy", "WARN_AND_RETURN");
+            node.start();
+            node.fill();
+            node.fill();
+            settle();
+            Path segment = node.segment("log_0-\\d+");
+            String intact = Files.readString(segment, StandardCharsets.ISO_8859_1);
+            String damage = "?".repeat(StandaloneServer.COMMAND.length());
+            Files.writeString(segment, intact.replace(StandaloneServer.COMMAND, damage), StandardCharsets.ISO_8859_1);
+            RaftLog log = node.division().getRaftLog();
+            require(log.get(0) != null, "the log lacks the entry before a damaged one");
+            try {
+                require(!String.valueOf(log.get(1)).contains(damage), "the log returned a damaged command");
+            } catch (RaftLogIOException expected) {
+                // Its checksum does not match.
+            }
         }
     }
 

@@ -55,6 +55,7 @@ public final class StandaloneChecks {
                     new Operation("evict-unapplied-segments", CacheChecks::evictUnappliedSegments),
                     new Operation("keep-unflushed-segments", CacheChecks::keepUnflushedSegments),
                     new Operation("load-damaged-segment", CacheChecks::loadDamagedSegment),
+                    new Operation("reload-with-corruption-policy", CacheChecks::reloadWithCorruptionPolicy),
                     new Operation("purge-up-to-follower-commit", CacheChecks::purgeUpToFollowerCommit),
                     new Operation("expire-retry-cache", CacheChecks::expireRetryCache),
                     new Operation("evict-cache-by-size", CacheChecks::evictCacheBySize)),
