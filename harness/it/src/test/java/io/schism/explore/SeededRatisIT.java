@@ -245,6 +245,19 @@ class SeededRatisIT {
     }
 
     @Test
+    void aTourDetectsAnAsynchronousFlushWithoutASync() throws IOException {
+        Path build = buildWith(
+                "raftlog/segmented/BufferedWriteChannel.class",
+                "fileChannelForce",
+                Opcodes.ACONST_NULL,
+                Opcodes.ARETURN);
+        String tour = "background-sync";
+
+        assertThat(anomaliesOfTour(tour, Optional.of(build.toString()))).contains("ack-synced");
+        assertThat(anomaliesOfTour(tour, Optional.empty())).doesNotContain("ack-synced");
+    }
+
+    @Test
     void aTourDetectsALogThatIgnoresAnInstalledSnapshot() throws IOException {
         Path build = buildWith("raftlog/segmented/SegmentedRaftLogWorker.class", "syncWithSnapshot", Opcodes.RETURN);
 

@@ -103,6 +103,14 @@ public interface LockStep extends VariedSettings {
         }
 
         /**
+         * Returns the settings with which a server syncs its log in the background, and still acknowledges only what is
+         * durable. One tour combines them with power failures, and is left out if there are none, as by default.
+         */
+        default Map<String, String> backgroundSyncSettings() {
+            return Map.of();
+        }
+
+        /**
          * Returns the prefixes of the import paths of the Go packages in which goroutines can be parked, such as
          * {@code example.org/kv/}. The servers must then run with {@code GOMAXPROCS=1} and without garbage collection.
          * None by default.

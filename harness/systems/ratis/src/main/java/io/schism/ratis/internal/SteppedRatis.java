@@ -186,6 +186,16 @@ final class SteppedRatis implements EmbeddedServers {
                 "16B");
     }
 
+    /** Includes {@code bootstrap=common}, which avoids the known bug {@code ratis-unsynced-first-entry}. */
+    @Override
+    public Map<String, String> backgroundSyncSettings() {
+        if (settings.get(RatisSettings.FLUSH) == RatisSettings.Flush.UNSAFE) {
+            return Map.of(); // Ratis refuses to start with both
+        }
+        return Map.of(
+                RaftServerConfigKeys.Log.ASYNC_FLUSH_ENABLED_KEY, "true", RatisSettings.BOOTSTRAP.name(), "common");
+    }
+
     @Override
     public Class<? extends EmbeddedNode> nodeClass() {
         return EmbeddedRatis.class;

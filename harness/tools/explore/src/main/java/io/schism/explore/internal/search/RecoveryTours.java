@@ -79,6 +79,13 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
         });
     }
 
+    /** Unlike {@link #losePower}, it makes no member replace its entries. */
+    void losePowerAfterWrite() throws IOException {
+        write();
+        settle();
+        restartAll(StepKind.POWER);
+    }
+
     void holdSyncs() throws IOException {
         inAnyOrder(() -> queueBehindSyncsOf(node -> !node.leads()), () -> queueBehindSyncsOf(SteppedNode::leads));
     }

@@ -127,6 +127,11 @@ public final class Tour {
             Setup constrained = new Setup(voters, true, false, false, servers.backpressureSettings());
             tours.add(new Family<>(constrained, RecoveryTours::new).tour(RecoveryTours::outrunDisks, "backpressure"));
         }
+        if (!servers.backgroundSyncSettings().isEmpty()) {
+            Setup background = new Setup(voters, true, false, false, servers.backgroundSyncSettings());
+            tours.add(new Family<>(background, RecoveryTours::new)
+                    .tour(RecoveryTours::losePowerAfterWrite, "background-sync"));
+        }
         tours.addAll(ofFileFaults(recovery, servers));
         if (servers.guarantees().contains(LockStep.Guarantee.SURVIVES_READ_ERRORS)) {
             Optional<Map<String, String>> repair = servers.logRepairSettings();
