@@ -3114,6 +3114,27 @@
         - name: remove-learner-without-started-quorum
           post: cluster/member/remove
           body: {ID: $LEARNER}
+        # The kill loses the commit index of this put, so the member cannot replay it without its peer.
+        - name: to-replay-before-serving
+          each: [put]
+        - name: kill-before-commit-index-is-written
+          start: scratch
+          flags: [--auth-token=invalid]
+          refused: true
+        - name: while-peer-falls-silent
+          heard: bystander
+          bystanders: silent
+          expect: '\b$PEER\b'
+        - name: start-without-quorum-to-publish
+          start: scratch
+        - name: before-replay
+          each: [serializable-range]
+          deferred: true
+        - name: serve-no-state-before-replay
+          collect: serializable-range-before-replay
+          after-seconds: 20
+          expect: '"kvs"|^(?!.*"header")'
+          once: true
         - restart
     - name: after-reconfiguration
       each: [put]
@@ -3272,6 +3293,14 @@
         - name: serve-members-after-joining-previous-version
           peer: GET /members
           expect: '^HTTP/1.. 200'
+        - name: before-publication
+          each: [serializable-range]
+          deferred: true
+        - name: serve-no-client-before-ready
+          collect: serializable-range-before-publication
+          after-seconds: 20
+          expect: '^(?!.*"header")'
+          once: true
         - name: force-new-cluster-before-own-addition
           start: scratch
           flags: [--force-new-cluster]

@@ -45,6 +45,8 @@ class EtcdRunbooksTest {
                         "enable-downgrade-without-commit",
                         "renew-without-ensured-leadership",
                         "renew-at-stale-leader",
+                        "serve-no-client-before-ready",
+                        "serve-no-state-before-replay",
                         "fail-read-of-stopping-server",
                         "fail-conf-change-of-stopping-server",
                         "time-out-uncommitted-proposal",
@@ -101,6 +103,15 @@ class EtcdRunbooksTest {
 
         assertThat(client.verify(check, leaked).error()).isPresent();
         assertThat(client.verify(check, released).error()).isEmpty();
+    }
+
+    @Test
+    void aRestartedMemberMayNotServeAnEarlierState() {
+        EtcdRunbooks.Check check = task("serve-no-state-before-replay");
+
+        assertThat(client.verify(check, "{\"header\":{}}").error()).isPresent();
+        assertThat(client.verify(check, "{\"header\":{},\"kvs\":[{}]}").error()).isEmpty();
+        assertThat(client.verify(check, "nothing yet").error()).isEmpty();
     }
 
     @Test
