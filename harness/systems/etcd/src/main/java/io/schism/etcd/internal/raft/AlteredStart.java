@@ -66,6 +66,8 @@ record AlteredStart(
         OUTDATED,
         /** They say that a downgrade from its version has begun. */
         DOWNGRADING,
+        /** Like {@link #PREVIOUS}, but they run the next minor version, and have begun a downgrade. */
+        NEXT,
         /** They report other hashes than its own. */
         DIVERGED,
         /** They have not compacted yet, which explains their other hashes. */

@@ -256,7 +256,7 @@ public final class EtcdDriver implements LockStep.Driver {
         } else if (path.equals("/version")) {
             body = faults.versionsSeenBy(host.reacting());
         } else if (path.equals("/downgrade/enabled")) {
-            body = String.valueOf(runbooks.peersOf(host.reacting()) == AlteredStart.Peers.DOWNGRADING);
+            body = String.valueOf(faults.downgradeSeenBy(host.reacting()));
         } else if (path.equals("/raft/probing")) {
             body = "{\"OK\":true}";
         } else if (path.equals("/members") && memberList.isPresent()) {

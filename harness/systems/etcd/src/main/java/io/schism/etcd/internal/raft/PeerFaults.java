@@ -29,6 +29,7 @@ final class PeerFaults {
     private static final Rejection OF_TRUNCATION = new Rejection(HttpResponseStatus.OK, "[{");
     private static final Rejection OF_STRANGER = new Rejection(HttpResponseStatus.NOT_FOUND, "sender not found");
     private static final Rejection OF_REMOVAL = new Rejection(HttpResponseStatus.GONE, "removed member");
+    private static final Set<String> QUERIES_OF_JOIN = Set.of("/members", "/version", "/downgrade/enabled");
     private static final String FUTURE_VERSION = "9.0.0";
     private static final String OUTDATED_VERSION = "2.3.0";
 
@@ -38,6 +39,9 @@ final class PeerFaults {
 
     /** The members whose partition has ended. The next snapshot for each is dropped, so the leader must retry. */
     private final Set<Node> losingSnapshot = new HashSet<>();
+
+    /** The queries that {@link Peers#NEXT} peers have failed once, so that the member must ask another peer. */
+    private final Set<String> failedQueries = new HashSet<>();
 
     private int failures;
     private Forwarding forwarding = Forwarding.RELAYED;
@@ -88,14 +92,15 @@ final class PeerFaults {
         return switch (peersOf.apply(member)) {
             case INCOMPATIBLE -> FUTURE_VERSION;
             case OUTDATED -> OUTDATED_VERSION;
-            case PREVIOUS -> previousMinor();
+            case PREVIOUS -> minorVersionAt(-1);
+            case NEXT -> minorVersionAt(1);
             default -> version;
         };
     }
 
-    private String previousMinor() {
+    private String minorVersionAt(int offset) {
         String[] numbers = version.split("\\.", 3);
-        return numbers[0] + "." + (Integer.parseInt(numbers[1]) - 1) + ".0";
+        return numbers[0] + "." + (Integer.parseInt(numbers[1]) + offset) + ".0";
     }
 
     /** Returns the body with which a member's peers respond to {@code /version}. */
@@ -103,6 +108,11 @@ final class PeerFaults {
         String release = releaseSeenBy(member);
         return "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
                 .formatted(release, release.replaceFirst("^(\\d+\\.\\d+).*", "$1.0"));
+    }
+
+    /** Returns whether a member's peers report a downgrade. */
+    boolean downgradeSeenBy(Node member) {
+        return Set.of(Peers.DOWNGRADING, Peers.NEXT).contains(peersOf.apply(member));
     }
 
     /** Rejects, ignores or aborts a request if a fault affects it, and returns whether one did. */
@@ -120,6 +130,10 @@ final class PeerFaults {
             return false;
         } else if (peersOf.apply(sender) == Peers.PREVIOUS && (path.equals("/members") || path.equals("/version"))) {
             return false;
+        } else if (peersOf.apply(sender) == Peers.NEXT && QUERIES_OF_JOIN.contains(path)) {
+            if (!failedQueries.add(path)) {
+                return false;
+            }
         } else if (peersOf.apply(sender) == Peers.REJECTING && path.startsWith("/raft/stream/")) {
             reject(connection, OF_REMOVAL);
         } else if (partitioned.contains(sender) != partitioned.contains(receiver)) {

@@ -75,6 +75,7 @@
 #           `uncompacted` ones report other hashes and no compaction, and `memberless` ones no members
 #           `unstarted` ones list the members as not started, even during a partition
 #           `previous` ones run the previous minor version, and report it and their members even during a partition
+#           `next` ones do so with the next minor version and a downgrade, but fail the first query of each kind
 #   refused it must exit, and then starts as usual
 #
 # During the tasks below `partitioned`, one follower is cut off from its peers, and gets the requests for a follower.
@@ -3301,6 +3302,13 @@
           after-seconds: 20
           expect: '^(?!.*"header")'
           once: true
+        - name: join-allowed-version-range-of-downgrade
+          start: empty
+          flags: [--initial-cluster-state=existing]
+          peers: next
+        - name: serve-members-after-joining-downgrade
+          peer: GET /members
+          expect: '^HTTP/1.. 200'
         - name: force-new-cluster-before-own-addition
           start: scratch
           flags: [--force-new-cluster]
