@@ -70,6 +70,8 @@ record AlteredStart(
         NEXT,
         /** They report other hashes than its own. */
         DIVERGED,
+        /** They seem to belong to another cluster, whose hashes they report unless a request has a cluster ID. */
+        FOREIGN,
         /** They have not compacted yet, which explains their other hashes. */
         UNCOMPACTED,
         /** They list the members as not yet started, even during a partition. */

@@ -51,7 +51,9 @@ final class PeerRelay {
         }
         caller.openedBy(host.reacting());
         String token = request.headers().get("Authorization", "");
-        Map<String, String> headers = Map.of("X-Etcd-Cluster-ID", clusterId, "Authorization", token);
+        boolean foreign = runbooks.peersOf(host.reacting()) == AlteredStart.Peers.FOREIGN
+                && request.headers().contains("X-Etcd-Cluster-ID");
+        Map<String, String> headers = Map.of("X-Etcd-Cluster-ID", foreign ? "1" : clusterId, "Authorization", token);
         byte[] copy = HttpCodecs.request(request.method(), path, headers, ByteBufUtil.getBytes(request.content()));
         host.sent(new Message(
                 kind, host.reacting(), peer, Optional.empty(), new Forwarded(caller, ByteBuffer.wrap(copy))));

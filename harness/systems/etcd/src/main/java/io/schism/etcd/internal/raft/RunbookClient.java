@@ -294,7 +294,7 @@ final class RunbookClient {
     /** Returns a member's HTTP response as its peer gets it: with a wrong hash or revision, if a task asks for that. */
     ByteBuffer relayed(Node sender, Node receiver, ByteBuffer response) {
         String text = StandardCharsets.ISO_8859_1.decode(response).toString();
-        if (peersOf(receiver) == AlteredStart.Peers.DIVERGED) {
+        if (peersOf(receiver) == AlteredStart.Peers.DIVERGED || peersOf(receiver) == AlteredStart.Peers.FOREIGN) {
             text = WrongHash.LATEST.alter(sender, WrongHash.COMPACTED.alter(sender, text));
         } else if (peersOf(receiver) == AlteredStart.Peers.UNCOMPACTED) {
             text = WrongHash.UNCOMPACTED.alter(sender, WrongHash.LATEST.alter(sender, text));

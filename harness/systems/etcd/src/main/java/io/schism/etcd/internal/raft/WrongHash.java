@@ -19,6 +19,8 @@ enum WrongHash {
     OVERCOMPACTED,
     /** All of its hashes differ, because it has no compacted revision. */
     INCOMPARABLE,
+    /** It responds with an error. */
+    UNAVAILABLE,
     /** It has no compacted revision. */
     UNCOMPACTED;
 
@@ -48,6 +50,7 @@ enum WrongHash {
             case AHEAD -> with(response, "revision", FUTURE_REVISION);
             case OVERCOMPACTED -> with(response, "compact_revision", FUTURE_REVISION);
             case INCOMPARABLE -> UNCOMPACTED.alter(sender, with(response, "hash", flipped));
+            case UNAVAILABLE -> "HTTP/1.1 503 Service Unavailable\r\n\r\n";
             case UNCOMPACTED -> with(response, "compact_revision", -1);
         };
     }

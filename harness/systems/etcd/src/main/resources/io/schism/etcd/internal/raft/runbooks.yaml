@@ -73,6 +73,7 @@
 #   peers   `diverged` peers report other hashes, `incompatible` ones a later version, `outdated` ones an earlier one,
 #           `downgrading` ones a downgrade, and `rejecting` ones that it has been removed
 #           `uncompacted` ones report other hashes and no compaction, and `memberless` ones no members
+#           `foreign` ones respond to a request for their hash like members of another cluster
 #           `unstarted` ones list the members as not started, even during a partition
 #           `previous` ones run the previous minor version, and report it and their members even during a partition
 #           `next` ones do so with the next minor version and a downgrade, but fail the first query of each kind
@@ -86,7 +87,7 @@
 # During a task with `wrong-hash`, the peers of its first receiver get altered hashes from it: those of the `latest`
 # revision, or of a `compacted` one. $CORRUPT is its ID. With `ahead` and `overcompacted`, it reports a future revision
 # as its latest or its compacted one. `scattered` alters the compacted hashes of all members, each in another way.
-# With `incomparable`, it reports other hashes and no compaction.
+# With `incomparable`, it reports other hashes and no compaction, and with `unavailable` an error.
 #
 # The peer URLs unix://barrier:1 to :5 reject all requests, each with another HTTP error.
 #
@@ -1519,6 +1520,15 @@
       each: [status]
       after-seconds: 10
       wrong-hash: incomparable
+    - name: while-peer-hash-is-unavailable
+      at: leader
+      each: [status]
+      after-seconds: 10
+      wrong-hash: unavailable
+    - name: skip-peer-without-hash
+      post: maintenance/alarm
+      expect: '^\{("header":\{[^}]*})?}'
+      wrong-hash: unavailable
     - name: skip-peer-hashes-of-other-compaction
       post: maintenance/alarm
       expect: '^\{("header":\{[^}]*})?}'
@@ -1859,6 +1869,12 @@
       peers: uncompacted
     - name: after-incomparable-hashes
       since-minor: 7
+      each: [put]
+    - name: pass-initial-check-beside-other-cluster
+      start: own
+      flags: [--feature-gates=InitialCorruptCheck=true]
+      peers: foreign
+    - name: after-hashes-of-other-cluster
       each: [put]
     - name: pass-initial-corruption-check
       start: own
@@ -2882,7 +2898,7 @@
     - partitioned:
         - name: start-for-slow-reads
           start: alone
-          flags: [--snapshot-count=1000, --auth-token-ttl=100]
+          flags: [--snapshot-count=1000, --auth-token-ttl=100, --corrupt-check-time=10s]
         - name: before-slow-reads
           each: [range]
         - name: put-keys-of-two-chunks
@@ -2918,6 +2934,27 @@
               collect: begin-limited-range-stream
               expect: 'has been compacted|^key0001 key0002 more=true count=11 '
               unparks: true
+        # The periodic check hashes the store before and after its linearizable read.
+        - parked: "read.Read.LinearizableReadNotify:RLock"
+          tasks:
+            - name: put-during-periodic-check
+              post: kv/put
+              body: {key: <key0013>}
+              after-seconds: 10
+              deferred: true
+        - name: after-overtaken-periodic-check
+          each: [list-alarms]
+        - parked: "read.Read.LinearizableReadNotify:RLock"
+          tasks:
+            - name: compact-during-periodic-check
+              post: kv/compaction
+              body: {revision: 15}
+              after-seconds: 10
+              deferred: true
+        - name: after-overtaken-periodic-checks
+          each: [list-alarms]
+          expect: '^\{("header":\{[^}]*})?}'
+          once: true
         - name: put-key-to-commit
           post: kv/put
           body: {key: <r1>, value: <old>}
