@@ -1230,7 +1230,7 @@
   tasks:
     - name: start-follower-with-slow-compaction
       start: own
-      flags: [--compaction-batch-limit=1, --compaction-sleep-interval=1h]
+      flags: [--compaction-batch-limit=1, --compaction-sleep-interval=1h, --backend-batch-limit=1, --enable-pprof]
     - name: before-slow-compaction
       each: [put]
       times: 4
@@ -1264,7 +1264,21 @@
     - name: after-overtaken-compaction
       each: [hash]
       expect: '"hash":$LEADING,"compact_revision":"4"'
-    - restart
+    - name: close-backend-that-snapshot-replaced
+      get: '/debug/pprof/goroutine?debug=1'
+      expect: '(?s)^goroutine profile(?!.*\n[2-9] @[^\n]*\n[^\n]*backend\)\.run)'
+    # The new backend commits this put at once, and must include its consistent index.
+    - name: into-backend-of-snapshot
+      each: [put]
+      expect: '"revision":"(\d+)"'
+      save: APPLIED
+    - name: kill-after-applying-snapshot
+      start: own
+      flags: [--auth-token=invalid]
+      refused: true
+    - name: without-applying-twice
+      each: [range]
+      expect: '"mod_revision":"$APPLIED"'
 
 # Any member that runs out of space raises the alarm, even if no client talks to it.
 - name: quota
@@ -1712,6 +1726,9 @@
     - name: apply-snapshot-to-auth-store
       post: auth/role/get
       body: {role: missed}
+    - name: apply-snapshot-to-lessor
+      post: lease/leases
+      expect: '^(?!.*"ID":"13").*"header"'
     - name: with-alarm-restored-from-snapshot
       since-minor: 7
       each: [put]
