@@ -39,6 +39,8 @@ final class Bystander {
     private static final int CONTEXT = 12;
 
     // Fields of InternalRaftRequest
+    private static final int LEASE_REVOKE = 9;
+    private static final int LEASE_CHECKPOINT = 11;
     private static final int REQUEST_HEADER = 100;
     private static final int MEMBER_ATTRIBUTES = 1301;
     private static final int DOWNGRADE_INFO = 1302;
@@ -59,6 +61,7 @@ final class Bystander {
     private final Set<String> dialers = new TreeSet<>();
     private final Set<String> listening = new HashSet<>();
     private int snapshots;
+    private int leaseProposals;
     private Mode mode = Mode.SILENT;
     private Optional<Node> leader = Optional.empty();
 
@@ -207,6 +210,7 @@ final class Bystander {
         } else if (request.uri().equals("/raft")) {
             ProtoFields message = new ProtoFields(request.content().nioBuffer());
             addressees.add(Long.toUnsignedString(message.number(RaftPb.TO)));
+            leaseProposals += proposesLeaseChange(message) ? 1 : 0;
             status = HttpResponseStatus.NO_CONTENT;
             if (leader.isPresent() && mode.accepts(message.number(RaftPb.TYPE))) {
                 respond(leader.get(), request, message);
@@ -218,6 +222,16 @@ final class Bystander {
             connection.write(HttpCodecs.responseHead(status, Map.of()));
             connection.close();
         }
+    }
+
+    private static boolean proposesLeaseChange(ProtoFields message) throws IOException {
+        if (message.number(RaftPb.TYPE) != MSG_PROP) {
+            return false;
+        }
+        ProtoFields entry = new ProtoFields(message.bytes(RaftPb.ENTRIES));
+        ProtoFields request = new ProtoFields(entry.bytes(RaftPb.ENTRY_DATA));
+        return request.bytes(LEASE_REVOKE).hasRemaining()
+                || request.bytes(LEASE_CHECKPOINT).hasRemaining();
     }
 
     private void respond(Node member, FullHttpRequest request, ProtoFields message) throws IOException {
@@ -247,6 +261,11 @@ final class Bystander {
     /** Returns the IDs of the members that have requested a stream, separated by spaces. */
     String dialers() {
         return String.join(" ", dialers);
+    }
+
+    /** Returns the number of revocations and checkpoints that members have forwarded to any bystander. */
+    int leaseProposals() {
+        return leaseProposals;
     }
 
     /** Returns the number of Raft snapshots that members have sent to any bystander. */

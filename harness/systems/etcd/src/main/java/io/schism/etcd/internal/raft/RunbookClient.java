@@ -90,7 +90,7 @@ final class RunbookClient {
     /** Performs a {@linkplain Target#isLocal local} task. */
     Response inspect(Check check, Bystander bystander) throws IOException {
         return switch (check.target()) {
-            case HEARD -> verify(check, heard(check.path(), bystander));
+            case HEARD -> verify(check, heardBy(bystander, check.path()));
             case COLLECT -> verify(check, deferredResponses.getOrDefault(check.path(), "nothing yet"));
             case ABANDON -> abandonDeferred();
             case REMOVE -> {
@@ -104,9 +104,10 @@ final class RunbookClient {
         };
     }
 
-    private static String heard(String subject, Bystander bystander) {
+    private static String heardBy(Bystander bystander, String subject) {
         return switch (subject) {
             case "snapshots" -> Integer.toString(bystander.snapshots());
+            case "lease-proposals" -> Integer.toString(bystander.leaseProposals());
             case "streams" -> bystander.dialers();
             default -> bystander.addressees();
         };

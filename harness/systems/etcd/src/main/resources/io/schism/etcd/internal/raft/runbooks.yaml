@@ -19,7 +19,7 @@
 #   file    instead, a glob in the scratch directory; the response is the printable text of its last match
 #   wal     instead, a WAL in the scratch directory; the response is its first defect, or `N intact segments`
 #   heard   instead, `bystander`; the response is the member IDs for which unix://bystander:1 has received messages
-#           or `snapshots`, whose response is how many of those the bystanders have received
+#           or `snapshots` or `lease-proposals`, whose response is how many of those the bystanders have received
 #           or `streams`, whose response is the IDs of the members that have requested one from a bystander
 #   collect instead, the name of a deferred task, whose response it verifies
 #   abandon instead, `all`; closes the connections of the deferred tasks, which cancels their requests
@@ -2839,6 +2839,17 @@
               each: [renew]
               expect: '"code":\d'
               once: true
+            - name: unapplied-downgrade
+              each: [send]
+              body: downgrade $PREVIOUS.0
+            - name: query-unapplied-downgrade
+              peer: GET /downgrade/enabled
+              deferred: true
+            - name: time-out-linearizable-read-behind-backlog
+              collect: query-unapplied-downgrade
+              after-seconds: 20
+              expect: '^(?!false)'
+              once: true
         - restart
     - name: after-backlog
       each: [put]
@@ -2851,12 +2862,15 @@
     - partitioned:
         - name: start-to-lose-leadership
           start: alone
-          flags: [--snapshot-count=1000]
+          flags: [--snapshot-count=1000, --feature-gates=LeaseCheckpoint=true]
         - name: before-wal-blocks
           each: [identify-cluster, identify-member, add-bystander, promote-bystander]
         - name: grant-before-wal-blocks
           post: lease/grant
           body: {ID: 11, TTL: 9999}
+        - name: grant-to-expire-at-stale-leader
+          post: lease/grant
+          body: {ID: 12, TTL: 250}
         - name: enable-downgrade-without-commit
           post: maintenance/downgrade
           body: {action: ENABLE, version: $PREVIOUS}
@@ -2881,6 +2895,14 @@
               each: [renew]
               expect: '"code":\d'
               once: true
+            # Its successor may have renewed these leases.
+            - name: while-expiry-and-checkpoint-are-due
+              each: [serializable-range]
+              after-seconds: 310
+            - name: forward-no-revocation-or-checkpoint
+              heard: lease-proposals
+              expect: '^0$'
+              unparks: true
         - name: heartbeat-of-unknown-leader
           peer: POST /raft
           headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Server-From: 1, X-Raft-To: $HEXLONE}

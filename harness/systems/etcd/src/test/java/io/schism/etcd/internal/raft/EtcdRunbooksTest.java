@@ -47,6 +47,7 @@ class EtcdRunbooksTest {
                         "renew-at-stale-leader",
                         "serve-no-client-before-ready",
                         "serve-no-state-before-replay",
+                        "time-out-linearizable-read-behind-backlog",
                         "fail-read-of-stopping-server",
                         "fail-conf-change-of-stopping-server",
                         "time-out-uncommitted-proposal",
