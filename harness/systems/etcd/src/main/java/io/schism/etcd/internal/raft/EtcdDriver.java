@@ -439,8 +439,10 @@ public final class EtcdDriver implements LockStep.Driver {
         Path port = socket(check.target() == Target.PEER ? "raft" : "client", node);
         byte[] request = runbooks.request(check, node, raft.id(node), clusterId);
         if (!check.deferredAs().isEmpty()) {
-            sockets.connect(node, port, request, runbooks.deferredReceiver(check))
-                    .ifPresent(runbooks::addDeferredCall);
+            UnixSockets.Receiver receiver = number < check.times()
+                    ? runbooks.receiver(check, response -> send(node, check, number + 1, ignored -> {}))
+                    : runbooks.deferredReceiver(check);
+            sockets.connect(node, port, request, receiver).ifPresent(runbooks::addDeferredCall);
             result.accept(new Response(Optional.empty(), List.of()));
             return;
         }

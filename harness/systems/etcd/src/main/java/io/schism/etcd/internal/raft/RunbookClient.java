@@ -92,7 +92,7 @@ final class RunbookClient {
         return switch (check.target()) {
             case HEARD -> verify(check, heardBy(bystander, check.path()));
             case COLLECT -> verify(check, deferredResponses.getOrDefault(check.path(), "nothing yet"));
-            case ABANDON -> abandonDeferred();
+            case ABANDON -> abandonDeferred(check.path().equals("output"));
             case REMOVE -> {
                 DirectoryTree.remove(scratch.resolve(check.path()));
                 yield new Response(Optional.empty(), List.of());
@@ -141,9 +141,13 @@ final class RunbookClient {
         deferredCalls.add(call);
     }
 
-    private Response abandonDeferred() throws IOException {
+    private Response abandonDeferred(boolean onlyOutput) throws IOException {
         for (UnixSockets.Connection call : deferredCalls) {
-            call.close();
+            if (onlyOutput) {
+                call.shutdownOutput();
+            } else {
+                call.close();
+            }
         }
         deferredCalls.clear();
         return new Response(Optional.empty(), List.of());
@@ -178,6 +182,8 @@ final class RunbookClient {
             return Bystander.proposal(proposal.group(1), proposal.group(2), headers);
         } else if (body.equals("\"takeover\"")) {
             return Bystander.heartbeatOfLaterTerm(headers);
+        } else if (body.equals("\"none\"")) {
+            return new byte[0];
         }
         return body.equals("\"heartbeat\"") ? Bystander.staleHeartbeat(headers) : body.getBytes(StandardCharsets.UTF_8);
     }

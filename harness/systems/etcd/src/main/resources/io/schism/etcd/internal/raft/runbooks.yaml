@@ -23,8 +23,9 @@
 #           or `streams`, whose response is the IDs of the members that have requested one from a bystander
 #   collect instead, the name of a deferred task, whose response it verifies
 #   abandon instead, `all`; closes the connections of the deferred tasks, which cancels their requests
+#           `output` closes only that direction, so their responses still arrive
 #   deferred
-#           the runbook continues without the response
+#           the runbook continues without the response; with `times`, only the last one is kept
 #   bystanders
 #           from this task on, the members at unix://bystander:1, :2 and so on are `following` the receiver, `stalled`
 #           (they respond to everything but appends), or `silent`, as they are at first
@@ -48,7 +49,7 @@
 #           `heartbeat` is a stale heartbeat from X-Server-From to X-Raft-To
 #           `proposal VERSION` proposes an entry in the same way, which earlier versions cannot read
 #           `batch VERSION` proposes 1,000, `publication NAME` the sender's name, and `downgrade VERSION` a target
-#           `takeover` is a heartbeat of a later term
+#           `takeover` is a heartbeat of a later term, and `none` an empty body for the peer port
 #   bodies  instead, several; each becomes a task, whose name ends with its position
 #   token   the authentication token
 #   expect  a regular expression that the response or the error must contain; by default, a response header
@@ -2617,6 +2618,11 @@
           expect: '^(?!.*"isLearner").*"ID":"$FOLLOWER"'
         - name: with-promoted-bystander
           each: [put, range, delete]
+        - name: refuse-to-add-member-beside-new-connection
+          post: cluster/member/add
+          body: {peerURLs: ["unix://absent:1"], isLearner: true}
+          error: 'unhealthy cluster'
+          once: true
         - name: compact-at-only-tombstone
           post: kv/compaction
           body: {revision: 3, physical: true}
@@ -2871,6 +2877,17 @@
         - name: grant-to-expire-at-stale-leader
           post: lease/grant
           body: {ID: 12, TTL: 250}
+        - name: promote-without-commit
+          peer: POST /members/promote/$PEER
+          body: none
+          bystanders: stalled
+          deferred: true
+        - name: cancel-uncommitted-promotion
+          abandon: output
+        - name: fail-cancelled-conf-change
+          collect: promote-without-commit
+          expect: '^(?!null|\[)'
+          once: true
         - name: enable-downgrade-without-commit
           post: maintenance/downgrade
           body: {action: ENABLE, version: $PREVIOUS}
@@ -3139,6 +3156,17 @@
         - name: report-applied-conf-change
           post: maintenance/status
           expect: '"raftIndex":("\d+").*"raftAppliedIndex":\1'
+        # Raft drops a change until it learns that the previous one is applied, so the response must wait for that.
+        - parked: "wal.WAL.saveState:encode"
+          tasks:
+            - name: configure-back-to-back
+              post: cluster/member/update
+              body: {ID: $PEER, peerURLs: ["unix://bystander:2"]}
+              times: 2
+              deferred: true
+            - name: configure-after-raft-advances
+              collect: configure-back-to-back
+              unparks: true
         - name: validate-id-of-moved-member
           post: cluster/member/add
           body: {peerURLs: ["unix://bystander:1"], isLearner: true}
@@ -3672,10 +3700,24 @@
         - name: promote-successor
           post: cluster/member/promote
           body: {ID: $SUCCESSOR}
+        - name: add-third-voter-as-learner
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:2"], isLearner: true}
+          expect: '"member":\{"ID":"(\d+)"'
+          save: PEER
+        - name: to-third-voter
+          each: [promote-bystander]
+        - name: add-fourth-voter-as-learner
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:3"], isLearner: true}
+          expect: '"member":\{"ID":"(\d+)"'
+          save: PEER
+        - name: without-strict-reconfig-check
+          each: [promote-bystander]
         - name: remove-local-member
           post: cluster/member/remove
           body: {ID: $LEAVING}
-          expect: '"members":\[\{"ID":"$SUCCESSOR"[^}]*}]'
+          expect: '^(?!.*"ID":"$LEAVING").*"ID":"$SUCCESSOR"'
         - name: after-own-removal
           each: [serializable-range]
           bystanders: silent

@@ -48,6 +48,7 @@ class EtcdRunbooksTest {
                         "serve-no-client-before-ready",
                         "serve-no-state-before-replay",
                         "time-out-linearizable-read-behind-backlog",
+                        "fail-cancelled-conf-change",
                         "fail-read-of-stopping-server",
                         "fail-conf-change-of-stopping-server",
                         "time-out-uncommitted-proposal",
