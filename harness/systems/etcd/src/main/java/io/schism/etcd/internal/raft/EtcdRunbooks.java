@@ -212,8 +212,8 @@ public final class EtcdRunbooks {
     }
 
     private static Check parseCheck(JsonNode task, EtcdVersion version) {
-        // The parser returns every scalar as text, which the gateway accepts for numbers but not for booleans.
-        String body = bodyOf(task).replace("\"true\"", "true");
+        // The parser returns every scalar as text, which the gateway accepts for numbers but not for booleans or enums.
+        String body = bodyOf(task).replace("\"true\"", "true").replaceAll("(?<=\"action\":)\"(\\d+)\"", "$1");
         Map<String, String> headers = new HashMap<>();
         task.path("headers")
                 .properties()

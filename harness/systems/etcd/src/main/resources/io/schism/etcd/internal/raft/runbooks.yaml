@@ -1399,6 +1399,10 @@
       post: maintenance/downgrade
       body: {action: ENABLE, version: malformed}
       error: 'wrong downgrade target version format'
+    - name: reject-unknown-downgrade-action
+      post: maintenance/downgrade
+      body: {action: 9, version: $PREVIOUS}
+      error: '"code":(2|3|12)\b'
     - name: validate-downgrade
       post: maintenance/downgrade
       body: {action: VALIDATE, version: $PREVIOUS}
