@@ -115,7 +115,8 @@ final class GroupChecks {
         try (ScriptedGroup peers = ScriptedGroup.in(testbed)) {
             StandaloneServer node = peers.node();
             List<Member> members = startBoth(node);
-            List<ScriptedPeer> leaders = List.of(peers.first().caller, peers.second().caller.in(ADDED));
+            List<ScriptedPeer> leaders =
+                    List.of(peers.first().caller, peers.second().caller.in(ADDED));
             List<TermIndex> snapshots = List.of(TermIndex.valueOf(1, 9), TermIndex.valueOf(1, 5));
             for (ScriptedPeer leader : leaders) {
                 requireVote(true, leader.requestVote(node.server(), 2, snapshots.get(0)), "a group's only candidate");
