@@ -49,7 +49,7 @@ final class AdministrationChecks {
     }
 
     private static void elect(ScriptedGroup group) throws IOException {
-        group.node().set("log.appender.retry.policy", "1ms,1000").set("log.segment.size.max", "8KB");
+        group.node().set("log.segment.size.max", "8KB");
         group.elect();
     }
 

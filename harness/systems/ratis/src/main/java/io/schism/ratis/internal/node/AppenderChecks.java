@@ -41,7 +41,6 @@ final class AppenderChecks {
     /** More than half of a lease with the minimum timeout of 1 s. */
     private static final Duration HALF_A_LEASE = Duration.ofMillis(500);
 
-    private static final String QUICK_RETRIES = "1ms,1000";
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration APPEND_INTERVAL = Duration.ofMillis(400);
 
@@ -50,7 +49,9 @@ final class AppenderChecks {
     static void limitPendingAppendsAndRetries(Testbed testbed) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(group.node().properties(), MAX_OUTSTANDING);
+            group.node().set("log.appender.retry.policy", "1s,1000");
             group.elect();
+            group.requireCatchUp("after an election");
             group.second().hold();
             long outstanding = appendsDuringWrites(group);
             require(
@@ -83,7 +84,7 @@ final class AppenderChecks {
     private static void limitFollowerGap(Testbed testbed, int pendingLimit, double ratio) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().set("write.element-limit", pendingLimit).set("write.follower.gap.ratio.max", ratio);
-            group.electWithoutBackoff();
+            group.elect();
             group.second().hold();
             group.write(WRITES / 2);
             CompletableFuture<RaftClientReply> beyond = group.node().write("beyond the gap");
@@ -239,7 +240,6 @@ final class AppenderChecks {
 
     static void resetNextIndexForInconsistency(Testbed testbed) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
-            group.node().set("log.appender.retry.policy", QUICK_RETRIES);
             group.elect();
             group.write(2);
             group.second().log.reset(List.of());
@@ -263,7 +263,6 @@ final class AppenderChecks {
     }
 
     static void electAndPurge(ScriptedGroup group) throws IOException {
-        group.node().set("log.appender.retry.policy", QUICK_RETRIES);
         group.node().set("log.purge.gap", 1).set("log.purge.upto.snapshot.index", true);
         group.elect();
         group.node().fill();
@@ -275,9 +274,7 @@ final class AppenderChecks {
 
     static void sleepRemainingWaitTime(Testbed testbed) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
-            group.node()
-                    .set("log.appender.retry.policy", QUICK_RETRIES)
-                    .set("log.appender.wait-time.min", APPEND_INTERVAL.toMillis() + "ms");
+            group.node().set("log.appender.wait-time.min", APPEND_INTERVAL.toMillis() + "ms");
             group.node().start();
             group.first().caller.nominate(group.node());
             sleep(APPEND_INTERVAL.multipliedBy(2));
@@ -312,7 +309,6 @@ final class AppenderChecks {
     /** An appender that is blocked by flow control must still reconnect, and must let its leader step down. */
     static void stallUntilStreamIsReady(Testbed testbed) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
-            group.node().set("log.appender.retry.policy", QUICK_RETRIES);
             group.elect();
             group.second().congested = true;
             group.write(2);

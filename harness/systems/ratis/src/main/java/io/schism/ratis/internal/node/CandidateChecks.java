@@ -201,7 +201,7 @@ final class CandidateChecks {
             List<RaftPeer> old = inOld ? group.voters() : others;
             List<RaftPeer> next =
                     inNew ? List.of(StandaloneServer.SELF, group.first().peer()) : others;
-            node.set("log.appender.retry.policy", "1ms,1000").start();
+            node.start();
             appendJointVoters(group, old, next);
             node.start();
             requireVoters(node, old, next);

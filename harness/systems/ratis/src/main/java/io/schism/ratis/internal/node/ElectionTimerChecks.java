@@ -40,7 +40,7 @@ final class ElectionTimerChecks {
                     .set(key + ".min", MIN_TIMEOUT.toMillis() + "ms")
                     .set(key + ".max", MAX_TIMEOUT.toMillis() + "ms");
         }
-        group.node().set("log.appender.retry.policy", "1ms,1000").start();
+        group.node().start();
     }
 
     private static boolean campaigned(ScriptedGroup group) {

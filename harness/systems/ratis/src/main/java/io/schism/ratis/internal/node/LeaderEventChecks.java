@@ -32,7 +32,7 @@ final class LeaderEventChecks {
     /** The commit of a write that precedes a configuration must not advance the change. */
     static void updateCommitBeforeConfiguration(Testbed testbed) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
-            group.electWithoutBackoff();
+            group.elect();
             StandaloneServer node = group.node();
             group.holdResponses();
             var beforeJoint = node.write("before the joint configuration");
@@ -74,7 +74,7 @@ final class LeaderEventChecks {
     /** Responses pile up while a slow write holds the lock. The step-down behind them must not block or get lost. */
     static void submitStepDownBehindEvents(Testbed testbed) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
-            group.electWithoutBackoff();
+            group.elect();
             StandaloneServer node = group.node();
             group.holdResponses();
             for (int i = 0; i < QUEUED_RESPONSES; i++) {
@@ -96,7 +96,7 @@ final class LeaderEventChecks {
     static void commitAfterAppenderRestart(Testbed testbed) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             StandaloneServer node = group.node().set("log.statemachine.data.caching.enabled", true);
-            group.electWithoutBackoff();
+            group.elect();
             expectSuccess(node.client().setMembers(group.voters().subList(0, 2), List.of()));
             group.first().holdAtIndex = node.division().getRaftLog().getNextIndex();
             node.stateMachine().nextReads.add(CompletableFuture.failedFuture(new IOException("scripted failure")));
@@ -113,7 +113,7 @@ final class LeaderEventChecks {
         try (ScriptedGroup group = impatientGroup(testbed)) {
             StandaloneServer node =
                     group.node().set("staging.timeout", "900ms").set("log.appender.buffer.element-limit", 1);
-            group.electWithoutBackoff();
+            group.elect();
             ScriptedFollower early = testbed.createFollower("early", 0);
             ScriptedFollower late = testbed.createFollower("late", 0);
             List<RaftPeer> voters = new ArrayList<>(group.voters());
@@ -145,7 +145,7 @@ final class LeaderEventChecks {
     static void checkLeadershipBesideListener(Testbed testbed) throws IOException {
         try (ScriptedGroup group = impatientGroup(testbed)) {
             group.node().set("rpc.slowness.timeout", MAX_TIMEOUT.toMillis() / 2 + "ms");
-            group.electWithoutBackoff();
+            group.elect();
             ScriptedFollower listener = testbed.createFollower("listener", 2);
             RaftPeer peer = RaftPeer.newBuilder(listener.peer())
                     .setStartupRole(RaftPeerRole.LISTENER)

@@ -33,7 +33,6 @@ final class LeaderReadChecks {
         for (String type : List.of("COMMIT_INDEX", "APPLIED_INDEX", "REPLIED_INDEX")) {
             try (ScriptedGroup group = linearizableGroup(testbed)) {
                 StandaloneServer node = group.node()
-                        .set("log.appender.retry.policy", "1ms,1000")
                         .set("read.read-index.type", type)
                         .set("read.read-index.replied-index.batch-interval", "100ms");
                 node.start();
@@ -102,7 +101,7 @@ final class LeaderReadChecks {
             try (ScriptedGroup group = linearizableGroup(testbed)) {
                 RaftServerConfigKeys.Read.setLeaderHeartbeatCheckEnabled(
                         group.node().properties(), false);
-                group.electWithoutBackoff();
+                group.elect();
                 group.holdResponses();
                 require(succeeded(read(group.node())), "a read waited although the heartbeat check is off");
             }
@@ -113,7 +112,7 @@ final class LeaderReadChecks {
     static void receiveInvalidHeartbeatAcks(Testbed testbed) throws IOException {
         try (ScriptedGroup group = linearizableGroup(testbed)) {
             group.node().set("staging.timeout", "10min");
-            group.electWithoutBackoff();
+            group.elect();
             group.write(1);
             group.holdResponses();
             var read = read(group.node());
@@ -148,7 +147,7 @@ final class LeaderReadChecks {
                         .set("read.option", "LINEARIZABLE")
                         .set("read.leader.lease.enabled", true)
                         .set("read.leader.lease.timeout.ratio", 0.005);
-                group.electWithoutBackoff();
+                group.elect();
                 sleep(MOST_OF_A_LEASE);
                 followers.subList(1, count).forEach(ScriptedFollower::hold);
                 var unusedLate = node.write("acknowledged late");

@@ -57,7 +57,7 @@ final class RaceChecks {
                     .set("watch.timeout", "1s")
                     .set("rpc.timeout.min", "2s")
                     .set("log.use.memory", true);
-            group.electWithoutBackoff();
+            group.elect();
             for (int access = 1; access <= MAX_ACCESSES; access++) {
                 for (Change change : Change.values()) {
                     // Ratis 3.3.0 confirms each read index only once.

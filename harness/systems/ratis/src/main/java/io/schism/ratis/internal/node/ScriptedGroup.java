@@ -49,12 +49,6 @@ record ScriptedGroup(StandaloneServer node, ScriptedFollower first, ScriptedFoll
         node.start();
         first.caller.nominate(node);
         await(info()::isLeaderReady, "a leader did not become ready");
-    }
-
-    /** After {@link #elect}, the appenders pause for a second, because the followers rejected their first request. */
-    void electWithoutBackoff() throws IOException {
-        node.set("log.appender.retry.policy", "1ms,1000");
-        elect();
         settle();
     }
 

@@ -58,7 +58,8 @@ final class StandaloneServer implements AutoCloseable {
         this.members = members;
         DirectoryTree.remove(root);
         set("storage.dir", root.resolve("volume"));
-        set("log.appender.wait-time.min", "0ms").set("log.appender.retry.policy", "1s,1000");
+        // A scripted follower rejects the first request of a leader. A long backoff would then stall its appender.
+        set("log.appender.wait-time.min", "0ms").set("log.appender.retry.policy", "1ms,10,1s,1000");
         set("log.log-metadata.enabled", false);
         set("rpc.timeout.min", "1min").set("rpc.timeout.max", "2min");
         setFirstElectionTimeout(firstElectionTimeout);

@@ -47,7 +47,7 @@ final class WatchModel {
             List<ScriptedFollower> followers = testbed.createFollowers(count);
             try (ScriptedGroup group = ScriptedGroup.withVoters(testbed, followers)) {
                 group.node().set("watch.timeout", "1min").set("rpc.request.timeout", "1min");
-                group.electWithoutBackoff();
+                group.elect();
                 new WatchModel(group.node(), followers).run(random);
             }
         }
