@@ -1,6 +1,7 @@
 package io.schism.ratis.internal.node;
 
 import static io.schism.ratis.internal.node.Expectations.await;
+import static io.schism.ratis.internal.node.Expectations.awaitResponse;
 import static io.schism.ratis.internal.node.Expectations.settle;
 import static io.schism.ratis.internal.node.Expectations.sleep;
 
@@ -62,7 +63,9 @@ final class AdministrationChecks {
         kinds.forEach(kind -> requests.add(inBackground(() -> submit(group, kind))));
         sleep(delay);
         resumed.complete(null);
-        await(() -> requests.stream().allMatch(CompletableFuture::isDone), "a request got no response among " + kinds);
+        for (CompletableFuture<RaftClientReply> request : requests) {
+            awaitResponse(request, "a request among " + kinds);
+        }
         settle();
         if (!group.info().isLeader()) {
             group.first().caller.nominate(node);

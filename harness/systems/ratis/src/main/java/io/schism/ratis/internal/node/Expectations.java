@@ -83,6 +83,16 @@ final class Expectations {
         }
     }
 
+    /** Waits for a request that may succeed or fail, but not with a null reply or a {@code NullPointerException}. */
+    static void awaitResponse(CompletableFuture<RaftClientReply> submitted, String subject) throws IOException {
+        await(submitted::isDone, subject + " got no response");
+        try {
+            require(submitted.join() != null, subject + " returned null");
+        } catch (CompletionException error) {
+            require(!involvesNullPointer(error), subject + " caused a NullPointerException");
+        }
+    }
+
     /** Returns once the node's other threads have done all that needs no timeout. */
     static void settle() {
         sleep(POLL_INTERVAL);

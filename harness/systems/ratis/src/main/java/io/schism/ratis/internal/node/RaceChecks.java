@@ -2,6 +2,7 @@ package io.schism.ratis.internal.node;
 
 import static io.schism.ratis.internal.node.AdministrationChecks.inBackground;
 import static io.schism.ratis.internal.node.Expectations.await;
+import static io.schism.ratis.internal.node.Expectations.awaitResponse;
 import static io.schism.ratis.internal.node.Expectations.expectSuccess;
 import static io.schism.ratis.internal.node.Expectations.require;
 import static io.schism.ratis.internal.node.Expectations.settle;
@@ -100,10 +101,7 @@ final class RaceChecks {
             require(!succeeded(reply), "a former leader served a request without a quorum");
             group.releaseResponses();
         }
-        require(
-                reply.handle((result, error) -> error == null || !Expectations.involvesNullPointer(error))
-                        .join(),
-                "a race with " + change + " caused a NullPointerException");
+        awaitResponse(reply, "a request in a race with " + change);
         if (!group.info().isLeader()) {
             group.first().caller.nominate(node);
         }
