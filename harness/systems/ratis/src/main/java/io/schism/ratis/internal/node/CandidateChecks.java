@@ -149,6 +149,17 @@ final class CandidateChecks {
             require(
                     group.first().takeRequests(RequestVoteRequestProto.class).size() <= 1,
                     "the first election timeout also applied to later campaigns");
+
+            group.node().setFirstElectionTimeout("300ms");
+            group.node().start();
+            for (int i = 0; i < 5; i++) {
+                group.append(1).join();
+                sleep(Duration.ofMillis(100));
+            }
+            sleep(Duration.ofSeconds(1));
+            require(
+                    group.first().takeRequests(RequestVoteRequestProto.class).isEmpty(),
+                    "the first election timeout still applied under a leader");
         }
     }
 
@@ -205,6 +216,7 @@ final class CandidateChecks {
             appendJointVoters(group, old, next);
             node.start();
             requireVoters(node, old, next);
+            requireEqual(group.info().getRoleInfoProto().getRole(), FOLLOWER, "the reported role after a restart");
             if (inOld && inNew) {
                 node.setFirstElectionTimeout("10ms");
                 node.start();

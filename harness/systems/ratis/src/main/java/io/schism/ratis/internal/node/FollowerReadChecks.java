@@ -117,12 +117,21 @@ final class FollowerReadChecks {
                             != InstallSnapshotResult.IN_PROGRESS,
                     "an installation did not end");
             settle();
+            require(succeeded(readAt(group, snapshot.getIndex())), "a follower served no read from a new snapshot");
             LogEntryProto next = ScriptedPeer.entry(1, firstInLog.getIndex(), 1);
             group.first()
                     .caller
                     .append(node.server(), 1, snapshot, List.of(next), next.getIndex())
                     .join();
             require(succeeded(readAt(group, next.getIndex())), "a follower served no read after an installation");
+
+            expectSuccess(node.client().snapshot(1));
+            node.start();
+            group.first()
+                    .caller
+                    .append(node.server(), 1, TermIndex.valueOf(next), List.of(), next.getIndex())
+                    .join();
+            require(succeeded(readAt(group, next.getIndex())), "a follower served no read from a recovered snapshot");
         }
     }
 

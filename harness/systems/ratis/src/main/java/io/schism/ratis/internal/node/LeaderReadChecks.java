@@ -125,6 +125,8 @@ final class LeaderReadChecks {
             require(!succeeded(read), "a newcomer confirmed a read");
             group.releaseResponses();
             await(() -> succeeded(read) && succeeded(change), "a read or an overlapping change did not succeed");
+            long next = group.node().division().getRaftLog().getNextIndex();
+            await(() -> newcomer.log.nextIndex() == next, "a peer that was added during a read did not catch up");
 
             expectSuccess(group.node().client().setMembers(group.voters(), List.of()));
             long last = expectSuccess(group.node().write("unread")).getLogIndex();

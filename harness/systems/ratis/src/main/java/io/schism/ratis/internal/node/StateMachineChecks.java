@@ -180,6 +180,16 @@ final class StateMachineChecks {
             }
             expectSuccess(write);
             expectSuccess(client.submit(RaftClientRequest.readAfterWriteConsistentRequestType()));
+
+            // A command that completes after its successor must not set back the index that reads wait for.
+            CompletableFuture<Message> overtaken = new CompletableFuture<>();
+            for (var result : List.of(overtaken, CompletableFuture.completedFuture(Message.EMPTY))) {
+                node.stateMachine().applyResult = result;
+                var unused = node.write("concurrent");
+                settle();
+            }
+            overtaken.complete(Message.EMPTY);
+            expectSuccess(client.submit(RaftClientRequest.readRequestType()));
         }
     }
 
