@@ -18,11 +18,13 @@ import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.ReadRequestTypeProto;
 import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
+import org.apache.ratis.protocol.ClientInvocationId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.protocol.exceptions.StreamException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -62,6 +64,55 @@ final class ClientRequestChecks {
                 long index = requireOwnReply(client, client.request(RaftClientRequest.forwardRequestType(), forwarded));
                 requireEqual(indexesOf(stream, group), List.of(index), "the list of entries for a forwarded stream");
             }
+        }
+    }
+
+    /** Interleaved streams stay apart, and a stream that lacks a part must not become a command. */
+    static void streamMessageInParts(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
+            node.start();
+            for (int part = 0; part < 2; part++) {
+                expectSuccess(sendPart(node, 1, part, false));
+                expectSuccess(sendPart(node, 2, part, false));
+            }
+            expectError(StreamException.class, () -> sendPart(node, 2, 3, false));
+            expectError(StreamException.class, () -> sendPart(node, 2, 4, true));
+            expectError(StreamException.class, () -> sendPart(node, 3, 1, true));
+            long index = expectSuccess(sendPart(node, 1, 2, true)).getLogIndex();
+            var command = node.division().getRaftLog().get(index).getStateMachineLogEntry();
+            requireEqual(command.getLogData().toStringUtf8(), "1.0;1.1;1.2;", "a streamed command");
+            requireEqual(node.stateMachine().applied.size(), 1, "the number of streamed commands");
+        }
+    }
+
+    private static CompletableFuture<RaftClientReply> sendPart(
+            StandaloneServer node, long stream, long part, boolean last) {
+        RaftClientRequest.Type type = RaftClientRequest.messageStreamRequestType(stream, part, last);
+        return node.client().submit(node.client().request(type, Message.valueOf(stream + "." + part + ";")));
+    }
+
+    /** A write that this server has rejected commits under its successor. A cached failure would let it run again. */
+    static void refreshFailedCacheEntry(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            group.elect();
+            StandaloneServer node = group.node();
+            RaftClientRequest write = node.client().emptyWrite().build();
+            node.stateMachine().veto = new StateMachineException("vetoed", false);
+            expectError(StateMachineException.class, () -> node.server().submitClientRequestAsync(write));
+            TermIndex last = node.division().getRaftLog().getLastEntryTermIndex();
+            LogEntryProto.Builder entry = ScriptedPeer.entry(last.getTerm() + 1, last.getIndex() + 1, 1).toBuilder();
+            entry.getStateMachineLogEntryBuilder()
+                    .setClientId(write.getClientId().toByteString())
+                    .setCallId(write.getCallId());
+            group.first()
+                    .caller
+                    .append(node.server(), entry.getTerm(), last, List.of(entry.build()), entry.getIndex())
+                    .join();
+            await(() -> group.info().getLastAppliedIndex() == entry.getIndex(), "a committed entry was not applied");
+            var cached = node.division().getRetryCache().getIfPresent(ClientInvocationId.valueOf(write));
+            require(
+                    cached != null && (!cached.getReplyFuture().isDone() || succeeded(cached.getReplyFuture())),
+                    "the retry cache would let an applied write run again");
         }
     }
 

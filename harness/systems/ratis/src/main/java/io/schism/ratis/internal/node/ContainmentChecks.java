@@ -1,6 +1,7 @@
 package io.schism.ratis.internal.node;
 
 import static io.schism.ratis.internal.node.Expectations.await;
+import static io.schism.ratis.internal.node.Expectations.awaitResponse;
 import static io.schism.ratis.internal.node.Expectations.expectError;
 import static io.schism.ratis.internal.node.Expectations.expectSuccess;
 import static io.schism.ratis.internal.node.Expectations.require;
@@ -131,6 +132,27 @@ final class ContainmentChecks {
                     group.info().getCurrentTerm(),
                     term + ScriptedFollower.TERMS_AHEAD,
                     "the stored term of a deposed leader");
+        }
+    }
+
+    /** Only an error sends the clients of a closed leader to another server. */
+    static void failPendingRequestsAtClose(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            StandaloneServer node = group.node().set("read.option", "LINEARIZABLE");
+            group.elect();
+            group.holdResponses();
+            long next = node.division().getRaftLog().getNextIndex();
+            List<CompletableFuture<RaftClientReply>> requests = List.of(
+                    node.write("pending"),
+                    node.client().submit(RaftClientRequest.readRequestType()),
+                    node.client().submit(RaftClientRequest.watchRequestType(next, ReplicationLevel.ALL)),
+                    node.client().prefer(StandaloneServer.SELF.getId(), 2));
+            settle();
+            node.close();
+            for (CompletableFuture<RaftClientReply> request : requests) {
+                awaitResponse(request, "a request that was pending at a shutdown");
+                expectError(IOException.class, () -> request);
+            }
         }
     }
 

@@ -107,6 +107,33 @@ final class DivisionChecks {
         }
     }
 
+    /** An entry from beyond its leader's term would let this log win elections against more complete ones. */
+    static void assertEntries(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
+            StandaloneServer node = group.node();
+            node.start();
+            group.append(1).join();
+            group.append(1).join();
+            ScriptedPeer leader = group.first().caller;
+            TermIndex last = TermIndex.valueOf(1, 1);
+            NodeLogging.expectError(true);
+            try {
+                for (List<LogEntryProto> batch : List.of(
+                        List.of(ScriptedPeer.entry(2, 2, 1), ScriptedPeer.entry(3, 3, 1)),
+                        List.of(ScriptedPeer.entry(2, 1, 1)))) {
+                    require(
+                            isRefused(() -> leader.append(node.server(), 2, last, batch, 0)
+                                    .join()
+                                    .getServerReply()
+                                    .getSuccess()),
+                            "a follower accepted an entry with an impossible term or index");
+                }
+            } finally {
+                NodeLogging.expectError(false);
+            }
+        }
+    }
+
     /** A live leader is safe from rivals, and none of these candidates may get a shutdown request. */
     static void recognizeCandidate(Testbed testbed) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
@@ -189,8 +216,13 @@ final class DivisionChecks {
             await(group.info()::isLeaderReady, "a former leader did not become ready");
 
             group.holdResponses();
-            CompletableFuture<RaftClientReply> retry = client.submit(write);
-            CompletableFuture<RaftClientReply> concurrent = client.submit(write);
+            CompletableFuture<RaftClientReply> retry;
+            CompletableFuture<RaftClientReply> concurrent;
+            // If the cache locks itself to replace a failed attempt, both retries have seen that attempt by then.
+            synchronized (node.division().getRetryCache()) {
+                retry = AdministrationChecks.inBackground(() -> client.submit(write));
+                concurrent = AdministrationChecks.inBackground(() -> client.submit(write));
+            }
             group.releaseResponses();
             requireEqual(
                     expectSuccess(concurrent).getLogIndex(),

@@ -141,6 +141,23 @@ final class LeaderEventChecks {
         }
     }
 
+    /** A slow flush leaves a leader idle in a configuration that lacks it. It must still end the change. */
+    static void checkPeersDuringOwnRemoval(Testbed testbed) throws IOException {
+        try (ScriptedGroup group = impatientGroup(testbed)) {
+            group.elect();
+            StandaloneServer node = group.node();
+            group.holdResponses();
+            var change = node.client().setMembers(group.voters().subList(1, 3), List.of());
+            settle();
+            node.stateMachine().dataFlushed = new CompletableFuture<>();
+            group.releaseResponses();
+            sleep(MAX_TIMEOUT.multipliedBy(2));
+            node.stateMachine().dataFlushed.complete(null);
+            await(() -> succeeded(change), "a leader with a slow disk did not complete its own removal");
+            await(() -> !group.info().isLeader() || !group.info().isAlive(), "a leader outlasted its removal");
+        }
+    }
+
     /** A listener neither takes over, whatever its priority, nor keeps a leader in office. */
     static void checkLeadershipBesideListener(Testbed testbed) throws IOException {
         try (ScriptedGroup group = impatientGroup(testbed)) {

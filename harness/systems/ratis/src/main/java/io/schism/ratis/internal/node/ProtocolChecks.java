@@ -133,6 +133,10 @@ final class ProtocolChecks {
             node.set("log.appender.install.snapshot.enabled", false).start();
             ScriptedStateMachine machine = node.stateMachine();
             requireEqual(
+                    LEADER.sendChunk(node.server(), LAST.getTerm(), chunk(snapshot, 0, "a")),
+                    InstallSnapshotResult.CONF_MISMATCH,
+                    "the result of a chunk instead of a notification");
+            requireEqual(
                     RIVAL.notifyOfSnapshot(node.server(), 1, TermIndex.valueOf(1, 5)),
                     InstallSnapshotResult.NOT_LEADER,
                     "the result for a former leader");
@@ -207,6 +211,29 @@ final class ProtocolChecks {
                     RIVAL.requestVote(node.server(), 3, TermIndex.valueOf(2, 8)),
                     "a log that ends before the snapshot");
         }
+    }
+
+    /** Each leader counts its own calls, so those of a predecessor must not make its chunks look stale. */
+    static void resetChunkCallId(Testbed testbed) throws IOException {
+        try (StandaloneServer node = follower(testbed)) {
+            startWithLog(node);
+            TermIndex first = TermIndex.valueOf(2, 9);
+            var unused = LEADER.sendChunk(node.server(), 2, 200, chunk(first, 0, "a"));
+            requireInstallation(node, RIVAL, 3, 100, first);
+            LEADER.append(node.server(), 4, first, List.of(), first.getIndex()).join();
+            requireInstallation(node, LEADER, 4, 1, TermIndex.valueOf(4, 19));
+        }
+    }
+
+    private static void requireInstallation(
+            StandaloneServer node, ScriptedPeer leader, long term, long callId, TermIndex snapshot) throws IOException {
+        for (var chunk : List.of(chunk(snapshot, 0, "a"), chunk(snapshot, 1, "b"))) {
+            requireEqual(
+                    leader.sendChunk(node.server(), term, callId + chunk.getRequestIndex(), chunk),
+                    InstallSnapshotResult.SUCCESS,
+                    "the result of a new leader's chunk");
+        }
+        await(() -> node.stateMachine().getLastAppliedTermIndex().equals(snapshot), "a snapshot was not loaded");
     }
 
     /** Returns one of the two chunks of a snapshot whose digest is that of {@code ab}. */

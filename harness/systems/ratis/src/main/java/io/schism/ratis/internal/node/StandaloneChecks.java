@@ -15,9 +15,11 @@ public final class StandaloneChecks {
             runbook(
                     "admission",
                     new Operation("append-or-cancel-transaction", TransactionChecks::appendOrCancelTransaction),
+                    new Operation("close-before-add-pending-request", TransactionChecks::closeBeforeAddPendingRequest),
                     new Operation("get-transaction-context", TransactionChecks::getTransactionContext),
                     new Operation("skip-query-for-dummy-read", ClientRequestChecks::skipQueryForDummyRead),
                     new Operation("assert-group-and-running-state", DivisionChecks::assertGroupAndRunningState),
+                    new Operation("assert-entries", DivisionChecks::assertEntries),
                     new Operation("skip-committed-entries", DivisionChecks::skipCommittedEntries)),
             runbook(
                     "appender",
@@ -100,6 +102,7 @@ public final class StandaloneChecks {
                     new Operation("fill-task-queue", ContainmentChecks::fillTaskQueue),
                     new Operation("step-down-for-later-term", ContainmentChecks::stepDownForLaterTerm),
                     new Operation("wait-for-failed-reply", ContainmentChecks::waitForFailedReply),
+                    new Operation("fail-pending-requests-at-close", ContainmentChecks::failPendingRequestsAtClose),
                     new Operation("shut-down-threads", ContainmentChecks::shutDownThreads)),
             runbook(
                     "files",
@@ -126,6 +129,7 @@ public final class StandaloneChecks {
                     new Operation("submit-step-down-behind-events", LeaderEventChecks::submitStepDownBehindEvents),
                     new Operation("commit-after-appender-restart", LeaderEventChecks::commitAfterAppenderRestart),
                     new Operation("check-progress-and-fail-staging", LeaderEventChecks::checkProgressAndFailStaging),
+                    new Operation("check-peers-during-own-removal", LeaderEventChecks::checkPeersDuringOwnRemoval),
                     new Operation(
                             "check-leadership-beside-listener", LeaderEventChecks::checkLeadershipBesideListener)),
             runbook(
@@ -191,6 +195,7 @@ public final class StandaloneChecks {
                     new Operation("notify-no-leader", ProtocolChecks::notifyNoLeader),
                     new Operation("notify-install-snapshot", ProtocolChecks::notifyInstallSnapshot),
                     new Operation("install-snapshot-chunks", ProtocolChecks::installSnapshotChunks),
+                    new Operation("reset-chunk-call-id", ProtocolChecks::resetChunkCallId),
                     new Operation(
                             "notify-state-machine-of-unknown-leader",
                             ProtocolChecks::notifyStateMachineOfUnknownLeader)),
@@ -210,6 +215,8 @@ public final class StandaloneChecks {
             runbook(
                     "requests",
                     new Operation("reply-to-each-request-type", ClientRequestChecks::replyToEachRequestType),
+                    new Operation("stream-message-in-parts", ClientRequestChecks::streamMessageInParts),
+                    new Operation("refresh-failed-cache-entry", ClientRequestChecks::refreshFailedCacheEntry),
                     new Operation("add-existing-peer", ClientRequestChecks::addExistingPeer),
                     new Operation("retry-under-successive-leaders", ClientRequestChecks::retryUnderSuccessiveLeaders)),
             runbook(

@@ -1,6 +1,7 @@
 package io.schism.ratis.internal.node;
 
 import static io.schism.ratis.internal.node.Expectations.await;
+import static io.schism.ratis.internal.node.Expectations.awaitResponse;
 import static io.schism.ratis.internal.node.Expectations.expectError;
 import static io.schism.ratis.internal.node.Expectations.expectSuccess;
 import static io.schism.ratis.internal.node.Expectations.require;
@@ -117,6 +118,20 @@ final class TransactionChecks {
     private static void reelect(ScriptedGroup group) throws IOException {
         group.first().caller.nominate(group.node());
         await(group.info()::isLeaderReady, "a former leader did not become ready");
+    }
+
+    /** A server closes without its lock, so it can do so between admitting a write and registering it. */
+    static void closeBeforeAddPendingRequest(Testbed testbed) throws IOException {
+        try (StandaloneServer node = StandaloneServer.leader(testbed)) {
+            node.start();
+            node.stateMachine().preAppended = new CompletableFuture<>();
+            var write = AdministrationChecks.inBackground(() -> node.write("slow"));
+            var closed = CompletableFuture.runAsync(node.division()::close, task -> new Thread(task).start());
+            settle();
+            node.stateMachine().preAppended.complete(null);
+            awaitResponse(write, "a write during a shutdown");
+            await(closed::isDone, "a slow write kept its server from closing");
+        }
     }
 
     /** An application keeps its parsed command in the context, so every callback for an entry needs the same one. */
