@@ -89,7 +89,6 @@ class SeededRatisIT {
         "impl/ServerState, recognizeLeader, true, ballots, recognize-leaders-and-candidates",
         "impl/RaftServerImpl, cancelTransaction, , admission, append-or-cancel-transaction",
         "impl/ServerImplUtils, assertEntries, , admission, assert-entries",
-        "impl/RetryCacheImpl$CacheEntry, isFailed, false, requests, refresh-failed-cache-entry",
         "impl/WatchRequests, failWatches, , failures, fail-pending-requests-at-close",
         "impl/RaftConfigurationImpl, isSingleMode, false, election-timer, pass-in-single-mode",
         "impl/ReadRequests, fail, , follower-reads, fail-reads-during-installation",

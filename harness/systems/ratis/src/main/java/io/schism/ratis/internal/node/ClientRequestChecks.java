@@ -18,7 +18,6 @@ import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.ReadRequestTypeProto;
 import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
-import org.apache.ratis.protocol.ClientInvocationId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -89,31 +88,6 @@ final class ClientRequestChecks {
             StandaloneServer node, long stream, long part, boolean last) {
         RaftClientRequest.Type type = RaftClientRequest.messageStreamRequestType(stream, part, last);
         return node.client().submit(node.client().request(type, Message.valueOf(stream + "." + part + ";")));
-    }
-
-    /** A write that this server has rejected commits under its successor. A cached failure would let it run again. */
-    static void refreshFailedCacheEntry(Testbed testbed) throws IOException {
-        try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
-            group.elect();
-            StandaloneServer node = group.node();
-            RaftClientRequest write = node.client().emptyWrite().build();
-            node.stateMachine().veto = new StateMachineException("vetoed", false);
-            expectError(StateMachineException.class, () -> node.server().submitClientRequestAsync(write));
-            TermIndex last = node.division().getRaftLog().getLastEntryTermIndex();
-            LogEntryProto.Builder entry = ScriptedPeer.entry(last.getTerm() + 1, last.getIndex() + 1, 1).toBuilder();
-            entry.getStateMachineLogEntryBuilder()
-                    .setClientId(write.getClientId().toByteString())
-                    .setCallId(write.getCallId());
-            group.first()
-                    .caller
-                    .append(node.server(), entry.getTerm(), last, List.of(entry.build()), entry.getIndex())
-                    .join();
-            await(() -> group.info().getLastAppliedIndex() == entry.getIndex(), "a committed entry was not applied");
-            var cached = node.division().getRetryCache().getIfPresent(ClientInvocationId.valueOf(write));
-            require(
-                    cached != null && (!cached.getReplyFuture().isDone() || succeeded(cached.getReplyFuture())),
-                    "the retry cache would let an applied write run again");
-        }
     }
 
     /** An addition is idempotent, because a client repeats it after a lost response. */

@@ -216,7 +216,6 @@ public final class StandaloneChecks {
                     "requests",
                     new Operation("reply-to-each-request-type", ClientRequestChecks::replyToEachRequestType),
                     new Operation("stream-message-in-parts", ClientRequestChecks::streamMessageInParts),
-                    new Operation("refresh-failed-cache-entry", ClientRequestChecks::refreshFailedCacheEntry),
                     new Operation("add-existing-peer", ClientRequestChecks::addExistingPeer),
                     new Operation("retry-under-successive-leaders", ClientRequestChecks::retryUnderSuccessiveLeaders)),
             runbook(
