@@ -47,6 +47,9 @@ public final class TourGuide implements SearchGuide {
     /** How many of the best tours and values of settings get special treatment. */
     private static final int RELEVANT = 6;
 
+    /** After the best tours, this many runbooks precede each other tour. */
+    private static final int RUNBOOKS_IN_A_ROW = 3;
+
     /** How often the few tours that run a change are repeated before any other is played. */
     private static final int EARLY_REPEATS = 2;
 
@@ -139,11 +142,7 @@ public final class TourGuide implements SearchGuide {
                 .toList();
         tours.removeAll(ranked);
         tours.addAll(0, ranked);
-        // Coverage does not show which tour would notice a wrong result. Runbooks are the strictest, and are short.
-        Set<String> runbooks =
-                pool.servers(forTour(pool.settingSpace().usual())).runbooks().keySet();
-        tours.subList(Math.min(ranked.size(), RELEVANT), tours.size())
-                .sort(Comparator.comparing(progress -> !runbooks.contains(progress.tour.id)));
+        preferRunbooks(tours.subList(Math.min(ranked.size(), RELEVANT), tours.size()));
         // Frequent snapshots, for one, keep a restart from replaying the log.
         if (!pool.servers(pool.settingSpace().usual()).tourSettings().isEmpty()) {
             tours.addAll(
@@ -172,6 +171,24 @@ public final class TourGuide implements SearchGuide {
                 .toList();
         if (2 * leading.size() >= RELEVANT) {
             varyRaces(leading.get(0));
+        }
+    }
+
+    /**
+     * Interleaves the runbooks with the other tours, keeping the order of each. Coverage does not show which tour would
+     * notice a wrong result. Runbooks are the strictest, but only the others inject faults into a whole cluster.
+     */
+    private void preferRunbooks(List<Progress> remaining) {
+        Set<String> names =
+                pool.servers(forTour(pool.settingSpace().usual())).runbooks().keySet();
+        List<Progress> others = remaining.stream()
+                .filter(progress -> !names.contains(progress.tour.id))
+                .toList();
+        remaining.removeAll(others);
+        int position = RUNBOOKS_IN_A_ROW;
+        for (Progress other : others) {
+            remaining.add(Math.min(position, remaining.size()), other);
+            position += RUNBOOKS_IN_A_ROW + 1;
         }
     }
 

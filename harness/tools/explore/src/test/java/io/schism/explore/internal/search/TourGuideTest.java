@@ -224,6 +224,24 @@ class TourGuideTest {
     }
 
     @Test
+    void manyRunbooksDoNotCrowdOutTheOtherTours() throws IOException {
+        ToyStore system = new ToyStore() {
+            @Override
+            public Map<String, List<Task>> runbooks() {
+                List<Task> tasks = List.of(new Task(new Request.Maintain("vacuum"), true));
+                return Map.of("a", tasks, "b", tasks, "c", tasks, "d", tasks);
+            }
+        };
+        try (EpisodePool pool = new EpisodePool(system, Optional.empty(), 1)) {
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), TourIndex.EMPTY);
+
+            guide.aimAt(Set.of(new SourceFunction("store/Cleaner", "pause")), false);
+
+            assertThat(idsOf(take(guide, 6))).containsExactly("a", "b", "c", "replicate", "d", "diverge");
+        }
+    }
+
+    @Test
     void onlyARepeatHasDetours() throws IOException {
         try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
             TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
