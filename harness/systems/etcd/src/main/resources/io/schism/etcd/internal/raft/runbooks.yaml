@@ -3063,6 +3063,8 @@
               times: 135
             - name: cancel-blocked-watcher
               abandon: all
+        - name: cancel-watcher-if-site-is-missing
+          abandon: all
         - name: after-blocked-watcher
           each: [delete]
         - name: sync-watcher-after-blocked-one
