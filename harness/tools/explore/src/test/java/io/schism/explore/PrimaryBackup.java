@@ -56,7 +56,8 @@ public class PrimaryBackup extends ToyStore {
                 List.of(
                         write.parkedAt("Replica.removed:call"),
                         atFollower("vacuum").with(Option.ISOLATED).parkedAt("Replica.removed:call"),
-                        atFollower("sweep").with(Option.ISOLATED)),
+                        atFollower("sweep").with(Option.ISOLATED),
+                        write.parkedAt("Replica.renamed:call")),
                 "no-partition",
                 List.of(write, atFollower("lag")),
                 "vacuum",

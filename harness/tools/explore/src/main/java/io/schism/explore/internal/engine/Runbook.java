@@ -94,7 +94,6 @@ public final class Runbook {
             if (changesSite) {
                 arm(task.site());
             } else if (missedSite) {
-                cluster.log.tolerate(Tolerance.WAIVED);
                 continue;
             } else if (task.options().contains(Option.UNPARKS) && partitioned.isPresent()) {
                 cluster.threads.release(partitioned.get());
@@ -104,12 +103,21 @@ public final class Runbook {
             }
             if (stepper.ended()) {
                 cluster.log.tasksLeft++;
-            } else if (task.options().contains(Option.STOPS_NODE)) {
-                completeAndAwaitExit(task);
+                continue;
+            }
+            boolean stopsNode = task.options().contains(Option.STOPS_NODE);
+            if (stopsNode) {
+                complete(task.with(Option.ONCE), false);
             } else {
                 complete(task, i == selected.size() - 1 && abridgment.shortensLastOf(name, selected));
             }
             missedSite = changesSite && site.isPresent() && !hasParkedThread() && !stepper.ended();
+            if (missedSite) {
+                cluster.log.tolerate(Tolerance.MISSED_SITE);
+            }
+            if (stopsNode) {
+                awaitExit(task);
+            }
         }
         if (site.isPresent()) {
             arm(Optional.empty());
@@ -270,8 +278,7 @@ public final class Runbook {
         requireExit(node, "unsafe start", "did not refuse to start after " + cause);
     }
 
-    private void completeAndAwaitExit(Task task) throws IOException {
-        complete(task.with(Option.ONCE), false);
+    private void awaitExit(Task task) throws IOException {
         for (SteppedNode voter : voters) {
             if (voter.mustExit) {
                 cluster.threads.release(voter);

@@ -138,11 +138,16 @@ class SettlingTest {
     }
 
     @Test
-    void aMissingSiteWaivesOnlyTheTasksThatDependOnIt() throws IOException {
+    void aMissingSiteSkipsOnlyTheTasksThatDependOnIt() throws IOException {
         Episode control = run(new PrimaryBackup(), 3, "none", "runbook missing-site");
 
         assertThat(control.failures()).isEmpty();
-        assertThat(control.counts().of(Tolerance.WAIVED)).isOne();
+        assertThat(control.counts().of(Tolerance.MISSED_SITE))
+                .as("one site with two tasks, and one with a single task")
+                .isEqualTo(2);
+        assertThat(control.counts().of(Tolerance.WAIVED)).isZero();
+        assertThat(control.checkedProgressLike(run(new PrimaryBackup(), 3, "none", "settle")))
+                .isFalse();
         assertThat(failures("failing-admin", "runbook missing-site")).containsOnly("impossible-response (sweep)");
     }
 
