@@ -175,7 +175,8 @@ public final class EtcdRunbooks {
         if (task.path("exits").asBoolean()) {
             return Set.of(Option.STOPS_NODE);
         } else if (task.path("unparks").asBoolean()) {
-            return Set.of(Option.UNPARKS, Option.ONCE);
+            // A stored response never changes, so further attempts can only await it.
+            return task.has(Target.COLLECT.key()) ? Set.of(Option.UNPARKS) : Set.of(Option.UNPARKS, Option.ONCE);
         }
         return task.path("once").asBoolean() ? Set.of(Option.ONCE) : Set.of();
     }

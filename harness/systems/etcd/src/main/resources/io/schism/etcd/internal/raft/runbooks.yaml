@@ -33,7 +33,7 @@
 #           `excluding` ones respond that the receiver has been removed
 #   once    the first response must be the expected one
 #   exits   like `once`; the receiver must then exit, and starts as usual
-#   unparks like `once`; the parked goroutine continues first
+#   unparks the parked goroutine continues first; implies `once`, except for `collect`
 #   times   how often an HTTP request is sent in a row; $N counts from 1, and $KEY is <key0001>, <key0002> and so on
 #   forwarding
 #           the requests that a follower forwards over HTTP are `rejected` or `truncated` at first, or `ignored`
@@ -2830,7 +2830,6 @@
               unparks: true
             - name: apply-priority-request
               collect: revoke-with-priority
-              once: true
             - name: with-applied-backlog
               each: [put]
         - name: start-without-fast-keep-alive
