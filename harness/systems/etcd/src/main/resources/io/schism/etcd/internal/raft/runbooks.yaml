@@ -3558,15 +3558,8 @@
         - name: revoke-keys-in-sorted-order
           watch: [create_request: {key: <a>, range_end: <z>, start_revision: 5}]
           expect: '"<a>".*"<b>".*"<c>"'
-        - name: add-follower-of-lessor
-          post: cluster/member/add
-          body: {peerURLs: ["unix://bystander:1"], isLearner: true}
-          bystanders: following
-          expect: '"member":\{"ID":"(\d+)"'
-          save: FOLLOWER
-        - name: promote-follower-of-lessor
-          post: cluster/member/promote
-          body: {ID: $FOLLOWER}
+        - name: as-follower-of-lessor
+          each: [add-bystander, promote-bystander]
         - name: grant-to-expire-while-stalled
           post: lease/grant
           body: {ID: 15, TTL: 100}
@@ -3620,7 +3613,7 @@
           expect: '"TTL":"[4-7]\d\d"'
         - name: remove-follower-of-lessor
           post: cluster/member/remove
-          body: {ID: $FOLLOWER}
+          body: {ID: $PEER}
           after-seconds: 310
           expect: '"members":\[\{[^}]*}]|member not found'
         - name: recover-lessor-without-checkpointer
