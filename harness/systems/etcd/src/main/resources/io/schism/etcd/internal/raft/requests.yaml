@@ -64,12 +64,6 @@ send:
   headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Server-From: $HEXPEER, X-Raft-To: $HEXLONE}
   expect: '^HTTP/1.. 204'
 
-# The same, from an ID that belongs to no member.
-send-as-stranger:
-  peer: POST /raft
-  headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Server-From: 1, X-Raft-To: $HEXLONE}
-  expect: '^HTTP/1.. 204'
-
 # The peer port allows none of these methods.
 get-message: {peer: GET /raft}
 get-snapshot: {peer: GET /raft/snapshot}

@@ -2835,9 +2835,12 @@
         - name: start-without-fast-keep-alive
           start: alone
           flags: [--feature-gates=FastLeaseKeepAlive=false]
+        - name: without-fast-keep-alive
+          each: [identify-cluster, identify-member, add-bystander]
         - name: grant-before-unapplied-revocation
           post: lease/grant
           body: {ID: 11, TTL: 9999}
+          bystanders: silent
           expect: '"header"|already exists'
         - parked: "apply.uberApplier.Apply:call"
           tasks:
@@ -2923,11 +2926,9 @@
               heard: lease-proposals
               expect: '^0$'
               unparks: true
-        - name: heartbeat-of-unknown-leader
-          peer: POST /raft
-          headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Server-From: 1, X-Raft-To: $HEXLONE}
+        - name: heartbeat-of-reelected-successor
+          each: [send]
           body: takeover
-          expect: '^HTTP/1.. 204'
         - name: until-server-stops
           each: [range, put, renew, update-member]
           deferred: true
@@ -3727,7 +3728,7 @@
 # A downgrade begins with a snapshot, which hides the earlier entries. Resetting the storage version afterwards makes
 # the member migrate again, with entries in its WAL.
 - name: migration
-  not-with: [wal-dir]
+  not-with: [wal-dir, max-learners=0]
   since-minor: 7
   tasks:
     - partitioned:
@@ -3750,11 +3751,12 @@
           post: maintenance/status
           after-seconds: 5
           expect: '"storageVersion":"$PREVIOUS'
-        - name: propose-compatible-entry
-          peer: POST /raft
-          headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Server-From: 1, X-Raft-To: $HEXLONE}
+        - name: to-propose-entries
+          each: [add-bystander]
+        - name: compatible-entry
+          each: [send]
           body: proposal $PREVIOUS.0
-          expect: '^HTTP/1.. 204'
+          bystanders: silent
         - name: of-previous-version
           each: [grant, nested-txn, add-role]
           expect: '"header"|already exists'
@@ -3776,11 +3778,9 @@
           post: maintenance/status
           after-seconds: 5
           expect: '"storageVersion":"$PREVIOUS'
-        - name: propose-incompatible-entry
-          peer: POST /raft
-          headers: {X-Server-Version: $CURRENT.0, X-Etcd-Cluster-ID: $HEXCLUSTER, X-Server-From: 1, X-Raft-To: $HEXLONE}
+        - name: incompatible-entry
+          each: [send]
           body: proposal $CURRENT.0
-          expect: '^HTTP/1.. 204'
         - name: after-incompatible-entry
           each: [put]
         - name: restart-with-incompatible-entry
@@ -3987,7 +3987,7 @@
 # Indexes reach three hexadecimal digits, and a torn record is in a segment whose checksum continues that of another.
 - name: long-wal
   only-with: [wal-segment-bytes=2048]
-  not-with: [wal-dir]
+  not-with: [wal-dir, max-learners=0]
   since-minor: 7
   tasks:
     - partitioned:
@@ -4020,15 +4020,16 @@
           start: scratch
           flags: [--snapshot-count=500, --max-wals=1]
         - name: of-long-log
-          each: [identify-cluster, identify-member]
+          each: [identify-cluster, identify-member, add-bystander]
         # The log grows by several segments between a snapshot and the release of the segments before it.
         - parked: "storage.storage.Release:ReleaseLockTo"
           tasks:
             - name: until-snapshot
-              each: [send-as-stranger]
+              each: [send]
               body: batch $CURRENT.0
+              bystanders: silent
             - name: beyond-snapshot
-              each: [send-as-stranger]
+              each: [send]
               body: proposal $CURRENT.0
               times: 100
         - name: after-late-release
