@@ -49,9 +49,6 @@ final class Bystander {
     /** Precedes the first election. */
     private static final int STALE_TERM = 1;
 
-    /** Exceeds the terms that a runbook reaches by elections. */
-    private static final int LATER_TERM = 1_000;
-
     private static final int ENTRIES_OF_BATCH = 1_000;
 
     private final UnixSockets sockets;
@@ -105,9 +102,9 @@ final class Bystander {
         return message(MSG_HEARTBEAT, STALE_TERM, headers);
     }
 
-    /** Returns a serialized heartbeat between the IDs in the headers, which makes its sender the leader. */
-    static byte[] heartbeatOfLaterTerm(Map<String, String> headers) {
-        return message(MSG_HEARTBEAT, LATER_TERM, headers);
+    /** Returns a serialized heartbeat between the IDs in the headers, which makes its sender the leader of a term. */
+    static byte[] takeover(long term, Map<String, String> headers) {
+        return message(MSG_HEARTBEAT, term, headers);
     }
 
     /**

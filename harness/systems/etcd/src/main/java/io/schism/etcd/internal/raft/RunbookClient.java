@@ -35,6 +35,7 @@ import java.util.stream.IntStream;
 final class RunbookClient {
     private static final Pattern VARIABLE = Pattern.compile("\\$([A-Z]+)");
     private static final Pattern PROPOSAL = Pattern.compile("\"(proposal|batch|publication|downgrade) (.+)\"");
+    private static final Pattern TAKEOVER = Pattern.compile("\"takeover (\\d+)\"");
 
     /** Exceeds an empty database, even with pages of 64 KiB. */
     private static final int LARGE_BYTES = 1_200_000;
@@ -178,10 +179,11 @@ final class RunbookClient {
 
     private static byte[] peerBody(String body, Map<String, String> headers) {
         Matcher proposal = PROPOSAL.matcher(body);
+        Matcher takeover = TAKEOVER.matcher(body);
         if (proposal.matches()) {
             return Bystander.proposal(proposal.group(1), proposal.group(2), headers);
-        } else if (body.equals("\"takeover\"")) {
-            return Bystander.heartbeatOfLaterTerm(headers);
+        } else if (takeover.matches()) {
+            return Bystander.takeover(Long.parseLong(takeover.group(1)), headers);
         } else if (body.equals("\"none\"")) {
             return new byte[0];
         }

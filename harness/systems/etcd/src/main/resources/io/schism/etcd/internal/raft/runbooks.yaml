@@ -49,7 +49,7 @@
 #           `heartbeat` is a stale heartbeat from X-Server-From to X-Raft-To
 #           `proposal VERSION` proposes an entry in the same way, which earlier versions cannot read
 #           `batch VERSION` proposes 1,000, `publication NAME` the sender's name, and `downgrade VERSION` a target
-#           `takeover` is a heartbeat of a later term, and `none` an empty body for the peer port
+#           `takeover TERM` is a heartbeat of that term, and `none` an empty body for the peer port
 #   bodies  instead, several; each becomes a task, whose name ends with its position
 #   token   the authentication token
 #   expect  a regular expression that the response or the error must contain; by default, a response header
@@ -2913,7 +2913,7 @@
               once: true
             - name: heartbeat-of-successor
               each: [send]
-              body: takeover
+              body: takeover 1000
             - name: at-stale-leader
               each: [renew]
               expect: '"code":\d'
@@ -2928,7 +2928,7 @@
               unparks: true
         - name: heartbeat-of-reelected-successor
           each: [send]
-          body: takeover
+          body: takeover 2000
         - name: until-server-stops
           each: [range, put, renew, update-member]
           deferred: true
