@@ -202,6 +202,9 @@ final class Bystander {
         } else if (request.uri().startsWith("/raft/stream/")) {
             String sender = request.headers().get("X-Server-From", "0");
             dialers.add(Long.toUnsignedString(Long.parseUnsignedLong(sender, 16)));
+        } else if (request.uri().startsWith("/leases")) {
+            // A 404 would mean that the lease does not exist.
+            status = HttpResponseStatus.SERVICE_UNAVAILABLE;
         } else if (request.uri().equals("/raft") && mode == Mode.EXCLUDING) {
             status = HttpResponseStatus.FORBIDDEN;
         } else if (request.uri().equals("/raft")) {

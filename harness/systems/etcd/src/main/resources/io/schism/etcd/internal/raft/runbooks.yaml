@@ -2943,10 +2943,16 @@
         - name: fail-read-of-stopping-server
           collect: range-until-server-stops
           bystanders: silent
-          expect: '^(?!.*"header")'
+          expect: '^(?!nothing yet|.*"header")'
+        - name: fail-put-of-stopping-server
+          collect: put-until-server-stops
+          expect: '^(?!nothing yet|.*"header")'
+        - name: fail-renewal-of-stopping-server
+          collect: renew-until-server-stops
+          expect: '^(?!nothing yet|.*"header")'
         - name: fail-conf-change-of-stopping-server
           collect: update-member-until-server-stops
-          expect: '^(?!.*"header")'
+          expect: '^(?!nothing yet|.*"header")'
     - name: after-stale-leader
       each: [put]
 

@@ -50,6 +50,8 @@ class EtcdRunbooksTest {
                         "time-out-linearizable-read-behind-backlog",
                         "fail-cancelled-conf-change",
                         "fail-read-of-stopping-server",
+                        "fail-put-of-stopping-server",
+                        "fail-renewal-of-stopping-server",
                         "fail-conf-change-of-stopping-server",
                         "time-out-uncommitted-proposal",
                         "withhold-expiry-of-previous-term",
