@@ -2877,6 +2877,15 @@
           flags: [--snapshot-count=1000, --feature-gates=LeaseCheckpoint=true]
         - name: before-wal-blocks
           each: [identify-cluster, identify-member, add-bystander, promote-bystander]
+        - name: add-learner-to-promote-without-commit
+          post: cluster/member/add
+          body: {peerURLs: ["unix://bystander:2"], isLearner: true}
+          after-seconds: 6
+          expect: '"member":\{"ID":"(\d+)"'
+          save: LEARNER
+        - name: replicate-to-learner-before-promotion
+          heard: bystander
+          expect: '\b$LEARNER\b'
         - name: grant-before-wal-blocks
           post: lease/grant
           body: {ID: 11, TTL: 9999}
@@ -2884,7 +2893,7 @@
           post: lease/grant
           body: {ID: 12, TTL: 250}
         - name: promote-without-commit
-          peer: POST /members/promote/$PEER
+          peer: POST /members/promote/$LEARNER
           body: none
           bystanders: stalled
           deferred: true
