@@ -3538,7 +3538,7 @@
 
 # While its follower is stalled, the revocations, checkpoints and keep-alives of a leader queue up in a known order.
 - name: checkpoints
-  not-with: [wal-dir, max-learners, max-txn-ops, auto-compaction-retention]
+  not-with: [wal-dir, max-learners, max-txn-ops, auto-compaction-retention, LeaseCheckpointPersist=true]
   since-minor: 6
   tasks:
     - partitioned:
@@ -3634,6 +3634,7 @@
           expect: '"members":\[\{[^}]*}]|member not found'
         - name: recover-lessor-without-checkpointer
           start: scratch
+          flags: [--feature-gates=LeaseCheckpoint=false]
         - name: without-checkpointed-revocations
           each: [list-leases]
           bystanders: silent
