@@ -29,7 +29,7 @@ await() { # member path body pattern: repeats a request until its response match
     if ask "$1" "$2" "$3" | grep -e "$4"; then return; fi
     sleep 0.2
   done
-  echo "n$1 never answered $2 with $4" >&2
+  echo "n$1 never returned $4 for $2" >&2
   exit 1
 }
 ready() { await "$1" kv/range '{"key": "AA=="}' header >>ready; }
@@ -50,11 +50,11 @@ wait || true
 start_alone 1 false
 start_alone 2 true
 for member in 1 2; do
-  promised[member]=$(await $member lease/keepalive '{"ID": 1}' TTL | field TTL)
+  reported[member]=$(await $member lease/keepalive '{"ID": 1}' TTL | field TTL)
   remaining[member]=$(ask $member lease/timetolive '{"ID": 1}' | field TTL)
 done
-echo "etcd $version: renewed for ${promised[1]} s, of which ${remaining[1]} s remain (${remaining[2]} s with checkpoints)"
-((promised[1] == 1000 && remaining[1] < 750 && remaining[2] > 950)) || {
+echo "etcd $version: renewed for ${reported[1]} s, of which ${remaining[1]} s remain (${remaining[2]} s with checkpoints)"
+((reported[1] == 1000 && remaining[1] < 750 && remaining[2] > 950)) || {
   echo "this has changed"
   exit 1
 }
