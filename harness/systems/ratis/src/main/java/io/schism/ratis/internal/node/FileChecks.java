@@ -142,6 +142,9 @@ final class FileChecks {
                 } catch (IOException expected) {
                     Files.deleteIfExists(obstacle);
                     storage.getMetadataFile().persist(metadata);
+                } finally {
+                    // A build with another temporary name succeeds at once.
+                    Files.deleteIfExists(obstacle);
                 }
                 requireMetadata(storage, metadata);
             }
