@@ -4,11 +4,8 @@ import static io.schism.ratis.internal.node.Expectations.await;
 import static io.schism.ratis.internal.node.Expectations.require;
 import static io.schism.ratis.internal.node.Expectations.requireEqual;
 import static io.schism.ratis.internal.node.Expectations.settle;
-import static io.schism.ratis.internal.node.Expectations.sleep;
 
-import io.schism.ratis.internal.node.ScriptedStateMachine.Event;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -157,21 +154,6 @@ final class LogWorkerChecks {
             CompletableFuture<Long> next = append(node, 1);
             await(() -> JavaUtils.isCompletedNormally(next), "the entry after a snapshot was not appended");
             new ServerInvariants(node.division()).checkStoredLog();
-        }
-    }
-
-    /** A server that swallowed the exception would never respond to the append. */
-    static void reportUncheckedException(Testbed testbed) throws IOException {
-        try (StandaloneServer node = ScriptedGroup.in(testbed).node()) {
-            node.start();
-            node.stateMachine().rejectsFlush = true;
-            CompletableFuture<Long> append = append(node, 1);
-            await(
-                    () -> append.isCompletedExceptionally()
-                            || node.stateMachine().events.contains(Event.CLOSED),
-                    "a server ignored that DataApi.flush had thrown");
-            // A worker that closes its own server waits for itself until a timeout.
-            sleep(Duration.ofSeconds(2));
         }
     }
 

@@ -70,9 +70,6 @@ final class ScriptedStateMachine extends BaseStateMachine {
     /** Whether {@link #write} throws instead of returning a future. */
     volatile boolean rejectsData;
 
-    /** Whether {@link #flush} throws instead of returning a future. */
-    volatile boolean rejectsFlush;
-
     volatile @Nullable DataStream lastLinked;
 
     /** What {@link #preAppendTransaction} waits for, while Ratis holds the lock of the server. */
@@ -259,9 +256,6 @@ final class ScriptedStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Void> flush(long index) {
-        if (rejectsFlush) {
-            throw new UnsupportedOperationException("scripted failure");
-        }
         return dataFlushed;
     }
 

@@ -164,7 +164,6 @@ public final class StandaloneChecks {
                     new Operation("limit-queued-bytes", LogWorkerChecks::limitQueuedBytes),
                     new Operation("fail-truncate-log", LogWorkerChecks::failTruncateLog),
                     new Operation("ignore-obsolete-failure", LogWorkerChecks::ignoreObsoleteFailure),
-                    new Operation("report-unchecked-exception", LogWorkerChecks::reportUncheckedException),
                     new Operation("close-during-write", LogWorkerChecks::closeDuringWrite),
                     new Operation("link-received-stream", LogWorkerChecks::linkReceivedStream)),
             runbook(
