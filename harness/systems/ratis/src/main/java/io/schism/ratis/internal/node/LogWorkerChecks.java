@@ -4,8 +4,14 @@ import static io.schism.ratis.internal.node.Expectations.await;
 import static io.schism.ratis.internal.node.Expectations.require;
 import static io.schism.ratis.internal.node.Expectations.requireEqual;
 import static io.schism.ratis.internal.node.Expectations.settle;
+import static io.schism.ratis.internal.node.Expectations.sleep;
 
+import io.schism.ratis.internal.node.ScriptedStateMachine.Event;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -161,10 +167,19 @@ final class LogWorkerChecks {
     static void closeDuringWrite(Testbed testbed) throws IOException {
         try (StandaloneServer node = ScriptedGroup.in(testbed).node()) {
             node.start();
-            CompletableFuture<Long> append = append(node, 1, slowWrite());
+            append(node, 1).join();
+            var unused = append(node, 1, slowWrite());
             settle();
             node.close();
-            require(append.isDone(), "a server closed while its log worker was writing");
+            Path segment = node.segment("log_inprogress_0");
+            byte[] closed = Files.readAllBytes(segment);
+            node.stateMachine().events.clear();
+            sleep(Duration.ofMillis(2 * SLOW_WRITE_MS));
+            require(Arrays.equals(Files.readAllBytes(segment), closed), "a segment changed after its server closed");
+            // A worker that outlives its file fails instead of changing it.
+            require(
+                    !node.stateMachine().events.contains(Event.LOG_FAILED),
+                    "a server closed while its log worker was writing");
         }
     }
 
