@@ -183,6 +183,9 @@ final class LeaderEventChecks {
             group.holdResponses();
             await(() -> !group.info().isLeader(), "a leader that only a listener responds to did not step down");
             require(events.contains(ScriptedStateMachine.Event.SLOW_FOLLOWER), "notifyFollowerSlowness is missing");
+            require(
+                    events.contains(ScriptedStateMachine.Event.SLOW_FOLLOWER_DEPRECATED),
+                    "the deprecated notifyFollowerSlowness(RoleInfoProto) is missing");
         }
     }
 

@@ -116,6 +116,7 @@ final class ScriptedStateMachine extends BaseStateMachine {
         NO_LEADER,
         SERVER_SHUT_DOWN,
         SLOW_FOLLOWER,
+        SLOW_FOLLOWER_DEPRECATED,
         SNAPSHOT_TAKEN
     }
 
@@ -287,9 +288,14 @@ final class ScriptedStateMachine extends BaseStateMachine {
     }
 
     @Override
+    public void notifyFollowerSlowness(RoleInfoProto leader, RaftPeer follower) {
+        announce(Event.SLOW_FOLLOWER);
+    }
+
+    @Override
     @SuppressWarnings("deprecation") // an older application has only this variant
     public void notifyFollowerSlowness(RoleInfoProto leader) {
-        announce(Event.SLOW_FOLLOWER);
+        announce(Event.SLOW_FOLLOWER_DEPRECATED);
     }
 
     @Override
