@@ -152,7 +152,8 @@ final class VoterModel {
 
     /** The sender's log is no reason to refuse, because it equals that of the server. */
     private void handOverWithoutLeading(ScriptedPeer sender) throws IOException {
-        if (last().id().getTerm() < term || followsRivalOf(sender)) {
+        boolean leads = sender.equals(leaders.get(term));
+        if (!leads && (last().id().getTerm() < term || followsRivalOf(sender))) {
             require(!sender.handOver(node.server(), last().id()), "a follower accepted a transfer from a non-leader");
         }
     }
