@@ -150,6 +150,7 @@ final class StateMachineChecks {
                     String subject = "a write that makes " + total + " of " + limit + " bytes pending";
                     if (write.isDone()) {
                         require(!takesAll && total > limit - unit, subject + " was rejected");
+                        expectError(ResourceUnavailableException.class, () -> write);
                     } else {
                         pending.add(new Pending(size, node.stateMachine().applyResult));
                         require(total <= limit + unit, subject + " was accepted");
