@@ -58,12 +58,16 @@ final class PeerCall<Q, R> extends ServerCall<Q, R> {
         return response;
     }
 
-    /** Requires an error, or a response that reports no success. */
+    /** Requires an error other than a {@code NullPointerException}, or a response that reports no success. */
     void requireRejection(String obstacle) throws IOException {
         String name = method.getBareMethodName();
         await(
                 () -> !responses.isEmpty() || !end.getNow(Status.OK).isOk(),
                 name + " did not tell its caller of " + obstacle);
+        Throwable error = end.getNow(Status.OK).getCause();
+        require(
+                error == null || !Expectations.involvesNullPointer(error),
+                name + " caused a NullPointerException for " + obstacle);
         if (!responses.isEmpty()) {
             Message response = receive(Message.class, name);
             var field = response.getDescriptorForType().findFieldByName("serverReply");
