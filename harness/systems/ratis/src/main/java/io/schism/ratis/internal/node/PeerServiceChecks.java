@@ -91,7 +91,7 @@ final class PeerServiceChecks {
                 .finish(StartLeaderElectionReplyProto.class, "a transfer");
     }
 
-    /** Sends no heartbeat, because Ratis 3.3.0 does not respond to one that fails. */
+    /** Does not cover appends without entries. */
     private void requireRejections(long term, String obstacle) throws IOException {
         testbed.call("appendEntries").send(append(term, 1, 2)).requireRejection(obstacle);
         testbed.call("installSnapshot").send(chunk(term, 0)).requireRejection(obstacle);
