@@ -294,9 +294,7 @@ final class AppenderChecks {
             electAndPurge(group);
             ScriptedFollower newcomer = testbed.createFollower("newcomer", 0);
             newcomer.refusesNextChunk = true;
-            List<RaftPeer> voters = new ArrayList<>(group.voters());
-            voters.add(newcomer.peer());
-            expectSuccess(group.node().client().setMembers(voters, List.of()));
+            expectSuccess(group.node().client().setMembers(group.votersWith(newcomer), List.of()));
             long attempts = newcomer.takeRequests(Object.class).stream()
                     .takeWhile(
                             sent -> !(sent instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0))

@@ -30,7 +30,6 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
@@ -152,9 +151,7 @@ final class DivisionChecks {
             requireVote(false, rival.requestPreVote(node.server(), SHORT_LOG), "a member that lags");
             ScriptedFollower joining = testbed.createFollower("joining", 1);
             joining.hold();
-            List<RaftPeer> voters = new ArrayList<>(group.voters());
-            voters.add(joining.peer());
-            var unused = node.client().setMembers(voters, List.of());
+            var unused = node.client().setMembers(group.votersWith(joining), List.of());
             settle();
             requireVote(false, joining.caller.requestPreVote(node.server(), SHORT_LOG), "a peer that is being added");
         }

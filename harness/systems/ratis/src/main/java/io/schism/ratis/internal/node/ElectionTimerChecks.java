@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -43,10 +42,6 @@ final class ElectionTimerChecks {
         group.node().start();
     }
 
-    private static boolean campaigned(ScriptedGroup group) {
-        return !group.first().takeRequests(RequestVoteRequestProto.class).isEmpty();
-    }
-
     /** An early campaign would break the leader's lease, and a missing one the failover. */
     static void updateLastRpcTime(Testbed testbed) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
@@ -73,7 +68,7 @@ final class ElectionTimerChecks {
                     () -> {
                         peer.append(server, 1, last, List.of(), 0).join();
                         requireVote(false, peer.requestVote(server, 1, last), "an earlier term");
-                        return campaigned(group);
+                        return group.campaigned();
                     },
                     "requests of an earlier term kept a follower from campaigning");
         }
@@ -84,8 +79,8 @@ final class ElectionTimerChecks {
         sleep(MIN_TIMEOUT.dividedBy(2));
         long start = System.nanoTime();
         action.run();
-        var unused = campaigned(group);
-        await(() -> campaigned(group), "a follower did not campaign after " + cause);
+        var unused = group.campaigned();
+        await(group::campaigned, "a follower did not campaign after " + cause);
         Duration waited = Duration.ofNanos(System.nanoTime() - start);
         require(
                 waited.compareTo(MIN_TIMEOUT) >= 0 && waited.compareTo(SILENCE) <= 0,
@@ -102,7 +97,7 @@ final class ElectionTimerChecks {
             sleep(SILENCE);
             RoleInfoProto role = group.info().getRoleInfoProto();
             machine.dataFlushed.complete(null);
-            require(!campaigned(group), "a follower campaigned during a slow append");
+            require(!group.campaigned(), "a follower campaigned during a slow append");
             requireEqual(role.getFollowerInfo().getOutstandingOp(), 1, "the reported number of outstanding appends");
             require(
                     role.getRoleElapsedTimeMs() >= MAX_TIMEOUT.toMillis()
@@ -111,7 +106,7 @@ final class ElectionTimerChecks {
                     "a follower underreports the time in its role or since the last request");
             append.join();
             group.holdResponses();
-            await(() -> campaigned(group), "a follower did not campaign after a slow append");
+            await(group::campaigned, "a follower did not campaign after a slow append");
             settle();
             requireEqual(group.info().getLeaderId(), null, "the leader of a candidate");
             role = group.info().getRoleInfoProto();
@@ -161,9 +156,9 @@ final class ElectionTimerChecks {
             group.first().vote = Vote.GRANT;
             await(group.info()::isLeaderReady, "a leader did not become ready");
             group.holdResponses();
-            var unused = campaigned(group);
+            var unused = group.campaigned();
             await(() -> !group.info().isLeader(), "a leader without a quorum did not step down");
-            await(() -> campaigned(group), "a former leader did not campaign after its step-down wait time");
+            await(group::campaigned, "a former leader did not campaign after its step-down wait time");
         }
     }
 
@@ -177,7 +172,7 @@ final class ElectionTimerChecks {
             sleep(SILENCE);
             require(group.info().isAlive() && group.info().isFollower(), "a server timed out while it was being added");
             CandidateChecks.appendJointVoters(group, List.of(), group.voters());
-            await(() -> campaigned(group), "an added voter did not campaign");
+            await(group::campaigned, "an added voter did not campaign");
             CandidateChecks.appendJointVoters(group, List.of(), List.of(leader.peer(), other.peer()));
             RaftLog log = group.node().division().getRaftLog();
             leader.caller

@@ -2,6 +2,7 @@ package io.schism.ratis.internal.node;
 
 import static io.schism.ratis.internal.node.Expectations.require;
 import static io.schism.ratis.internal.node.Expectations.requireEqual;
+import static io.schism.ratis.internal.node.ServerInvariants.HEADER_BYTES;
 
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
@@ -26,7 +27,6 @@ import org.apache.ratis.util.SizeInBytes;
 
 /** The {@linkplain RunbookChecks operations} that prepare the files of a server in many ways, and load them. */
 final class FileChecks {
-    private static final int HEADER_BYTES = "RaftLog1".length();
     private static final int ENTRIES = 3;
 
     /** The length of such an entry takes two bytes. */

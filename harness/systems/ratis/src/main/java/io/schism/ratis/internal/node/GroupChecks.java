@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -107,11 +106,8 @@ final class GroupChecks {
     }
 
     private static CompletableFuture<Long> append(Member member, CompletableFuture<Void> written) throws IOException {
-        RaftLog log = member.division().getRaftLog();
         int bytes = member.group().equals(ADDED) ? 2 : 1;
-        LogEntryProto entry = ScriptedPeer.entry(1, log.getNextIndex(), bytes);
-        member.machine().dataWritten = written;
-        return log.appendEntry(FollowerModel.withData(entry));
+        return LogWorkerChecks.append(member.division(), 1, bytes, written);
     }
 
     /** The groups vote for different peers in one term, which then send their chunks in turns. */

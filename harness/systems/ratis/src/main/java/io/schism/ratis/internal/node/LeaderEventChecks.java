@@ -11,7 +11,6 @@ import static io.schism.ratis.internal.node.Expectations.succeeded;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -116,8 +115,7 @@ final class LeaderEventChecks {
             group.elect();
             ScriptedFollower early = testbed.createFollower("early", 0);
             ScriptedFollower late = testbed.createFollower("late", 0);
-            List<RaftPeer> voters = new ArrayList<>(group.voters());
-            voters.addAll(List.of(early.peer(), late.peer()));
+            List<RaftPeer> voters = group.votersWith(early, late);
 
             late.holdAtIndex = node.division().getRaftConf().getLogEntryIndex();
             var change = node.client().setMembers(voters, List.of());

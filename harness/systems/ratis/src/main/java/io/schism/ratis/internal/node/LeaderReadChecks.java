@@ -9,13 +9,11 @@ import static io.schism.ratis.internal.node.Expectations.succeeded;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 
@@ -117,9 +115,7 @@ final class LeaderReadChecks {
             group.holdResponses();
             var read = read(group.node());
             ScriptedFollower newcomer = testbed.createFollower("newcomer", 0);
-            List<RaftPeer> voters = new ArrayList<>(group.voters());
-            voters.add(newcomer.peer());
-            var change = group.node().client().setMembers(voters, List.of());
+            var change = group.node().client().setMembers(group.votersWith(newcomer), List.of());
             await(() -> newcomer.log.commitIndex() > 0, "a newcomer did not catch up");
             settle();
             require(!succeeded(read), "a newcomer confirmed a read");

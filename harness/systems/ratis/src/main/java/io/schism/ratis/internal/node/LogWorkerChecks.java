@@ -19,6 +19,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientInvocationId;
 import org.apache.ratis.server.DataStreamMap;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.StateMachine;
@@ -31,10 +32,15 @@ final class LogWorkerChecks {
     private LogWorkerChecks() {}
 
     /** Appends an entry whose state machine data is stored once {@code written} completes. */
+    static CompletableFuture<Long> append(
+            RaftServer.Division division, long term, int bytes, CompletableFuture<Void> written) {
+        RaftLog log = division.getRaftLog();
+        ((ScriptedStateMachine) division.getStateMachine()).dataWritten = written;
+        return log.appendEntry(FollowerModel.withData(ScriptedPeer.entry(term, log.getNextIndex(), bytes)));
+    }
+
     private static CompletableFuture<Long> append(StandaloneServer node, long term, CompletableFuture<Void> written) {
-        RaftLog log = node.division().getRaftLog();
-        node.stateMachine().dataWritten = written;
-        return log.appendEntry(FollowerModel.withData(ScriptedPeer.entry(term, log.getNextIndex(), 1)));
+        return append(node.division(), term, 1, written);
     }
 
     private static CompletableFuture<Long> append(StandaloneServer node, long term) {

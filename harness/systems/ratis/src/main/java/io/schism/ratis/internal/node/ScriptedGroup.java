@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
@@ -73,6 +74,16 @@ record ScriptedGroup(StandaloneServer node, ScriptedFollower first, ScriptedFoll
 
     List<RaftPeer> voters() {
         return List.of(StandaloneServer.SELF, first.peer(), second.peer());
+    }
+
+    List<RaftPeer> votersWith(ScriptedFollower... added) {
+        return Stream.concat(voters().stream(), Stream.of(added).map(ScriptedFollower::peer))
+                .toList();
+    }
+
+    /** Returns whether the server has asked the first follower for a vote, and forgets that follower's requests. */
+    boolean campaigned() {
+        return !first.takeRequests(RequestVoteRequestProto.class).isEmpty();
     }
 
     void holdResponses() {

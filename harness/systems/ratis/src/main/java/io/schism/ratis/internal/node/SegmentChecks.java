@@ -77,7 +77,7 @@ final class SegmentChecks {
                 node.close();
             }
             byte[] damaged = Files.readAllBytes(segment);
-            damaged["RaftLog1".length()] = 0;
+            damaged[ServerInvariants.HEADER_BYTES] = 0;
             Files.write(segment, damaged);
             node.requireRefusal(StartupOption.RECOVER, "an entry whose length was erased");
         }

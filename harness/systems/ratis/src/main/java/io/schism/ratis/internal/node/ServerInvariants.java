@@ -35,8 +35,10 @@ import org.apache.ratis.util.function.CheckedRunnable;
  * have Ratis' own log indexes, which count from 0. Single-use.
  */
 final class ServerInvariants {
+    /** The length of the header of a log segment. */
+    static final int HEADER_BYTES = "RaftLog1".length();
+
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-(\\d+))?");
-    private static final int HEADER_BYTES = "RaftLog1".length();
 
     private final RaftServer.Division division;
     private final DivisionInfo info;

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,7 +17,6 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -102,9 +100,7 @@ final class SnapshotTransfer {
             group.write(1);
             ScriptedFollower newcomer = testbed.createFollower("newcomer", 0);
             newcomer.chunkDelay = CHUNK_DELAY;
-            List<RaftPeer> voters = new ArrayList<>(group.voters());
-            voters.add(newcomer.peer());
-            var change = node.client().setMembers(voters, List.of());
+            var change = node.client().setMembers(group.votersWith(newcomer), List.of());
             await(() -> succeeded(change), "a peer that kept acknowledging chunks was not added");
             return newcomer.takeRequests(InstallSnapshotRequestProto.class).stream()
                     .map(InstallSnapshotRequestProto::getSnapshotChunk)
@@ -135,10 +131,8 @@ final class SnapshotTransfer {
                 require(Files.exists(path), "an installed snapshot lacks the file " + file.getKey());
                 requireEqual(Files.readString(path), file.getValue(), "the installed file " + file.getKey());
             }
-            Expectations.Condition campaigned =
-                    () -> !group.first().takeRequests(Object.class).isEmpty();
-            require(!campaigned.holds(), "a follower campaigned while it was receiving chunks");
-            await(campaigned, "a follower without a leader did not campaign after a snapshot");
+            require(!group.campaigned(), "a follower campaigned while it was receiving chunks");
+            await(group::campaigned, "a follower without a leader did not campaign after a snapshot");
         }
     }
 

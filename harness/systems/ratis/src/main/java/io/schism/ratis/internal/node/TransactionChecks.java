@@ -100,10 +100,14 @@ final class TransactionChecks {
                 var unused = List.of(node.write("first"), node.write("second"));
             }
             case SHUTDOWN -> {
-                var unused = CompletableFuture.runAsync(node.division()::close, task -> new Thread(task).start());
+                var unused = closeInBackground(node);
             }
         }
         settle();
+    }
+
+    private static CompletableFuture<Void> closeInBackground(StandaloneServer node) {
+        return CompletableFuture.runAsync(node.division()::close, task -> new Thread(task).start());
     }
 
     private static Class<? extends IOException> errorAfter(Race race) {
@@ -126,7 +130,7 @@ final class TransactionChecks {
             node.start();
             node.stateMachine().preAppended = new CompletableFuture<>();
             var write = AdministrationChecks.inBackground(() -> node.write("slow"));
-            var closed = CompletableFuture.runAsync(node.division()::close, task -> new Thread(task).start());
+            var closed = closeInBackground(node);
             settle();
             node.stateMachine().preAppended.complete(null);
             awaitResponse(write, "a write during a shutdown");
