@@ -87,7 +87,7 @@ final class DivisionChecks {
         }
     }
 
-    /** A follower may reject entries that it has committed, but then has to tell the leader to send later ones. */
+    /** A follower may reject entries that it has committed, but then has to ask the leader for later ones. */
     static void skipCommittedEntries(Testbed testbed) throws IOException {
         try (ScriptedGroup group = ScriptedGroup.in(testbed)) {
             group.node().start();

@@ -133,7 +133,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
         return (InstallSnapshotReplyProto) node.blocking.call(request.getServerRequest(), request);
     }
 
-    /** Reconnects to a scripted follower, which a blocking transport does only when it is told of an error. */
+    /** Reconnects to a scripted follower, which a blocking transport does only when it handles an error. */
     @Intercepts
     public static void handleException(
             RaftServerRpc rpc, RaftPeerId peer, Exception error, boolean reconnect, EmbeddedRatis node) {

@@ -109,7 +109,7 @@ final class LeaderEventChecks {
 
     /** A change fails if a newcomer has fallen silent, or lacks the current configuration. It can then be repeated. */
     static void checkProgressAndFailStaging(Testbed testbed) throws IOException {
-        try (ScriptedGroup group = impatientGroup(testbed)) {
+        try (ScriptedGroup group = groupWithShortTimeouts(testbed)) {
             StandaloneServer node =
                     group.node().set("staging.timeout", "900ms").set("log.appender.buffer.element-limit", 1);
             group.elect();
@@ -141,7 +141,7 @@ final class LeaderEventChecks {
 
     /** A slow flush leaves a leader idle in a configuration that lacks it. It must still end the change. */
     static void checkPeersDuringOwnRemoval(Testbed testbed) throws IOException {
-        try (ScriptedGroup group = impatientGroup(testbed)) {
+        try (ScriptedGroup group = groupWithShortTimeouts(testbed)) {
             group.elect();
             StandaloneServer node = group.node();
             group.holdResponses();
@@ -158,7 +158,7 @@ final class LeaderEventChecks {
 
     /** A listener neither takes over, whatever its priority, nor keeps a leader in office. */
     static void checkLeadershipBesideListener(Testbed testbed) throws IOException {
-        try (ScriptedGroup group = impatientGroup(testbed)) {
+        try (ScriptedGroup group = groupWithShortTimeouts(testbed)) {
             group.node().set("rpc.slowness.timeout", MAX_TIMEOUT.toMillis() / 2 + "ms");
             group.elect();
             ScriptedFollower listener = testbed.createFollower("listener", 2);
@@ -187,7 +187,7 @@ final class LeaderEventChecks {
         }
     }
 
-    private static ScriptedGroup impatientGroup(Testbed testbed) throws IOException {
+    private static ScriptedGroup groupWithShortTimeouts(Testbed testbed) throws IOException {
         ScriptedGroup group = ScriptedGroup.in(testbed);
         group.node()
                 .set("rpc.timeout.min", MAX_TIMEOUT.toMillis() / 2 + "ms")

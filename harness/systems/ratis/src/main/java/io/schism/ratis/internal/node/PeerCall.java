@@ -63,7 +63,7 @@ final class PeerCall<Q, R> extends ServerCall<Q, R> {
         String name = method.getBareMethodName();
         await(
                 () -> !responses.isEmpty() || !end.getNow(Status.OK).isOk(),
-                name + " did not tell its caller of " + obstacle);
+                name + " returned no rejection for " + obstacle);
         Throwable error = end.getNow(Status.OK).getCause();
         require(
                 error == null || !Expectations.involvesNullPointer(error),

@@ -289,7 +289,7 @@ final class RunbookChecks {
         }
     }
 
-    /** Also uses the blocking API, and tells the server that it may forget the response. */
+    /** Also uses the blocking API, and notifies the server that it may forget the response. */
     private void repeatWrite() throws IOException {
         RaftClientRequest write = client.emptyWrite().build();
         long index = expectSuccess(server.submitClientRequestAsync(write)).getLogIndex();

@@ -143,7 +143,7 @@ final class ScriptedPeer {
         return server.startLeaderElection(request.build()).getServerReply().getSuccess();
     }
 
-    /** Tells a server that the leader's log begins with a later entry than it needs. */
+    /** Notifies a server that the leader's log begins with a later entry than it needs. */
     InstallSnapshotResult notifyOfSnapshot(RaftServer server, long term, TermIndex firstInLog) throws IOException {
         var request = InstallSnapshotRequestProto.newBuilder()
                 .setServerRequest(header(server))
