@@ -75,6 +75,7 @@ public final class TourGuide implements SearchGuide {
     private final OptionalInt chosenVoters;
     private final boolean parksThreads;
     private final int earlyRounds;
+    private final Set<String> runbooks;
     private final List<Progress> tours;
     private final Set<Integer> reachedLines = new HashSet<>();
     private final Set<Tour> observedTours = new HashSet<>();
@@ -120,6 +121,7 @@ public final class TourGuide implements SearchGuide {
                 ? !library.preemptedClasses().isEmpty()
                 : !servers.preemptedPackages().isEmpty();
         earlyRounds = servers instanceof EmbeddedServers ? EARLY_ROUNDS : 1;
+        runbooks = servers.runbooks().keySet();
         tours = Tour.allOf(servers, chosenVoters, pool.disksUnsupportedReason().isEmpty()).stream()
                 .map(tour -> new Progress(tour, tour.setup.keepsDefaults()))
                 .collect(Collectors.toCollection(ArrayList::new));
@@ -142,11 +144,13 @@ public final class TourGuide implements SearchGuide {
                 .toList();
         tours.removeAll(ranked);
         tours.addAll(0, ranked);
-        preferRunbooks(tours.subList(Math.min(ranked.size(), RELEVANT), tours.size()));
+        int best = Math.min(ranked.size(), RELEVANT);
+        startWithRunbooks(tours.subList(0, best), index.knownToReach(changed));
+        preferRunbooks(tours.subList(best, tours.size()));
         // Frequent snapshots, for one, keep a restart from replaying the log.
         if (!pool.servers(pool.settingSpace().usual()).tourSettings().isEmpty()) {
             tours.addAll(
-                    Math.min(ranked.size(), RELEVANT),
+                    best,
                     ranked.stream()
                             .filter(progress -> !progress.keepsDefaults)
                             .limit(ALSO_WITH_DEFAULTS)
@@ -175,15 +179,24 @@ public final class TourGuide implements SearchGuide {
     }
 
     /**
+     * Moves the runbooks that run the change to the front. Their failures are cheaper to confirm than those of other
+     * tours, which have hundreds of steps to shrink, and deliveries that the reference may be unable to follow.
+     */
+    private void startWithRunbooks(List<Progress> best, Set<String> reaching) {
+        best.sort(Comparator.comparing(progress -> !(isRunbook(progress) && reaching.contains(progress.tour.id))));
+    }
+
+    private boolean isRunbook(Progress progress) {
+        return runbooks.contains(progress.tour.id);
+    }
+
+    /**
      * Interleaves the runbooks with the other tours, keeping the order of each. Coverage does not show which tour would
      * notice a wrong result. Runbooks are the strictest, but only the others inject faults into a whole cluster.
      */
     private void preferRunbooks(List<Progress> remaining) {
-        Set<String> names =
-                pool.servers(forTour(pool.settingSpace().usual())).runbooks().keySet();
-        List<Progress> others = remaining.stream()
-                .filter(progress -> !names.contains(progress.tour.id))
-                .toList();
+        List<Progress> others =
+                remaining.stream().filter(progress -> !isRunbook(progress)).toList();
         remaining.removeAll(others);
         int position = RUNBOOKS_IN_A_ROW;
         for (Progress other : others) {

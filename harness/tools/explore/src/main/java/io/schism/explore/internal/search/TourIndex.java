@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The tours that run each function of a release. They are listed by additional line coverage (Rothermel et al.,
@@ -115,16 +115,17 @@ public final class TourIndex {
         return one.directory().equals(other.directory()) ? SAME_DIRECTORY : 0;
     }
 
+    /** Returns the tours that are listed for a changed function. Others may run it too. */
+    Set<String> knownToReach(Collection<SourceFunction> changed) {
+        return changed.stream()
+                .flatMap(function -> Stream.ofNullable(entries.get(function)))
+                .flatMap(entry -> entry.tours().stream())
+                .collect(Collectors.toSet());
+    }
+
     /** Returns all tours that run a changed function, or empty if there may be others. */
     Optional<Set<String>> allReaching(Collection<SourceFunction> changed) {
-        Set<String> tours = new HashSet<>();
-        for (SourceFunction function : changed) {
-            Entry entry = entries.get(function);
-            if (entry == null || !entry.complete()) {
-                return Optional.empty();
-            }
-            tours.addAll(entry.tours());
-        }
-        return tours.isEmpty() ? Optional.empty() : Optional.of(tours);
+        boolean complete = changed.stream().map(entries::get).allMatch(entry -> entry != null && entry.complete());
+        return Optional.of(knownToReach(changed)).filter(tours -> complete && !tours.isEmpty());
     }
 }

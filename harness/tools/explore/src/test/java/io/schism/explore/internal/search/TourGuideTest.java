@@ -27,6 +27,8 @@ class TourGuideTest {
             store/Cleaner
               clean vacuum diverge
               pause hold-syncs ...
+            net/Sender
+              send replicate diverge vacuum ...
             log/Output
               print diverge+flaw=verbose vacuum+flaw=verbose replicate+flaw=verbose
               flush replicate diverge+flaw=verbose vacuum+flaw=gone gone+flaw=verbose ...
@@ -106,6 +108,16 @@ class TourGuideTest {
             assertThat(idsOf(opening))
                     .startsWith("hold-syncs", "vacuum", "diverge")
                     .doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void playsARunbookThatRunsTheChangeBeforeToursThatRankHigher() throws IOException {
+        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
+            guide.aimAt(Set.of(new SourceFunction("net/Sender", "send")), false);
+
+            assertThat(idsOf(take(guide, 3))).containsExactly("vacuum", "replicate", "diverge");
         }
     }
 
