@@ -234,6 +234,18 @@ public final class Programs {
         }
     }
 
+    public static void syncsOutsideAndOnDisk(Path data) throws Exception {
+        for (Path file : List.of(data.resolve("outside"), data.resolve("disk/file"))) {
+            try (FileOutputStream stream = new FileOutputStream(file.toFile());
+                    FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                stream.getFD().sync();
+                stream.getChannel().force(true);
+                channel.force(true);
+            }
+            say(String.valueOf(file.getFileName()));
+        }
+    }
+
     public static void catchesEverything(Path data) {
         while (true) {
             try {

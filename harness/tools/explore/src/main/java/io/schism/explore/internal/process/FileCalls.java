@@ -55,6 +55,15 @@ public final class FileCalls {
         return file;
     }
 
+    /** Notes that a channel or a descriptor belongs to a file that is not on the disk, and returns it. */
+    private static <T> T outsideDisk(T handle) {
+        Strand strand = Strand.current();
+        if (strand != null && strand.process.disk != null) {
+            strand.process.outsideDisk.add(handle);
+        }
+        return handle;
+    }
+
     /** Precedes the constructor of a stream that writes to a file, and returns the file. */
     static File prepare(File file, boolean truncate) throws FileNotFoundException {
         InProcessDisk disk = diskOf(file.toPath());
@@ -70,7 +79,8 @@ public final class FileCalls {
             throws IOException {
         InProcessDisk disk = diskOf(file.toPath());
         if (disk == null) {
-            return owned(opened);
+            outsideDisk(descriptor);
+            return owned(outsideDisk(opened));
         }
         FileChannel channel = owned(disk.attach(file.toPath(), opened, writes, synchronous));
         Strand.require().process.channels.put(descriptor, channel);
@@ -100,6 +110,7 @@ public final class FileCalls {
 
     @Replaces
     public static void force(FileChannel channel, boolean metadata) throws IOException {
+        awaitGate(channel);
         beforeSync(channel);
         channel.force(metadata);
     }
@@ -107,6 +118,7 @@ public final class FileCalls {
     @Replaces
     public static void sync(FileDescriptor file) throws IOException {
         FileChannel channel = Strand.require().process.channels.get(file);
+        awaitGate(file);
         beforeSync(channel);
         if (channel == null) {
             file.sync();
@@ -115,10 +127,18 @@ public final class FileCalls {
         }
     }
 
+    /**
+     * Holds a sync, unless its file is known to be outside the disk. The clock uses its slack while a sync is held, so
+     * a short sleep would outrun work that the schedule does not control, such as a runbook's standalone server.
+     */
+    private static void awaitGate(Object handle) {
+        VirtualProcess process = Strand.require().process;
+        process.await(process.outsideDisk.contains(handle) ? () -> true : process.beginSync());
+    }
+
     /** A file that was opened in an unknown way may be any file of the disk. */
     private static void beforeSync(@Nullable FileChannel channel) throws IOException {
         VirtualProcess process = Strand.require().process;
-        process.await(process.beginSync());
         if (process.disk != null && (channel == null || !process.disk.owns(channel))) {
             process.disk.syncAll();
         }
@@ -133,7 +153,8 @@ public final class FileCalls {
     public static FileChannel open(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
             throws IOException {
         InProcessDisk disk = diskOf(path);
-        return owned(disk == null ? FileChannel.open(path, options, attributes) : disk.open(path, options));
+        return owned(
+                disk == null ? outsideDisk(FileChannel.open(path, options, attributes)) : disk.open(path, options));
     }
 
     @Replaces(Files.class)

@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -59,6 +61,9 @@ public final class VirtualProcess implements ControlledProcess {
 
     /** The channels on its disk, by the descriptors of their streams. */
     final Map<FileDescriptor, FileChannel> channels = new HashMap<>();
+
+    /** The channels and descriptors of the files that it has opened outside its disk. Empty if it has no disk. */
+    final Set<Object> outsideDisk = new HashSet<>();
 
     @Nullable InProcessDisk disk;
 
@@ -120,7 +125,8 @@ public final class VirtualProcess implements ControlledProcess {
      *
      * @param nanos the first reading of its clock, which also seeds its random numbers
      * @param slack how far the clock may run ahead of the last {@link #advanceTo}, so that a short sleep needs no step
-     * @param syncGate is called before each sync, and returns the condition under which the sync may proceed
+     * @param syncGate is called before each sync, and returns the condition under which the sync may proceed. Once a
+     *     disk is {@linkplain #mount mounted}, files outside it are exempt.
      */
     public VirtualProcess(
             RewritingLoader loader, Path logFile, long nanos, Duration slack, Supplier<BooleanSupplier> syncGate) {
@@ -430,6 +436,7 @@ public final class VirtualProcess implements ControlledProcess {
             alarms.clear();
             attachments.clear();
             channels.clear();
+            outsideDisk.clear();
             disk = null;
             node = null;
         }

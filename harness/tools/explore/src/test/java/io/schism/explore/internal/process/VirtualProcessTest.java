@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.explore.Programs;
+import io.schism.linux.spi.disk.InProcessDisk;
+import io.schism.nemesis.control.DiskControl.FileListener.Decision;
+import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
@@ -11,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +25,7 @@ class VirtualProcessTest {
     private final List<VirtualProcess> processes = new ArrayList<>();
     private long clock;
     private boolean syncsProceed = true;
+    private Optional<InProcessDisk> disk = Optional.empty();
 
     @TempDir
     Path data;
@@ -42,6 +47,7 @@ class VirtualProcessTest {
         VirtualProcess process =
                 new VirtualProcess(loader, data.resolve("log"), clock, Duration.ZERO, () -> () -> syncsProceed);
         processes.add(process);
+        disk.ifPresent(process::mount);
         process.spawn(
                 "main",
                 () -> loader.loadClass(Programs.class.getName())
@@ -201,6 +207,21 @@ class VirtualProcessTest {
         syncsProceed = true;
         process.awaitIdle();
         assertThat(output()).isEqualTo("synced");
+    }
+
+    @Test
+    void aSyncOutsideTheDiskBypassesTheGate() throws IOException {
+        Path root = Files.createDirectory(data.resolve("disk"));
+        try (InProcessDisk mounted = new InProcessDisk(new Node("n1"), root, operation -> Decision.PROCEED)) {
+            disk = Optional.of(mounted);
+            syncsProceed = false;
+            VirtualProcess process = start("syncsOutsideAndOnDisk");
+            assertThat(output()).isEqualTo("outside");
+
+            syncsProceed = true;
+            process.awaitIdle();
+            assertThat(output()).isEqualTo("file");
+        }
     }
 
     @Test
