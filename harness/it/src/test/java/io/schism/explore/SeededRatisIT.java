@@ -9,6 +9,7 @@ import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.SearchGuide.Proposal;
 import io.schism.explore.internal.search.TourGuide;
 import io.schism.ratis.internal.RatisProvider;
+import io.schism.ratis.internal.node.StandaloneChecks;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
@@ -163,6 +165,18 @@ class SeededRatisIT {
                 .isEmpty();
     }
 
+    /** The member's syncs are held until it is idle, which must not delay those of its standalone server. */
+    @ParameterizedTest
+    @MethodSource("standaloneRunbooks")
+    void theReleaseCompletesAStandaloneRunbookOnDisks(String runbook) throws IOException {
+        assertThat(stallsIn("voters=3 disks=on", "runbook " + runbook + "\ncheck-logs\nheal", ""))
+                .isEmpty();
+    }
+
+    static List<String> standaloneRunbooks() {
+        return StandaloneChecks.operations().keySet().stream().sorted().toList();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"clients", "leadership", "members", "replication"})
     void theReleaseCompletesItsOtherRunbooks(String runbook) throws IOException {
@@ -300,15 +314,19 @@ class SeededRatisIT {
         }
     }
 
-    /** Leaves out one rule, because the reads of the release have a known bug. */
     private List<String> stallsIn(String step, String options) throws IOException {
+        return stallsIn("voters=3", step, options);
+    }
+
+    /** Leaves out one rule, because the reads of the release have a known bug. */
+    private List<String> stallsIn(String cluster, String step, String options) throws IOException {
         Path schedule = Files.writeString(directory.resolve("step.schedule"), """
                 system ratis
-                cluster voters=3
+                cluster %s
                 set election-timeout=300ms
                 set step-down-wait=0s
                 set snapshot-threshold=10
-                """ + step);
+                """.formatted(cluster) + step);
         CommandRun run = CommandRun.of(
                 ("replay " + schedule + options + " --json --runs " + directory.resolve("runs")).split(" "));
         assertThat(run.exit()).as(run.out() + run.err()).isIn(0, 1);
