@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A request to etcd's JSON gateway, which lock-step uses because a gRPC client has threads and timers. Each element of
@@ -30,6 +32,10 @@ record GatewayCall(String path, String body) {
 
     private static final String PREFIX = "element/";
     private static final String END_OF_PREFIX = "element0";
+    private static final Pattern ELEMENT_KEY = Pattern.compile(PREFIX + "(\\d{1,18})");
+
+    /** No client appends a negative number, so the checker rejects a read that returns this one. */
+    private static final long NEVER_APPENDED = -1;
 
     /** The requests of the maintenance, cluster and auth APIs that leave the keys and the members as they are. */
     static final Map<String, GatewayCall> MAINTENANCE = Map.of(
@@ -85,7 +91,10 @@ record GatewayCall(String path, String body) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Decodes a response. A key that was put more than once appears as often in the list. */
+    /**
+     * Decodes a response. A key that was put more than once appears as often in the list, and one that does not belong
+     * to the list appears as {@value #NEVER_APPENDED}.
+     */
     static Response response(boolean ok, String body) throws IOException {
         if (!ok) {
             String message =
@@ -98,7 +107,8 @@ record GatewayCall(String path, String body) {
         List<Long> elements = new ArrayList<>();
         for (JsonNode key : keys) {
             String name = new String(key.path("key").binaryValue(), StandardCharsets.US_ASCII);
-            long element = Long.parseLong(name.substring(PREFIX.length()));
+            Matcher listed = ELEMENT_KEY.matcher(name);
+            long element = listed.matches() ? Long.parseLong(listed.group(1)) : NEVER_APPENDED;
             elements.addAll(Collections.nCopies(key.path("version").asInt(1), element));
         }
         return new Response(Optional.empty(), elements);
