@@ -44,6 +44,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,8 @@ import org.jspecify.annotations.Nullable;
 public final class StoreClients {
     /** The keys of the list that {@code write} and {@code read} use. */
     private static final KeyRange LIST = KeyRange.prefix("element/");
+
+    private static final Pattern ELEMENT = Pattern.compile("\\d{1,18}");
 
     private static final int MAX_OPEN_REQUESTS = 32;
 
@@ -279,10 +282,15 @@ public final class StoreClients {
                 ? found.entries().stream()
                         .filter(entry -> LIST.contains(entry.key()))
                         .sorted(Comparator.comparingLong(Entry::modRevision))
-                        .map(entry ->
-                                Long.valueOf(entry.key().substring(LIST.first().length())))
+                        .map(entry -> elementOf(entry.key()))
                         .toList()
                 : List.of();
+    }
+
+    /** Returns the element that a key in the list's range stands for, or -1, which no client appends. */
+    static long elementOf(String key) {
+        String number = key.substring(LIST.first().length());
+        return ELEMENT.matcher(number).matches() ? Long.parseLong(number) : -1;
     }
 
     private void attempt(Call call, Node node) throws IOException {

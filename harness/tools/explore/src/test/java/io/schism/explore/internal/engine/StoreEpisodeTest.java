@@ -60,6 +60,12 @@ class StoreEpisodeTest {
                 .allMatch(found -> found.step() >= step);
     }
 
+    @ParameterizedTest
+    @CsvSource({"element/7, 7", "element/, -1", "element/7x, -1", "element/99999999999999999999, -1"})
+    void decodesAForeignKeyOfTheListAsAnElementThatWasNeverAppended(String key, long element) {
+        assertThat(StoreClients.elementOf(key)).isEqualTo(element);
+    }
+
     @Test
     void passesWithoutABug() throws IOException {
         Episode episode = play("none", STEPS);
