@@ -15,11 +15,13 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -114,6 +116,11 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
                 throw new NullPointerException("log");
             } else if (flaw.equals("misconfigured")) {
                 throw new IllegalArgumentException("unknown option");
+            } else if (flaw.startsWith("wrapped_")) {
+                throw wrapped(
+                        flaw.endsWith("assertion")
+                                ? new IllegalStateException("no log")
+                                : new IllegalArgumentException("unknown option"));
             }
             Path file = context.data().resolve("log");
             if (flaw.startsWith("unreadable_") && Files.exists(file)) {
@@ -180,6 +187,15 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
                     : CompletableFuture.completedFuture(append(command));
         }
 
+        /** Returns the error of an asynchronous task, whose cause follows a long stack trace. */
+        private static RuntimeException wrapped(RuntimeException cause) {
+            StackTraceElement frame = new StackTraceElement("toy.Executor", "run", "Executor.java", 1);
+            RuntimeException wrapper = new CompletionException(cause);
+            wrapper.setStackTrace(Collections.nCopies(50, frame).toArray(StackTraceElement[]::new));
+            cause.setStackTrace(new StackTraceElement[] {new StackTraceElement("toy.Log", "open", "Log.java", 1)});
+            return wrapper;
+        }
+
         private synchronized long lastIndex() {
             return index;
         }
@@ -222,7 +238,7 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
 
         @Override
         public synchronized CompletableFuture<byte[]> read(byte[] query) {
-            if (reads++ == 0 && flaw.contains("hesitant")) {
+            if (reads++ == 0 && (flaw.contains("hesitant") || (flaw.equals("dice") && new Random().nextBoolean()))) {
                 context.injected("a failed read");
                 return CompletableFuture.failedFuture(new IllegalStateException("try again"));
             }

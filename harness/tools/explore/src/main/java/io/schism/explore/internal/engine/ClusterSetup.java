@@ -38,7 +38,7 @@ final class ClusterSetup {
                 var unused = cluster.start(node);
             }
         }
-        if (checked && cluster.failures.stream().anyMatch(ClusterSetup::showsBug)) {
+        if (checked && startShowsBug()) {
             return false;
         } else if (stepper.ended()) {
             // Wrong settings are more likely than a bug, so the exit does not count against the system.
@@ -87,8 +87,20 @@ final class ClusterSetup {
     }
 
     /** Returns whether a failed start is a busy loop or a programming error, which no wrong setting excuses. */
-    private static boolean showsBug(Incident.Failed start) {
-        return start.kind() == SystemFailure.NO_PROGRESS || InternalErrors.showsBug(start.log());
+    private boolean startShowsBug() throws IOException {
+        for (Incident.Failed start : cluster.failures) {
+            if (start.kind() == SystemFailure.NO_PROGRESS || InternalErrors.showsBug(start.log())) {
+                return true;
+            }
+            // An asynchronous start wraps its error, and the report of a crash may omit the frames of that cause.
+            for (SteppedNode node : cluster.nodes()) {
+                if (start.nodes().contains(node.name().name())
+                        && !InternalErrors.in(cluster.output(node, 0)).isEmpty()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** A cluster without heartbeats passes {@code heal}, because each election lets it commit something. */

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FailedSetupTest {
     @TempDir
@@ -41,9 +42,10 @@ class FailedSetupTest {
         return new Exploration(target, options, line -> {}).execute();
     }
 
-    @Test
-    void aBugAtTheFirstStartIsNewIfTheReferenceStarts() throws IOException {
-        Exploration.Result result = search("uninitialized", true);
+    @ParameterizedTest
+    @ValueSource(strings = {"uninitialized", "wrapped_assertion"})
+    void aBugAtTheFirstStartIsNewIfTheReferenceStarts(String flaw) throws IOException {
+        Exploration.Result result = search(flaw, true);
 
         assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.found().orElseThrow().reproducer().file()).content().contains("check-setup");
@@ -67,7 +69,7 @@ class FailedSetupTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"misconfigured, true", "uninitialized, false"})
+    @CsvSource({"misconfigured, true", "wrapped_rejection, true", "uninitialized, false"})
     void anExitThatTheSettingsOrTheAdapterMayHaveCausedIsUnknown(String flaw, boolean withReference)
             throws IOException {
         Exploration.Result result = search(flaw, withReference);
