@@ -52,6 +52,9 @@ public final class BuildComparison {
     /** A drifting schedule of a symptom that the reference has is compared at most once in this many episodes. */
     private static final int EPISODES_PER_SPOT_CHECK = 16;
 
+    /** This many directed episodes take about as long as one attempt to shrink a drifting schedule. */
+    private static final int EPISODES_PER_TURN = 6;
+
     private final EpisodePool tested;
     private final Reference reference;
     private final Catalog catalog;
@@ -69,6 +72,11 @@ public final class BuildComparison {
 
     private Consumer<Hit> mismatchListener = hit -> {};
     private int nextIndex;
+    private int openingLength;
+
+    /** The index of the episode before which no drifting schedule is examined, unless the opening ends sooner. */
+    private int endOfTurn;
+
     private int ordinals;
     private boolean previousMismatched;
 
@@ -152,18 +160,36 @@ public final class BuildComparison {
         if (!violations.isEmpty()) {
             classify(index, episode, violations);
         }
-        if (isOpen()) {
+        if (isOpen() && !isTurnOfSearch()) {
             searchReference();
         }
         if (isOpen() && nextIndex % EPISODES_PER_SPOT_CHECK == 0) {
             spotCheck();
         }
         // Searching on would pile up more suspects than the time after the search can resolve.
-        while (isOpen()
-                && (any(Suspect::awaitsReference)
-                        || (limits.shrinking().getAsBoolean() && any(Suspect::awaitsShrinking)))) {
+        while (isOpen() && (any(Suspect::awaitsReference) || (mayShrink() && any(Suspect::awaitsShrinking)))) {
             searchReference();
         }
+    }
+
+    /**
+     * Declares that the search starts with this many directed episodes. They often show one bug in several ways, so
+     * they take turns with the shrinking of a schedule that the reference cannot follow, which may never succeed.
+     */
+    public void expectOpening(int episodes) {
+        openingLength = episodes;
+    }
+
+    private void yieldToSearch() {
+        endOfTurn = nextIndex + EPISODES_PER_TURN;
+    }
+
+    private boolean isTurnOfSearch() {
+        return nextIndex < Math.min(endOfTurn, openingLength);
+    }
+
+    private boolean mayShrink() {
+        return limits.shrinking().getAsBoolean() && !isTurnOfSearch();
     }
 
     /**
@@ -177,6 +203,7 @@ public final class BuildComparison {
      * Gathers evidence after the search until no failure is undecided or the budget is spent, and returns a new one.
      */
     public Optional<NewFailure> finish() throws IOException {
+        openingLength = 0;
         for (int i = 0; i < GUARANTEED_EPISODES && !foundNew() && any(Suspect::needsEpisodes); i++) {
             compareFurtherEpisode(limits.running());
         }
@@ -235,6 +262,7 @@ public final class BuildComparison {
             }
             onReference.playKnownSchedules(mismatch.getKey(), limits.running());
             Hit hit = mismatch.getValue();
+            boolean first = !suspects.containsKey(mismatch.getKey());
             Suspect suspect = suspects.computeIfAbsent(
                     mismatch.getKey(), symptom -> new Suspect(symptom, hit, ++ordinals, onReference));
             suspect.addMismatch(index, hit);
@@ -242,6 +270,8 @@ public final class BuildComparison {
             if (comparable && suspect.hasScheduleToCompare() && !foundNew()) {
                 mismatchListener.accept(hit);
                 compareSchedule(suspect, outcome, limits.perShrink(), trial -> revealsNewFailure(suspect, trial));
+            } else if (first && suspect.awaitsShrinking() && !isTurnOfSearch()) {
+                yieldToSearch();
             }
         }
     }
@@ -316,14 +346,14 @@ public final class BuildComparison {
         Optional<Suspect> next = suspects.values().stream()
                 .filter(suspect -> !suspect.seenOnReference())
                 .min(Comparator.comparing((Suspect suspect) -> !suspect.awaitsReference())
-                        .thenComparing(suspect -> !(suspect.awaitsShrinking()
-                                && limits.shrinking().getAsBoolean()))
+                        .thenComparing(suspect -> !(suspect.awaitsShrinking() && mayShrink()))
                         .thenComparingInt(Suspect::mutations));
         if (next.isEmpty()) {
             return;
         }
-        if (next.get().needsShrinking() && limits.shrinking().getAsBoolean()) {
+        if (next.get().needsShrinking() && mayShrink()) {
             compareDriftingSchedule(next.get());
+            yieldToSearch();
         } else {
             compareMutation(next.get());
         }
@@ -359,7 +389,7 @@ public final class BuildComparison {
                 .filter(Suspect::hasScheduleToCompare)
                 .min(Comparator.comparingInt(Suspect::examinations)
                         .thenComparing(suspect -> suspect.symptom().explained()));
-        if (next.isPresent() && limits.shrinking().getAsBoolean()) {
+        if (next.isPresent() && mayShrink()) {
             compareDriftingSchedule(next.get());
         }
     }

@@ -135,6 +135,7 @@ final class FailureSearch {
                     progress,
                     options.reference()));
             change.get().attachTo(search);
+            comparison.expectOpening(search.openingLength());
         } else if (reference.isControl()) {
             search.onCompletion((episode, origin, searching) -> {
                 if (episode.result().verdict() == Verdict.INVALID) {

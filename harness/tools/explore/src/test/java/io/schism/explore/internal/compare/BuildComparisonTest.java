@@ -38,11 +38,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BuildComparisonTest {
     private static final String LOST_WRITE = "tick write crash read";
 
+    private static final String DRIFTING = "write read write settle";
+
     private static final int BUDGET_EPISODES = 60;
 
     private final List<Summary> summaries = new ArrayList<>();
     private String system = "toy-store";
     private boolean stopped;
+
+    /** How many episodes are directed. */
+    private int opening;
+
+    /** How many mutations and random episodes had been played after each episode of the search. */
+    private final List<Integer> experiments = new ArrayList<>();
 
     /** The steps of every random episode, and of every continuation. */
     private String randomSteps = "write read";
@@ -92,10 +100,12 @@ class BuildComparisonTest {
                     source,
                     new BuildComparison.Limits(new Deadline(() -> !stopped), budget, budget, Duration.ofHours(1)),
                     Episode::violations);
+            comparison.expectOpening(opening);
             found = Optional.empty();
             for (int i = 0; i < episodes.length && found.isEmpty(); i++) {
                 Episode episode = revealing.runFresh(SHAPE, script(episodes[i]));
-                found = comparison.add(episode, episode.violations(), false);
+                found = comparison.add(episode, episode.violations(), i < opening);
+                experiments.add(source.played.get());
             }
             if (found.isEmpty()) {
                 found = comparison.finish();
@@ -362,6 +372,27 @@ class BuildComparisonTest {
                 .containsExactly("read n1");
         assertThat(classify("stale_fragile", "fragile", steps).orElseThrow().steps())
                 .hasSize(4);
+    }
+
+    /** The reference stalls in the first episode, so it cannot follow those steps. */
+    @Test
+    void theOpeningGoesOnBeforeADriftingScheduleIsExamined() throws IOException {
+        opening = 10;
+
+        assertThat(classify("second_fragile", "wedged", DRIFTING, "tick", "read"))
+                .map(hit -> Harm.of(hit.failure()))
+                .hasValue(Harm.OUTAGE);
+        assertThat(experiments).containsOnly(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "3, 2", "10, 6"})
+    void aDriftingScheduleIsExaminedAfterOneTurnOrAtTheEndOfTheOpening(int directed, int skipped) throws IOException {
+        opening = directed;
+
+        var unused = classify("second", "wedged", (DRIFTING + ",tick".repeat(7)).split(","));
+
+        assertThat(experiments.stream().takeWhile(count -> count == 0)).hasSize(skipped);
     }
 
     @Test
