@@ -3,6 +3,7 @@ package io.schism.explore.internal.compare;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.engine.NodeActivity;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.schedule.Abridgment;
 import io.schism.explore.internal.schedule.ClusterShape;
@@ -35,10 +36,16 @@ final class ScheduleTrials {
     /** With how many seeds of the nodes' random numbers the reference must pass a schedule. */
     private static final int MIN_SEEDS = 8;
 
+    /** How many suffice if none of them has changed the reference's output. Fewer trials cannot show a rise. */
+    private static final int MIN_IRRELEVANT_SEEDS = 5;
+
     private static final int MAX_SEEDS = 24;
 
     /** A schedule of this length is readable, and the reference can play all of its {@link Variants}. */
     private static final int SHORT_SCHEDULE = 30;
+
+    /** Each trial of a longer schedule is so expensive that removing its steps one by one is hopeless. */
+    private static final int LONG_SCHEDULE = 500;
 
     private static final Set<SystemFailure> TIMED_OUT =
             Set.of(SystemFailure.NO_PROGRESS, SystemFailure.BROKEN_INVARIANT);
@@ -76,7 +83,7 @@ final class ScheduleTrials {
      * Creates the trials of one schedule.
      *
      * @param polishTime ends the shrinking of a short schedule whose trials have to wait out a stall or a broken
-     *     invariant
+     *     invariant, and that of a schedule which is very long and has not been halved
      */
     ScheduleTrials(
             EpisodePool tested,
@@ -178,9 +185,13 @@ final class ScheduleTrials {
         };
         boolean waits =
                 hit.failure().systemFailure().filter(TIMED_OUT::contains).isPresent();
-        BooleanSupplier goodEnough = () -> waits && shortest.get() <= SHORT_SCHEDULE && !polishTime.getAsBoolean();
+        int resistant = Math.max(LONG_SCHEDULE, hit.step() / 2);
+        BooleanSupplier gainsLittle = () -> (waits && shortest.get() <= SHORT_SCHEDULE) || shortest.get() > resistant;
         return ScheduleShrinker.shrink(
-                tested, hit, goal, () -> shrinkTime.getAsBoolean() && !goodEnough.getAsBoolean());
+                tested,
+                hit,
+                goal,
+                () -> shrinkTime.getAsBoolean() && (polishTime.getAsBoolean() || !gainsLittle.getAsBoolean()));
     }
 
     /** Returns the first violation of an anomaly that the reference lacks although it took the same steps. */
@@ -227,11 +238,16 @@ final class ScheduleTrials {
         }
         Fidelity fidelity = Fidelity.requiredOf(reference, original, hit);
         Sample sample = Sample.empty(ordinal);
-        for (int seed = 1; isWorthPlaying(seed, sample, fidelity.isMetBy(original, hit)); seed++) {
+        List<String> usualOutput = outputOf(original.episode());
+        int minSeeds = MIN_IRRELEVANT_SEEDS;
+        for (int seed = 1; isWorthPlaying(seed, minSeeds, sample, fidelity.isMetBy(original, hit)); seed++) {
             if (!running.getAsBoolean()) {
                 return abandoned(hit);
             }
             Reference.ReferenceReplay outcome = reference.play(hit.episode(), ReplayScript.lenient(steps, seed));
+            if (!outputOf(outcome.episode()).equals(usualOutput)) {
+                minSeeds = MIN_SEEDS;
+            }
             if (outcome.has(anomaly)) {
                 return reproduced(hit);
             } else if (fidelity.isMetBy(outcome, hit) && !sample.showsRise()) {
@@ -245,7 +261,8 @@ final class ScheduleTrials {
         if (!sample.showsRise() && !shrinkTime.getAsBoolean()) {
             return new Result(hit, false, sample, fidelity);
         }
-        Episode passing = reference.replay(hit.episode()).episode();
+        // A lenient replay that has followed the steps starts like an exact one.
+        Episode passing = (original.followed(hit) ? original : reference.replay(hit.episode())).episode();
         for (List<ScheduleStep> variant : Variants.of(hit.episode().lines(), passing.lines(), shape.voters())) {
             if (!running.getAsBoolean()) {
                 return abandoned(hit);
@@ -256,6 +273,15 @@ final class ScheduleTrials {
         }
         Result result = new Result(hit, false, sample, fidelity);
         return fidelity == Fidelity.SAME_STEPS && sample.showsRise() ? playOtherWindows(result, passing) : result;
+    }
+
+    /** Returns the messages, responses and exits of an episode in a fixed order, including those within its steps. */
+    private static List<String> outputOf(Episode episode) {
+        return episode.observations().stream()
+                .filter(activity -> activity.aspect() == NodeActivity.Aspect.OUTPUT)
+                .map(activity -> episode.stepOfEvent(activity.time()) + " " + activity.describe())
+                .sorted()
+                .toList();
     }
 
     /** Returns the result only if the reference lacks the symptom when it parks a thread elsewhere. */
@@ -297,8 +323,8 @@ final class ScheduleTrials {
     }
 
     /** A comparison that may prove a new bug is completed even if the time is spent. */
-    private boolean isWorthPlaying(int seed, Sample sample, boolean followed) {
-        if (seed <= MIN_SEEDS) {
+    private boolean isWorthPlaying(int seed, int minSeeds, Sample sample, boolean followed) {
+        if (seed <= minSeeds) {
             return followed || sample.build().failed() > 0 || shrinkTime.getAsBoolean();
         }
         return seed <= MAX_SEEDS && sample.build().failed() > 0 && !sample.showsRise() && !sample.rulesOutRise();

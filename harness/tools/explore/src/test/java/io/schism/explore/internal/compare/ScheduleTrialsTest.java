@@ -115,12 +115,46 @@ class ScheduleTrialsTest {
     }
 
     @Test
+    void theReferencePlaysMoreSeedsIfTheyChangeItsOutput() throws IOException {
+        assertThat(compareToys("none", "write write write read").sample().showsRise())
+                .isTrue();
+        int withIrrelevantSeeds = playedInFull.size();
+        playedInFull.clear();
+
+        assertThat(compareToys("dice", "write write write read").sample().showsRise())
+                .isTrue();
+        assertThat(playedInFull.size()).isGreaterThanOrEqualTo(withIrrelevantSeeds + 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 4", "600, 604"})
+    void onlyAVeryLongScheduleGoesToItsTrialsOnceTheTimeForPolishingIsSpent(int ticks, int remaining)
+            throws IOException {
+        ScheduleTrials.Result result = compareToys("none", "tick ".repeat(ticks) + "write write write read");
+
+        assertThat(result.sample().showsRise()).isTrue();
+        assertThat(result.shrunk().steps()).hasSize(remaining);
+    }
+
+    @Test
     void aRunbookThatStartsWithOtherTasksIsNotAbridged() {
         Abridgment abridgment = new Abridgment(Optional.empty(), Map.of("cleanup", tasks("vacuum")));
 
         assertThat(abridgment.select("cleanup", tasks("vacuum", "sweep"))).isEqualTo(tasks("vacuum"));
         assertThat(abridgment.select("cleanup", tasks("sweep", "vacuum"))).hasSize(2);
         assertThat(abridgment.select("other", tasks("vacuum", "sweep"))).hasSize(2);
+    }
+
+    /** The tested build has a stale read after three writes. There is time for shrinking, but not for polishing. */
+    private ScheduleTrials.Result compareToys(String referenceFlaw, String steps) throws IOException {
+        try (ToyBuilds builds = new ToyBuilds("toy-store", "stale", referenceFlaw)) {
+            Episode episode = builds.play(steps);
+            Reference.ReferenceReplay replay = builds.reference.replay(episode);
+            builds.reference.observe(playedInFull::add);
+            Catalog catalog = new Catalog(builds.system, builds.tested, builds.reference);
+            return new ScheduleTrials(builds.tested, builds.reference, catalog, 1, () -> true, () -> false, () -> true)
+                    .compare(Hit.of(episode, episode.violations().get(0)), replay, trial -> false);
+        }
     }
 
     /** The tested build stalls in the first task of each runbook. */
