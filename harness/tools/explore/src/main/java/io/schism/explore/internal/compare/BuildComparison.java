@@ -180,8 +180,9 @@ public final class BuildComparison {
         openingLength = episodes;
     }
 
-    private void yieldToSearch() {
-        endOfTurn = nextIndex + EPISODES_PER_TURN;
+    /** Each attempt that leaves a suspect undecided makes the next less promising, so the turns grow. */
+    private void yieldToSearch(Suspect suspect) {
+        endOfTurn = nextIndex + EPISODES_PER_TURN * (1 + suspect.examinations());
     }
 
     private boolean isTurnOfSearch() {
@@ -271,7 +272,7 @@ public final class BuildComparison {
                 mismatchListener.accept(hit);
                 compareSchedule(suspect, outcome, limits.perShrink(), trial -> revealsNewFailure(suspect, trial));
             } else if (first && suspect.awaitsShrinking() && !isTurnOfSearch()) {
-                yieldToSearch();
+                yieldToSearch(suspect);
             }
         }
     }
@@ -353,7 +354,7 @@ public final class BuildComparison {
         }
         if (next.get().needsShrinking() && mayShrink()) {
             compareDriftingSchedule(next.get());
-            yieldToSearch();
+            yieldToSearch(next.get());
         } else {
             compareMutation(next.get());
         }
