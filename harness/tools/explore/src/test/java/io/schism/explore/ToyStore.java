@@ -117,6 +117,8 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
             } else if (flaw.equals("misconfigured")) {
                 throw new IllegalArgumentException("unknown option");
             } else if (flaw.startsWith("wrapped_")) {
+                System.err.println("WARN java.lang.IllegalStateException: survived\n\tat toy.Index.add(Index.java:1)"
+                        + "\nINFO starting".repeat(5));
                 throw wrapped(
                         flaw.endsWith("assertion")
                                 ? new IllegalStateException("no log")

@@ -92,10 +92,9 @@ final class ClusterSetup {
             if (start.kind() == SystemFailure.NO_PROGRESS || InternalErrors.showsBug(start.log())) {
                 return true;
             }
-            // An asynchronous start wraps its error, and the report of a crash may omit the frames of that cause.
             for (SteppedNode node : cluster.nodes()) {
                 if (start.nodes().contains(node.name().name())
-                        && !InternalErrors.in(cluster.output(node, 0)).isEmpty()) {
+                        && InternalErrors.causedCrash(cluster.output(node, 0), start.log())) {
                     return true;
                 }
             }

@@ -72,6 +72,17 @@ public final class InternalErrors {
                                 || bugsIn(line).findAny().isPresent());
     }
 
+    /**
+     * Returns whether an internal error is among the causes of a crash, as when an asynchronous task has wrapped it.
+     *
+     * @param output all that the node has logged
+     * @param crash the lines of the crash, which name its causes but may omit their frames
+     */
+    static boolean causedCrash(String output, List<String> crash) {
+        return in(output).values().stream()
+                .anyMatch(error -> crash.contains("Caused by: " + error.lines().get(0)));
+    }
+
     private static Stream<String> bugsIn(String error) {
         return PROGRAMMING_ERROR
                 .matcher(error)
