@@ -36,8 +36,8 @@ final class ScheduleTrials {
     /** With how many seeds of the nodes' random numbers the reference must pass a schedule. */
     private static final int MIN_SEEDS = 8;
 
-    /** How many suffice if none of them has changed the reference's output. Fewer trials cannot show a rise. */
-    private static final int MIN_IRRELEVANT_SEEDS = 5;
+    /** The number of seeds that suffices if none has changed the reference's output. Fewer cannot show a rise. */
+    private static final int MIN_SEEDS_WITH_SAME_OUTPUT = 5;
 
     private static final int MAX_SEEDS = 24;
 
@@ -83,7 +83,7 @@ final class ScheduleTrials {
      * Creates the trials of one schedule.
      *
      * @param polishTime ends the shrinking of a short schedule whose trials have to wait out a stall or a broken
-     *     invariant, and that of a schedule which is very long and has not been halved
+     *     invariant, and that of a schedule which is very long and needs no variants
      */
     ScheduleTrials(
             EpisodePool tested,
@@ -185,8 +185,12 @@ final class ScheduleTrials {
         };
         boolean waits =
                 hit.failure().systemFailure().filter(TIMED_OUT::contains).isPresent();
-        int resistant = Math.max(LONG_SCHEDULE, hit.step() / 2);
-        BooleanSupplier gainsLittle = () -> (waits && shortest.get() <= SHORT_SCHEDULE) || shortest.get() > resistant;
+        // A long schedule gets few variants, so it must go on shrinking if messages or threads could be reordered.
+        boolean sequential = hit.episode().shape().size() == 1
+                && hit.steps().stream()
+                        .noneMatch(step -> step.kind().setsTrap() || step.kind().namesMessage());
+        BooleanSupplier gainsLittle =
+                () -> (waits && shortest.get() <= SHORT_SCHEDULE) || (sequential && shortest.get() > LONG_SCHEDULE);
         return ScheduleShrinker.shrink(
                 tested,
                 hit,
@@ -239,7 +243,7 @@ final class ScheduleTrials {
         Fidelity fidelity = Fidelity.requiredOf(reference, original, hit);
         Sample sample = Sample.empty(ordinal);
         List<String> usualOutput = outputOf(original.episode());
-        int minSeeds = MIN_IRRELEVANT_SEEDS;
+        int minSeeds = MIN_SEEDS_WITH_SAME_OUTPUT;
         for (int seed = 1; isWorthPlaying(seed, minSeeds, sample, fidelity.isMetBy(original, hit)); seed++) {
             if (!running.getAsBoolean()) {
                 return abandoned(hit);

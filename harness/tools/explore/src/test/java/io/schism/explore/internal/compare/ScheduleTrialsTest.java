@@ -15,6 +15,7 @@ import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -116,21 +117,30 @@ class ScheduleTrialsTest {
 
     @Test
     void theReferencePlaysMoreSeedsIfTheyChangeItsOutput() throws IOException {
-        assertThat(compareToys("none", "write write write read").sample().showsRise())
+        assertThat(compareToys("none", ToyBuilds.script("write write write read"))
+                        .sample()
+                        .showsRise())
                 .isTrue();
         int withIrrelevantSeeds = playedInFull.size();
         playedInFull.clear();
 
-        assertThat(compareToys("dice", "write write write read").sample().showsRise())
+        assertThat(compareToys("dice", ToyBuilds.script("write write write read"))
+                        .sample()
+                        .showsRise())
                 .isTrue();
         assertThat(playedInFull.size()).isGreaterThanOrEqualTo(withIrrelevantSeeds + 3);
     }
 
     @ParameterizedTest
-    @CsvSource({"100, 4", "600, 604"})
-    void onlyAVeryLongScheduleGoesToItsTrialsOnceTheTimeForPolishingIsSpent(int ticks, int remaining)
-            throws IOException {
-        ScheduleTrials.Result result = compareToys("none", "tick ".repeat(ticks) + "write write write read");
+    @CsvSource({"tick n1, 100, 4", "tick n1, 600, 604", "park n1 Server.missing:call, 600, 4"})
+    void onlyAVeryLongSequentialScheduleStopsShrinkingEarly(String first, int ticks, int remaining) throws IOException {
+        List<ScheduleStep> steps = new ArrayList<>(Collections.nCopies(ticks, ScheduleStep.parse("tick n1")));
+        steps.set(0, ScheduleStep.parse(first));
+        Stream.of("write n1", "write n1", "write n1", "read n1")
+                .map(ScheduleStep::parse)
+                .forEach(steps::add);
+
+        ScheduleTrials.Result result = compareToys("none", Stepper.Script.of(steps));
 
         assertThat(result.sample().showsRise()).isTrue();
         assertThat(result.shrunk().steps()).hasSize(remaining);
@@ -146,9 +156,9 @@ class ScheduleTrialsTest {
     }
 
     /** The tested build has a stale read after three writes. There is time for shrinking, but not for polishing. */
-    private ScheduleTrials.Result compareToys(String referenceFlaw, String steps) throws IOException {
+    private ScheduleTrials.Result compareToys(String referenceFlaw, Stepper.Script steps) throws IOException {
         try (ToyBuilds builds = new ToyBuilds("toy-store", "stale", referenceFlaw)) {
-            Episode episode = builds.play(steps);
+            Episode episode = builds.tested.runFresh(ToyBuilds.SHAPE, steps);
             Reference.ReferenceReplay replay = builds.reference.replay(episode);
             builds.reference.observe(playedInFull::add);
             Catalog catalog = new Catalog(builds.system, builds.tested, builds.reference);
