@@ -74,7 +74,7 @@ public final class BuildComparison {
     private int nextIndex;
     private int openingLength;
 
-    /** The index of the episode before which no drifting schedule is examined, unless the opening ends sooner. */
+    /** The index of the episode at which the search of the reference resumes, unless the opening ends sooner. */
     private int endOfTurn;
 
     private int ordinals;
@@ -180,9 +180,11 @@ public final class BuildComparison {
         openingLength = episodes;
     }
 
-    /** Each attempt that leaves a suspect undecided makes the next less promising, so the turns grow. */
+    /** Starts a turn of the search if a suspect is still open. It grows with each failed attempt to resolve that. */
     private void yieldToSearch(Suspect suspect) {
-        endOfTurn = nextIndex + EPISODES_PER_TURN * (1 + suspect.examinations());
+        if (!suspect.seenOnReference()) {
+            endOfTurn = nextIndex + EPISODES_PER_TURN * (1 + suspect.examinations());
+        }
     }
 
     private boolean isTurnOfSearch() {
@@ -271,7 +273,7 @@ public final class BuildComparison {
             if (comparable && suspect.hasScheduleToCompare() && !foundNew()) {
                 mismatchListener.accept(hit);
                 compareSchedule(suspect, outcome, limits.perShrink(), trial -> revealsNewFailure(suspect, trial));
-            } else if (first && suspect.awaitsShrinking() && !isTurnOfSearch()) {
+            } else if (first && !isTurnOfSearch()) {
                 yieldToSearch(suspect);
             }
         }
@@ -390,7 +392,7 @@ public final class BuildComparison {
                 .filter(Suspect::hasScheduleToCompare)
                 .min(Comparator.comparingInt(Suspect::examinations)
                         .thenComparing(suspect -> suspect.symptom().explained()));
-        if (next.isPresent() && mayShrink()) {
+        if (next.isPresent() && limits.shrinking().getAsBoolean()) {
             compareDriftingSchedule(next.get());
         }
     }

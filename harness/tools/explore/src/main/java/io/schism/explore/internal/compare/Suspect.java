@@ -105,7 +105,8 @@ final class Suspect {
     }
 
     void addSchedule(ScheduleTrials.Result result) {
-        shrinkable = result.shrunk().step() < example.step();
+        boolean exampleStillWaits = shrinkable && !nextSchedule().equals(example);
+        shrinkable = exampleStillWaits || result.shrunk().step() < example.step();
         if (result.reproduced()) {
             onReference.add(symptom);
         } else if (result.sample().showsRise() || (result.shrunk().step() <= example.step() && !showsInexactRise())) {

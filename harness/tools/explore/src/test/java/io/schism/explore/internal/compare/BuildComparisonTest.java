@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,8 +50,8 @@ class BuildComparisonTest {
     /** How many episodes are directed. */
     private int opening;
 
-    /** How many mutations and random episodes had been played after each episode of the search. */
-    private final List<Integer> experiments = new ArrayList<>();
+    /** The episodes of the search after which the reference played more than their replay. */
+    private final List<Integer> examinedAfter = new ArrayList<>();
 
     /** The steps of every random episode, and of every continuation. */
     private String randomSteps = "write read";
@@ -101,11 +102,16 @@ class BuildComparisonTest {
                     new BuildComparison.Limits(new Deadline(() -> !stopped), budget, budget, Duration.ofHours(1)),
                     Episode::violations);
             comparison.expectOpening(opening);
+            List<Episode> ofReference = new ArrayList<>();
+            reference.observe(ofReference::add);
             found = Optional.empty();
             for (int i = 0; i < episodes.length && found.isEmpty(); i++) {
                 Episode episode = revealing.runFresh(SHAPE, script(episodes[i]));
                 found = comparison.add(episode, episode.violations(), i < opening);
-                experiments.add(source.played.get());
+                if (ofReference.size() > 1) {
+                    examinedAfter.add(i);
+                }
+                ofReference.clear();
             }
             if (found.isEmpty()) {
                 found = comparison.finish();
@@ -382,7 +388,7 @@ class BuildComparisonTest {
         assertThat(classify("second_fragile", "wedged", DRIFTING, "tick", "read"))
                 .map(hit -> Harm.of(hit.failure()))
                 .hasValue(Harm.OUTAGE);
-        assertThat(experiments).containsOnly(0);
+        assertThat(examinedAfter).containsExactly(2);
     }
 
     @ParameterizedTest
@@ -392,7 +398,17 @@ class BuildComparisonTest {
 
         var unused = classify("second", "wedged", (DRIFTING + ",tick".repeat(7)).split(","));
 
-        assertThat(experiments.stream().takeWhile(count -> count == 0)).hasSize(skipped);
+        assertThat(examinedAfter).startsWith(skipped);
+    }
+
+    @Test
+    void theTurnOfTheSearchGrowsWhileADriftingScheduleRemainsUndecided() throws IOException {
+        opening = 30;
+        transientFlaw = Optional.of("second");
+
+        assertThat(classify("none", "wedged", Collections.nCopies(15, DRIFTING).toArray(String[]::new)))
+                .isEmpty();
+        assertThat(examinedAfter).containsExactly(6);
     }
 
     @Test
