@@ -58,7 +58,7 @@ final class EntryCanariesTest {
     @Test
     void saysWhyAnEntryIsNotVerified() {
         EntryCanaries canaries = new EntryCanaries(Duration.ofMinutes(1), () -> true, progress::add);
-        KnownBug hostile = BUG.with("reproducer", Map.of("set", Map.of("upgrade-to", "/bin/reboot")));
+        KnownBug hostile = BUG.with("reproducer", Map.of("set", Map.of("upgrade-to", "/bin/false")));
 
         assertThat(canaries.lapse("a", BUG, false, options(List.of()))).isEmpty();
         assertThat(canaries.lapse("b", hostile, false, options(List.of()))).isEmpty();

@@ -114,7 +114,7 @@ class RunReplayTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            read: serializable | upgrade-to: reboot | repeat it with --set upgrade-to
+            read: serializable | upgrade-to: whoami | repeat it with --set upgrade-to
             read: serializable | "@file": 1         | setting @file is malformed
             system: etcd       | system: other      | system (other)
             fault: kill        | fault: explode     | explode
@@ -246,12 +246,12 @@ class RunReplayTest {
 
     @Test
     void usesTheUsersValueForASettingThatNamesAProgram() throws IOException {
-        Path file = edited("read: serializable", "upgrade-to: reboot");
+        Path file = edited("read: serializable", "upgrade-to: whoami");
 
         var unused =
                 Replayer.open(file, options(":", Map.of("upgrade-to", "3.7"))).play(Optional.of("3.6"));
 
-        assertThat(scripted.calls().get(0)).contains("upgrade-to: '3.7'").doesNotContain("reboot");
+        assertThat(scripted.calls().get(0)).contains("upgrade-to: '3.7'").doesNotContain("whoami");
     }
 
     private RunReproducer whole() {
