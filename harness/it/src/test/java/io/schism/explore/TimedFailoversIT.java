@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.core.spi.run.Replayer.Stepwise;
+import io.schism.core.spi.run.LockStepService;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -20,10 +20,10 @@ class TimedFailoversIT {
     @ParameterizedTest
     @CsvSource({"200, false", "8000, true"})
     void aFailoverTakesATimeoutAndOnlyALongPauseCausesOne(long pauseMillis, boolean election) throws IOException {
-        Stepwise.Failovers found = Stepwise.installed()
+        LockStepService.Failovers found = LockStepService.require()
                 .measure(
                         Plugins.installed().system("ratis"),
-                        new Stepwise.FailoverPlan(
+                        new LockStepService.FailoverPlan(
                                 Optional.empty(),
                                 Map.of(
                                         "heartbeat",

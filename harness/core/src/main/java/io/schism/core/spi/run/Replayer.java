@@ -1,20 +1,17 @@
 package io.schism.core.spi.run;
 
-import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.internal.faults.PlanFile;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.input.InputValue;
-import io.schism.results.RecordedCall;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.viewer.ViewerRecording;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.function.Function;
 
 /**
  * Plays one kind of recording again, for {@code replay}, {@code bisect} and the regression files of a campaign. A
@@ -221,137 +217,5 @@ public interface Replayer {
                 case INCONCLUSIVE -> "inconclusive: " + reason;
             };
         }
-    }
-
-    /**
-     * A replayer of schedules that also lets its caller choose further steps, each after seeing the last. Steps are
-     * lines of a schedule file, and going back means playing a shorter schedule. Thread-safe.
-     */
-    interface Stepwise {
-        /**
-         * Returns the installed one.
-         *
-         * @throws UsageException if there is none
-         */
-        static Stepwise installed() {
-            return ServiceLoader.load(Replayer.class).stream()
-                    .map(ServiceLoader.Provider::get)
-                    .filter(Stepwise.class::isInstance)
-                    .map(Stepwise.class::cast)
-                    .findFirst()
-                    .orElseThrow(() -> new UsageException("lock-step needs the module schism-explore; add it"));
-        }
-
-        /**
-         * Starts a cluster, applies the steps of a schedule and then those that the caller chooses, and stops the
-         * cluster. A step that does not apply is skipped.
-         *
-         * @param schedule the text of a schedule file, which need not have a step
-         * @param binary the value of {@code --binary}
-         * @param settings the values of {@code --set}, which override those of the schedule
-         * @param next returns the next step, or empty to end; it may block
-         * @return the last state
-         * @throws UsageException if the schedule, a step or an option is invalid, or rules out lock-step
-         * @throws IOException if the harness or the machine fails; the message is one line
-         */
-        State play(
-                Plugins plugins,
-                String schedule,
-                Optional<String> binary,
-                Map<String, String> settings,
-                Function<State, Optional<String>> next)
-                throws IOException;
-
-        /**
-         * Stops the leader of a new cluster again and again, with all timers and messages on one virtual clock, and
-         * checks the history and the rules of Raft.
-         *
-         * @throws UsageException if the system, a setting or this machine rules out lock-step
-         * @throws IOException if the harness or the machine fails, or the thread is interrupted; the message is one
-         *     line
-         */
-        Failovers measure(DatabaseProvider system, FailoverPlan plan) throws IOException;
-
-        /**
-         * What to {@link #measure}.
-         *
-         * @param latencies the one-way latency from each node to each other
-         * @param pause the length of a leader pause before every fifth failover; zero for none
-         * @param budget the real time after which no failover starts
-         */
-        record FailoverPlan(
-                Optional<String> binary,
-                Map<String, String> settings,
-                List<List<Duration>> latencies,
-                Duration pause,
-                int failovers,
-                Duration budget,
-                long seed) {}
-
-        /**
-         * What was measured.
-         *
-         * @param outages the virtual time from each stop of a leader until a write succeeded
-         * @param pauses for each pause, whether it caused an election
-         * @param verdict unknown if the cluster did not recover
-         */
-        record Failovers(List<Duration> outages, List<Boolean> pauses, Verdict verdict, String reason) {}
-
-        /**
-         * An episode so far.
-         *
-         * @param software the name and version of the servers
-         * @param header the lines of its schedule file that precede the steps
-         * @param steps the steps that have applied, each with its recording
-         * @param moments the cluster before the first step, and after each
-         * @param calls the history, in the order of invocations
-         * @param divergence how the first step of the schedule that differed from its recording did so; empty if none
-         *     did
-         */
-        record State(
-                String software,
-                String header,
-                List<String> steps,
-                List<Moment> moments,
-                List<Call> calls,
-                ViewerRecording recording,
-                Verdict verdict,
-                String divergence) {}
-
-        /**
-         * The cluster between two steps.
-         *
-         * @param timers for each node, the time since it last restarted its election timer, as a fraction of the
-         *     shortest election timeout
-         * @param waiting the messages that can be delivered, oldest first
-         * @param down the nodes that are stopped
-         * @param cut the links that are cut, each as its sender and its receiver
-         * @param clock the reading of the shared clock in nanoseconds, or 0 if there is none
-         */
-        record Moment(
-                Map<String, Double> timers,
-                List<Waiting> waiting,
-                List<String> down,
-                List<List<String>> cut,
-                long clock) {}
-
-        /**
-         * A request and its outcome. Times are those of the recording.
-         *
-         * @param to the time of its completion, or -1
-         * @param request the value of the invocation, in JSON
-         * @param response the value of the completion, in JSON
-         */
-        record Call(
-                String node,
-                long from,
-                long to,
-                RecordedCall.Ending ending,
-                String f,
-                String request,
-                String response) {}
-
-        /** A message, and the step that delivers it. */
-        record Waiting(String step, ViewerRecording.Message message) {}
     }
 }

@@ -3,7 +3,7 @@ package io.schism.tune.internal;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
-import io.schism.core.spi.run.Replayer.Stepwise;
+import io.schism.core.spi.run.LockStepService;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.InjectedStall.Kind;
 import io.schism.tune.internal.TrialLog.Event;
@@ -120,10 +120,10 @@ public record FailoverTrials(
                                 .dividedBy(2))
                         .toList())
                 .toList();
-        Stepwise.Failovers found = Stepwise.installed()
+        LockStepService.Failovers found = LockStepService.require()
                 .measure(
                         conditions.provider(),
-                        new Stepwise.FailoverPlan(
+                        new LockStepService.FailoverPlan(
                                 conditions.program(),
                                 conditions.settings(timeouts),
                                 latencies,

@@ -6,23 +6,16 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
-import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.options.TestNames;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
-import io.schism.core.spi.run.ScheduleSearch;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.explore.internal.engine.TimedFailovers;
 import io.schism.explore.internal.run.FailureStory;
-import io.schism.explore.internal.run.GuidedSearch;
-import io.schism.explore.internal.run.InteractivePlayer;
 import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.run.ScheduleComparison;
 import io.schism.explore.internal.run.ScheduleReplay;
-import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
-import io.schism.explore.internal.search.EpisodePool;
 import io.schism.nemesis.input.InputValue;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
@@ -39,49 +32,14 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Replays the schedules of {@code explore} in lock-step. */
-public final class ScheduleReplayer implements Replayer, Replayer.Stepwise, ScheduleSearch {
-    @Override
-    public Optional<Found> search(
-            DatabaseProvider system, Clues clues, Path runs, Duration limit, Jobs jobs, Consumer<Runnable> started)
-            throws IOException {
-        return GuidedSearch.search(system, clues, runs, limit, jobs, started);
-    }
-
-    @Override
-    public State play(
-            Plugins plugins,
-            String schedule,
-            Optional<String> binary,
-            Map<String, String> settings,
-            Function<State, Optional<String>> next)
-            throws IOException {
-        return InteractivePlayer.play(plugins, schedule, binary, settings, next);
-    }
-
-    @Override
-    public Failovers measure(DatabaseProvider provider, FailoverPlan plan) throws IOException {
-        if (!(provider instanceof LockStep system)) {
-            throw new UsageException(provider.name() + " cannot run in lock-step");
-        }
-        ClusterShape shape = new ClusterShape(plan.latencies().size(), 0, false, plan.settings());
-        try (EpisodePool pool = new EpisodePool(system, plan.binary(), 1)) {
-            TimedFailovers script = new TimedFailovers(pool.servers(plan.settings()), plan);
-            pool.open(Optional.empty());
-            return script.result(
-                    pool.run(shape, script, () -> true).orElseThrow().requireComplete());
-        }
-    }
-
+public final class ScheduleReplayer implements Replayer {
     @Override
     public Optional<Recording> read(Path path, Options options) throws IOException {
         Optional<InputValue> stepped = Replayer.testAt(path).filter(input -> isSchedule(TestFile.read(input)));

@@ -6,8 +6,8 @@ import io.schism.api.system.TestDefaults;
 import io.schism.api.system.VariedSettings;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.core.spi.options.Jobs;
-import io.schism.core.spi.run.ScheduleSearch;
-import io.schism.core.spi.run.ScheduleSearch.Clues;
+import io.schism.core.spi.run.LockStepService;
+import io.schism.core.spi.run.LockStepService.Clues;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.explore.internal.schedule.EpisodeWorkload;
 import io.schism.explore.internal.schedule.StepKind;
@@ -52,8 +52,8 @@ public final class GuidedSearch {
 
     private GuidedSearch() {}
 
-    /** Implements {@link ScheduleSearch#search}. */
-    public static Optional<ScheduleSearch.Found> search(
+    /** Implements {@link LockStepService#search}. */
+    public static Optional<LockStepService.Found> search(
             DatabaseProvider system, Clues clues, Path runs, Duration limit, Jobs jobs, Consumer<Runnable> started)
             throws IOException {
         RunInfo run = clues.run();
@@ -82,7 +82,7 @@ public final class GuidedSearch {
         return exploration
                 .execute()
                 .found()
-                .map(found -> new ScheduleSearch.Found(
+                .map(found -> new LockStepService.Found(
                         found.reproducer().file(),
                         found.reproducer().steps(),
                         found.reproducer().story().violation(),

@@ -11,10 +11,10 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.core.spi.run.Replayer.Stepwise;
-import io.schism.core.spi.run.Replayer.Stepwise.Moment;
-import io.schism.core.spi.run.Replayer.Stepwise.State;
-import io.schism.core.spi.run.Replayer.Stepwise.Waiting;
+import io.schism.core.spi.run.LockStepService;
+import io.schism.core.spi.run.LockStepService.Moment;
+import io.schism.core.spi.run.LockStepService.State;
+import io.schism.core.spi.run.LockStepService.Waiting;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.HeldMessages;
 import io.schism.explore.internal.engine.SetupOptions;
@@ -58,7 +58,7 @@ public final class InteractivePlayer {
 
     private InteractivePlayer() {}
 
-    /** Implements {@link Stepwise#play}. */
+    /** Implements {@link LockStepService#play}. */
     public static State play(
             Plugins plugins,
             String text,
@@ -261,10 +261,10 @@ public final class InteractivePlayer {
                     .toList());
         }
 
-        private static Stepwise.Call callOf(RecordedCall call) {
+        private static LockStepService.Call callOf(RecordedCall call) {
             Operation invocation = call.invocation();
             Operation completion = call.completion();
-            return new Stepwise.Call(
+            return new LockStepService.Call(
                     Objects.requireNonNull(invocation.node()),
                     call.start(),
                     completion == null ? -1 : call.end(),

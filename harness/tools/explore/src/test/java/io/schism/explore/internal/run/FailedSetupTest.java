@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.core.spi.run.Replayer.Stepwise;
+import io.schism.core.spi.run.LockStepService;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.explore.ToyStore;
 import io.schism.explore.internal.search.SearchFocus;
@@ -58,7 +58,7 @@ class FailedSetupTest {
     void playChecksTheSetupIfTheScheduleAsksForIt() throws IOException {
         String schedule = "system toy-store\ncluster voters=1 learners=0 disks=off\n\ncheck-setup\n";
 
-        Stepwise.State state = InteractivePlayer.play(
+        LockStepService.State state = InteractivePlayer.play(
                 Plugins.load(getClass().getClassLoader(), List.of(new ToyStore())),
                 schedule,
                 Optional.empty(),

@@ -2,7 +2,6 @@ package io.schism.learn.internal.command;
 
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.LockStep;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
@@ -10,6 +9,7 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
+import io.schism.core.spi.run.LockStepService;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.play.PlayOptions;
@@ -158,14 +158,7 @@ public final class PlayCommand extends Subcommand {
     private String emptySchedule() {
         DatabaseProvider provider =
                 system == null ? plugins().defaultSystem() : plugins().system(system);
-        StringBuilder text = new StringBuilder("system " + provider.name() + "\ncluster voters="
-                + Objects.requireNonNullElse(nodes, DEFAULT_NODES) + "\n");
-        if (provider instanceof LockStep stepped) {
-            stepped.lockStepSettings(Map.of())
-                    .usual()
-                    .forEach((name, value) -> text.append("set " + name + "=" + value + "\n"));
-        }
-        return text.toString();
+        return LockStepService.require().emptySchedule(provider, Objects.requireNonNullElse(nodes, DEFAULT_NODES));
     }
 
     /** Reads a file, or else the schedule of a lesson that has this name. */

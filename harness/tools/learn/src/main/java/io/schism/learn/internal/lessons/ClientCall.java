@@ -15,7 +15,7 @@ import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.checkers.store.StoreResponse.TxnResult;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
-import io.schism.core.spi.run.Replayer.Stepwise.Call;
+import io.schism.core.spi.run.LockStepService.Call;
 import io.schism.results.RecordedCall.Ending;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.schism.learn.internal.lessons;
 
 import io.schism.checkers.Verdict;
-import io.schism.core.spi.run.Replayer.Stepwise.Moment;
+import io.schism.core.spi.run.LockStepService.Moment;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Experiment.Stepped;

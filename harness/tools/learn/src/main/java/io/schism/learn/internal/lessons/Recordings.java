@@ -4,8 +4,8 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.core.spi.run.Replayer.Stepwise;
-import io.schism.core.spi.run.Replayer.Stepwise.Moment;
+import io.schism.core.spi.run.LockStepService;
+import io.schism.core.spi.run.LockStepService.Moment;
 import io.schism.learn.internal.lessons.Counterexample.EventTime;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
@@ -55,7 +55,7 @@ public final class Recordings {
             Object run,
             Verdict verdict,
             List<Moment> moments,
-            List<Stepwise.Call> calls) {}
+            List<LockStepService.Call> calls) {}
 
     /** A {@link Phrase} about the run. {@code time} is that of its event in nanoseconds, if it has one. */
     public record Line(@Nullable Long time, String key, List<String> arguments) {
@@ -148,7 +148,7 @@ public final class Recordings {
      */
     public Recorded record(Experiment experiment) throws IOException {
         if (experiment instanceof Stepped stepped) {
-            Stepwise.State played = Stepwise.installed()
+            LockStepService.State played = LockStepService.require()
                     .play(plugins, stepped.schedule(), Optional.empty(), Map.of(), state -> Optional.empty());
             if (!played.divergence().isEmpty()) {
                 throw new EnvironmentException(stepped.name() + ": " + played.divergence() + "; correct the schedule");

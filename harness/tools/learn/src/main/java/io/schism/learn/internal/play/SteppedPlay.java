@@ -4,8 +4,8 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.core.spi.run.Replayer.Stepwise;
-import io.schism.core.spi.run.Replayer.Stepwise.State;
+import io.schism.core.spi.run.LockStepService;
+import io.schism.core.spi.run.LockStepService.State;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -80,7 +80,7 @@ public final class SteppedPlay implements AutoCloseable {
      * @throws EnvironmentException if the harness or the machine fails
      */
     public Verdict run(Consumer<URI> ready) {
-        Stepwise player = Stepwise.installed();
+        LockStepService player = LockStepService.require();
         try {
             for (String schedule = options.schedule(); ; ) {
                 State last = player.play(

@@ -2,13 +2,12 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.provider.Placement;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.LockStep;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.core.spi.run.ScheduleSearch;
+import io.schism.core.spi.run.LockStepService;
 import io.schism.results.RunInfo;
 import io.schism.results.spec.Expectation;
 import io.schism.results.spec.TestKey;
@@ -51,11 +50,10 @@ public final class LockStepShrinker {
         RecordedIncident incident = new RecordedIncident(plugins, run, Optional.empty());
         RunInfo info = incident.info();
         DatabaseProvider system = plugins.system(incident.system());
-        Optional<ScheduleSearch> search = ScheduleSearch.installed();
+        Optional<LockStepService> search = LockStepService.installed().filter(lockStep -> lockStep.supports(system));
         // Lock-step cannot start the servers of an image or a remote host. If trials.jsonl exists, an earlier
         // command has begun to shrink in real time, and this one resumes it.
         if (search.isEmpty()
-                || !(system instanceof LockStep)
                 || Files.exists(run.path().resolve("shrunk/trials.jsonl"))
                 || info.test().has(TestKey.ENDPOINTS)
                 || plugins.environments().stream()
@@ -67,7 +65,7 @@ public final class LockStepShrinker {
         List<FaultPeriod> faults = incident.faultsBeforeViolation().stream()
                 .map(InjectedFault::period)
                 .toList();
-        ScheduleSearch.Clues clues = new ScheduleSearch.Clues(
+        LockStepService.Clues clues = new LockStepService.Clues(
                 info,
                 expected.guarantee(),
                 !expected.bug().isEmpty(),
@@ -76,7 +74,7 @@ public final class LockStepShrinker {
         Duration limit = budget.dividedBy(4);
         progress.accept("searching in lock-step for the same kind of violation (" + expected.guarantee()
                 + "), for up to " + Formats.duration(limit.toNanos()));
-        Optional<ScheduleSearch.Found> found;
+        Optional<LockStepService.Found> found;
         try {
             found = search.get().search(system, clues, RunShrinker.trialsIn(run.path()), limit, jobs, this::started);
         } catch (UsageException e) {
@@ -90,7 +88,7 @@ public final class LockStepShrinker {
                     .orElse("  no episode had it"));
             return Optional.empty();
         }
-        ScheduleSearch.Found schedule = found.get();
+        LockStepService.Found schedule = found.get();
         Path file = run.path().resolve("shrunk/reproducer-" + incident.id() + ".schedule");
         AtomicFile.write(file, Files.readString(schedule.file()));
         return Optional.of(new RunShrinker.Result(

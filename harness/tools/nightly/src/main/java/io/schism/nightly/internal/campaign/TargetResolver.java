@@ -7,7 +7,6 @@ import io.schism.api.environment.provider.Placement;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.LockStep;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
@@ -17,6 +16,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.LockStepService;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.plan.FaultLabel;
@@ -272,7 +272,9 @@ final class TargetResolver {
             }
         }
         boolean explores = matrix.explores()
-                && type instanceof LockStep
+                && LockStepService.installed()
+                        .filter(lockStep -> lockStep.supports(type))
+                        .isPresent()
                 && matrix.plugins().environment(entry.environment()).placement() == Placement.PROCESSES;
         return new CampaignTarget(
                 name,
