@@ -6,7 +6,6 @@ import io.schism.etcd.internal.EtcdProvider;
 import io.schism.explore.internal.engine.BusyLoops;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
-import io.schism.explore.internal.schedule.Abridgment;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.search.EpisodePool;
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BusyLoopTrialsIT {
     private static final String ENDLESS = "while :; do :; done";
 
-    /** Computes for 170 clock ticks of 10 ms, which exceeds only the short limit. */
+    /** Computes for 170 clock ticks of 10 ms, which is within the limit. */
     private static final String SLOW = """
             until [ $((${user:-0} + ${system:-0})) -ge 170 ]; do
                 read -r _ _ _ _ _ _ _ _ _ _ _ _ _ user system _ </proc/self/stat
@@ -43,11 +42,10 @@ class BusyLoopTrialsIT {
     }
 
     @Test
-    void reportsAnEndlessLoopAsItRecursUnderTheFullLimit() throws IOException {
+    void anEndlessLoopIsNew() throws IOException {
         ScheduleTrials.Result result = compareAfterOneEndlessLoop(ENDLESS);
 
         assertThat(result.sample().showsRise()).isTrue();
-        assertThat(result.shrunk().episode().shape().abridgment()).isEqualTo(Abridgment.NONE);
         assertThat(result.shrunk().failure().message()).doesNotContain("limit of 0 CPU seconds");
     }
 

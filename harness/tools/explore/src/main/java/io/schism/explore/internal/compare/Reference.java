@@ -15,7 +15,6 @@ import io.schism.explore.internal.engine.SetupOptions;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.process.SiteMapping;
-import io.schism.explore.internal.schedule.Abridgment;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -253,13 +252,9 @@ public final class Reference implements AutoCloseable {
         pool.onStuck(listener);
     }
 
-    /** Adds a receiver of every later episode that is played in full. An abridged one can fail without a bug. */
+    /** Adds a receiver of every later episode. */
     void observe(Consumer<Episode> receiver) {
-        observer = observer.andThen(episode -> {
-            if (episode.shape().abridgment().equals(Abridgment.NONE)) {
-                receiver.accept(episode);
-            }
-        });
+        observer = observer.andThen(receiver);
     }
 
     /**

@@ -5,7 +5,6 @@ import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.NodeActivity;
 import io.schism.explore.internal.engine.Stepper;
-import io.schism.explore.internal.schedule.Abridgment;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleStep;
@@ -28,9 +27,6 @@ import java.util.function.BooleanSupplier;
  * more. A harmless change can move a timeout or a message, after which the steps mean something else. To offset that
  * bias, the trials use other random numbers than the search, and count only if the reference takes every step. The
  * reference also plays the {@link Variants}, and a single failure on it voids the trials.
- *
- * <p>If replays are expensive, both builds get the same {@link Abridgment}. Only a rise is taken from such trials, and
- * only if the shrunk schedule, played in full, then fails on the tested build and not on the reference.
  */
 final class ScheduleTrials {
     /** With how many seeds of the nodes' random numbers the reference must pass a schedule. */
@@ -113,58 +109,13 @@ final class ScheduleTrials {
         // Preserving only the symptom strips what made the builds drift apart, but can slip to an old bug of that kind.
         Result plain = catalog.symptomsIn(replay.episode()).containsKey(catalog.symptomOf(hit))
                 ? reproduced(hit)
-                : playShrunk(hit, shortcut);
+                : play(shrinkSymptom(hit, shortcut));
         if (plain.sample().showsRise() || !replay.followed(hit)) {
             return plain;
         }
         Result differential =
                 play(ScheduleShrinker.shrink(tested, hit, trial -> unmatched(trial, anomaly), shrinkTime));
         return differential.sample().showsRise() ? differential : plain;
-    }
-
-    /** Shrinks and plays a schedule in abridged form if it has one, and in full unless that has shown a new failure. */
-    private Result playShrunk(Hit hit, Shortcut shortcut) throws IOException {
-        // The reference may show a known bug only later; see showsKnownBugLater.
-        Abridgment abridgment = catalog.symptomOf(hit).explained()
-                ? Abridgment.NONE
-                : Abridgments.of(hit, tested.servers(hit.episode().shape().settings()));
-        Hit brief = new Hit(hit.episode().replayedWith(abridgment), hit.failure(), hit.step());
-        if (abridgment.equals(Abridgment.NONE) || isPremature(brief)) {
-            return play(shrinkSymptom(hit, shortcut));
-        }
-        Result abridged = play(shrinkSymptom(
-                brief, trial -> hit.in(trial).isEmpty() && shortcut.takes(trial.replayedWith(Abridgment.NONE))));
-        Optional<Hit> full = inFull(abridged.shrunk(), hit);
-        if (full.isEmpty()) {
-            return play(shrinkSymptom(hit, shortcut));
-        }
-        return abridged.sample().showsRise() && passesOnReference(full.get())
-                ? new Result(full.get(), false, abridged.sample(), abridged.fidelity())
-                : play(full.get());
-    }
-
-    /** Returns the failure of an abridged trial if its schedule, played in full, has the symptom of the original. */
-    private Optional<Hit> inFull(Hit abridged, Hit original) throws IOException {
-        Episode shrunk = abridged.episode().replayedWith(Abridgment.NONE);
-        Optional<Episode> replay = tested.run(shrunk.shape(), Stepper.Script.of(shrunk.steps()), running);
-        return replay.isPresent() ? catalog.sameSymptomAs(original).in(replay.get()) : Optional.empty();
-    }
-
-    /**
-     * Returns whether a shortened limit is too short for these steps: the reference exceeds it too, but meets the full
-     * one. Shrinking would otherwise slip from a stall to any schedule that recovers slowly.
-     */
-    private boolean isPremature(Hit trial) throws IOException {
-        Episode episode = trial.episode();
-        Anomaly anomaly = trial.failure().anomaly();
-        return episode.shape().abridgment().shortened().isPresent()
-                && reference.replay(episode).has(anomaly)
-                && !reference.replay(episode.replayedWith(Abridgment.NONE)).has(anomaly);
-    }
-
-    private boolean passesOnReference(Hit hit) throws IOException {
-        Reference.ReferenceReplay outcome = reference.replay(hit.episode());
-        return outcome.episode().conclusive() && !outcome.has(hit.failure().anomaly());
     }
 
     /**
@@ -174,9 +125,7 @@ final class ScheduleTrials {
         AtomicInteger shortest = new AtomicInteger(hit.step());
         ScheduleShrinker.Goal goal = trial -> {
             Optional<Hit> same = catalog.sameSymptomAs(hit).in(trial);
-            if (same.isPresent() && isPremature(same.get())) {
-                return Optional.empty();
-            } else if (same.isPresent()) {
+            if (same.isPresent()) {
                 shortest.set(same.get().step());
             } else if (2 * trial.lines().size() <= shortest.get() && shortcut.takes(trial)) {
                 superseded = true;

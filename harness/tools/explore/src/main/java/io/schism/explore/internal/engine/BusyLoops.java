@@ -5,8 +5,6 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.process.ControlledProcess;
 import io.schism.explore.internal.process.VirtualProcess;
-import io.schism.explore.internal.schedule.Abridgment;
-import io.schism.explore.internal.schedule.Abridgment.Limit;
 import io.schism.linux.spi.step.BusyLoopException;
 import io.schism.linux.spi.step.SteppedProcess;
 import java.io.IOException;
@@ -46,17 +44,15 @@ public final class BusyLoops {
     private static final int MAX_STACK_LINES = 30;
 
     private final SteppedCluster cluster;
-    private final int divisor;
     private Optional<Duration> limit = Optional.empty();
 
-    BusyLoops(SteppedCluster cluster, Abridgment abridgment) {
+    BusyLoops(SteppedCluster cluster) {
         this.cluster = cluster;
-        divisor = abridgment.divisorOf(Limit.CPU_TIME);
     }
 
     /** Sets the CPU limit of a process, beyond which it is examined for a busy loop. */
     void watch(SteppedProcess process) {
-        process.limitCpuTime(limit.orElse(FIRST_START_LIMIT).dividedBy(divisor));
+        process.limitCpuTime(limit.orElse(FIRST_START_LIMIT));
     }
 
     /** Derives the limit from a node that has completed its start, unless there already is one. */

@@ -14,7 +14,6 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftChecker;
 import io.schism.checkers.txn.ListAppend;
 import io.schism.explore.internal.process.Preemption;
-import io.schism.explore.internal.schedule.Abridgment;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.Occurrence;
 import io.schism.explore.internal.schedule.ScheduleFile.Line;
@@ -110,29 +109,6 @@ public record Episode(
             throw new IOException(stuck.get().describe());
         }
         return this;
-    }
-
-    /** Returns this episode with a shape that gives its replays another abridgment. */
-    public Episode replayedWith(Abridgment abridgment) {
-        return new Episode(
-                shape.withAbridgment(abridgment),
-                lines,
-                causes,
-                parks,
-                counts,
-                milestones,
-                observations,
-                powerFailures,
-                history,
-                checker,
-                trace,
-                roles,
-                output,
-                protocol,
-                brokenRules,
-                result,
-                stuck,
-                reached);
     }
 
     /** Returns a result that counts its violations. */

@@ -69,7 +69,6 @@ final class EpisodeCheck {
                         log.elections(),
                         cluster.transitions.firstRequests(),
                         log.served,
-                        log.tasksLeft,
                         Map.copyOf(log.tolerated)),
                 log.milestones,
                 log.observations,

@@ -11,7 +11,6 @@ import java.util.Map;
  * @param firstRequests how often a kind of request reached a member between a {@linkplain MemberTransitions transition}
  *     and its next message, by IDs such as {@code read-after-restart}
  * @param served how many requests succeeded that a step such as {@link StepKind#SERVE} required
- * @param tasksLeft how many tasks of a runbook had not begun when the episode ended in it
  * @param tolerated how often each tolerance was used, without those that were not
  */
 public record EpisodeCounts(
@@ -19,7 +18,6 @@ public record EpisodeCounts(
         int elections,
         Map<String, Long> firstRequests,
         int served,
-        int tasksLeft,
         Map<Tolerance, Long> tolerated) {
     /** Returns how often a tolerance was used. */
     public long of(Tolerance tolerance) {

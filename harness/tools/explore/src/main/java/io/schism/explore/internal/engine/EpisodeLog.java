@@ -55,9 +55,6 @@ final class EpisodeLog {
     /** See {@link EpisodeCounts#served}. */
     int served;
 
-    /** See {@link EpisodeCounts#tasksLeft}. */
-    int tasksLeft;
-
     /**
      * Whether a leader may serve reads without confirming its leadership. Only the history can then show a wrong read.
      */

@@ -2,8 +2,6 @@ package io.schism.explore.internal.engine;
 
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.explore.internal.engine.HeldMessages.Held;
-import io.schism.explore.internal.schedule.Abridgment;
-import io.schism.explore.internal.schedule.Abridgment.Limit;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -25,20 +23,17 @@ final class FairDelivery {
 
     private final Stepper stepper;
     private final HeldMessages messages;
-    private final int maxBatch;
-    private int batch;
+    private int batch = MAX_BATCH;
 
-    FairDelivery(Stepper stepper, HeldMessages messages, Abridgment abridgment) {
+    FairDelivery(Stepper stepper, HeldMessages messages) {
         this.stepper = stepper;
         this.messages = messages;
-        maxBatch = MAX_BATCH / abridgment.divisorOf(Limit.EXCHANGE);
-        batch = maxBatch;
     }
 
     /** Delivers messages until none is left or the batch is complete. Throttling delays only their consequences. */
     void drain() throws IOException {
         Map<List<Node>, Integer> heartbeats = new HashMap<>();
-        int limit = Math.min(maxBatch, batch + messages.all().size());
+        int limit = Math.min(MAX_BATCH, batch + messages.all().size());
         for (int i = 0; i < limit && !messages.all().isEmpty() && !stepper.ended(); i++) {
             Held next = messages.all().get(0);
             ScheduleStep delivery = messages.stepFor(next);
@@ -48,17 +43,17 @@ final class FairDelivery {
                 stepper.perform(delivery);
             }
         }
-        batch = messages.all().isEmpty() ? Math.min(maxBatch, 2 * batch) : THROTTLED_BATCH;
+        batch = messages.all().isEmpty() ? Math.min(MAX_BATCH, 2 * batch) : THROTTLED_BATCH;
     }
 
     /** Lifts the throttling for one batch, in case the exchange is a long transfer and not a loop. */
     void unthrottle() {
-        batch = maxBatch;
+        batch = MAX_BATCH;
     }
 
     /** A small batch must end an echo too, or that would pass for a message loop. */
     private int maxEchoes() {
-        return batch < maxBatch ? 1 : MAX_ECHOES;
+        return batch < MAX_BATCH ? 1 : MAX_ECHOES;
     }
 
     private static boolean isHeartbeat(Held held) {

@@ -4,7 +4,6 @@ import io.schism.checkers.SystemFailure;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.Formats;
-import io.schism.explore.internal.schedule.Abridgment.Limit;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
@@ -50,7 +49,6 @@ final class FairRounds {
     private final Stepper stepper;
     private final SteppedCluster cluster;
     private final Map<Node, Long> logOffsets = new HashMap<>();
-    private final int maxRounds;
     private final long budget;
     private final long sentBefore;
     private int congestedRounds;
@@ -65,11 +63,10 @@ final class FairRounds {
 
     /** Drops the waiting messages, and ends all faults. */
     FairRounds(Stepper stepper, SteppedCluster cluster) throws IOException {
-        this(stepper, cluster, true, MAX_ROUNDS);
+        this(stepper, cluster, true);
     }
 
-    private FairRounds(Stepper stepper, SteppedCluster cluster, boolean heals, int maxRounds) throws IOException {
-        this.maxRounds = maxRounds;
+    private FairRounds(Stepper stepper, SteppedCluster cluster, boolean heals) throws IOException {
         this.stepper = stepper;
         this.cluster = cluster;
         if (heals) {
@@ -87,13 +84,7 @@ final class FairRounds {
 
     /** Returns rounds in which the links stay cut. */
     static FairRounds duringPartition(Stepper stepper) throws IOException {
-        return new FairRounds(stepper, stepper.cluster, false, MAX_ROUNDS);
-    }
-
-    /** Returns the rounds in which a cluster must settle or heal. */
-    static FairRounds forRecovery(Stepper stepper) throws IOException {
-        int divisor = stepper.shape().abridgment().divisorOf(Limit.RECOVERY);
-        return new FairRounds(stepper, stepper.cluster, true, MAX_ROUNDS / divisor);
+        return new FairRounds(stepper, stepper.cluster, false);
     }
 
     /** Runs another round, and returns false if none is left or the episode has ended. */
@@ -104,7 +95,7 @@ final class FairRounds {
 
     /** Like {@link #next()}, with the given step of time. */
     boolean next(StepKind tick) throws IOException {
-        if (count() == maxRounds || loops()) {
+        if (count() == MAX_ROUNDS || loops()) {
             return false;
         }
         boolean unthrottled = congestedRounds >= MAX_CONGESTED_ROUNDS;
@@ -127,11 +118,9 @@ final class FairRounds {
     /** Returns whether an endless exchange of messages has ended the rounds early. */
     boolean loops() {
         boolean flooded = count() >= MAX_CONGESTED_ROUNDS && cluster.messages.sent() - sentBefore >= MAX_MESSAGES;
-        boolean abridged = stepper.shape().abridgment().shortens(Limit.EXCHANGE) && 2 * congestedRounds > count();
         boolean timersHaveFired = count()
                 > TIMEOUTS_BEFORE_LOOP * cluster.servers.electionTimeout().dividedBy(cluster.servers.tick());
-        return count() < maxRounds
-                && (((futile || flooded || abridged) && timersHaveFired) || stepper.performed() >= budget);
+        return count() < MAX_ROUNDS && (((futile || flooded) && timersHaveFired) || stepper.performed() >= budget);
     }
 
     /** Returns the number of rounds so far. */

@@ -46,7 +46,7 @@ final class FinalHeal {
             return;
         }
         AdminEffects effects = new AdminEffects(cluster);
-        FairRounds rounds = FairRounds.forRecovery(stepper);
+        FairRounds rounds = new FairRounds(stepper, cluster);
         while (rounds.next()) {
             if (rounds.attempts()) {
                 attempt(rounds);

@@ -6,7 +6,6 @@ import io.schism.checkers.SystemFailure;
 import io.schism.checkers.spi.Formats;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
 import io.schism.explore.internal.process.ControlledProcess;
-import io.schism.explore.internal.schedule.Abridgment.Limit;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.linux.spi.step.SteppedProcess;
@@ -46,7 +45,7 @@ final class GracefulRestart {
         if (handsOver) {
             requireSuccessor(stepper, node);
         }
-        for (int i = 0; i < maxTicks(stepper) && shutdown.response.isEmpty() && !node.impaired; i++) {
+        for (int i = 0; i < MAX_TICKS && shutdown.response.isEmpty() && !node.impaired; i++) {
             if (!stepper.perform(ScheduleStep.of(StepKind.TICK, node.name()))) {
                 return true;
             }
@@ -82,7 +81,7 @@ final class GracefulRestart {
         if (handsOver) {
             requireSuccessor(stepper, node);
         }
-        for (int i = 0; i < maxTicks(stepper) && node.running() && !node.impaired; i++) {
+        for (int i = 0; i < MAX_TICKS && node.running() && !node.impaired; i++) {
             stepper.perform(ScheduleStep.of(stepper.time.longestTick(), node.name()));
         }
         NodeExits.recordFatalError(cluster, node);
@@ -94,10 +93,6 @@ final class GracefulRestart {
         } else {
             startAgain(cluster, node);
         }
-    }
-
-    private static int maxTicks(Stepper stepper) {
-        return MAX_TICKS / stepper.shape().abridgment().divisorOf(Limit.SHUTDOWN);
     }
 
     private static void requireSuccessor(Stepper stepper, SteppedNode leader) throws IOException {

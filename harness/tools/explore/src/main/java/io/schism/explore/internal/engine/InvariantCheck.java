@@ -3,7 +3,6 @@ package io.schism.explore.internal.engine;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.spi.Formats;
-import io.schism.explore.internal.schedule.Abridgment.Limit;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -55,8 +54,7 @@ final class InvariantCheck {
         long term = leader.state().term();
         List<Broken> broken = first;
         FairRounds rounds = new FairRounds(stepper, cluster);
-        int maxRounds = MAX_ROUNDS / stepper.shape().abridgment().divisorOf(Limit.INVARIANT);
-        while (!broken.isEmpty() && rounds.count() < maxRounds) {
+        while (!broken.isEmpty() && rounds.count() < MAX_ROUNDS) {
             if (!rounds.next() || !stillLeads(leader, term)) {
                 if (!stepper.ended()) {
                     cluster.log.tolerate(Tolerance.WAIVED);

@@ -7,8 +7,6 @@ import io.schism.api.system.LockStep.Task.Option;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
-import io.schism.explore.internal.schedule.Abridgment;
-import io.schism.explore.internal.schedule.Abridgment.Limit;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
@@ -85,11 +83,9 @@ public final class Runbook {
             cluster.log.tolerate(Tolerance.WAIVED);
             return;
         }
-        Abridgment abridgment = stepper.shape().abridgment();
-        List<Task> selected = abridgment.select(name, tasks);
         boolean missedSite = false;
-        for (int i = 0; i < selected.size(); i++) {
-            Task task = selected.get(i);
+        for (int i = 0; i < tasks.size(); i++) {
+            Task task = tasks.get(i);
             boolean changesSite = !task.site().equals(site);
             if (changesSite) {
                 arm(task.site());
@@ -102,14 +98,13 @@ public final class Runbook {
                 endPartition();
             }
             if (stepper.ended()) {
-                cluster.log.tasksLeft++;
                 continue;
             }
             boolean stopsNode = task.options().contains(Option.STOPS_NODE);
             if (stopsNode) {
-                complete(task.with(Option.ONCE), false);
+                complete(task.with(Option.ONCE));
             } else {
-                complete(task, i == selected.size() - 1 && abridgment.shortensLastOf(name, selected));
+                complete(task);
             }
             missedSite = changesSite && site.isPresent() && !hasParkedThread() && !stepper.ended();
             if (missedSite) {
@@ -163,7 +158,7 @@ public final class Runbook {
     }
 
     /** A runbook that ended halfway could leave the cluster unavailable, so it continues under any leader. */
-    private void complete(Task task, boolean abridged) throws IOException {
+    private void complete(Task task) throws IOException {
         List<Invocation> attempts = new ArrayList<>();
         if (attempt(task, attempts)) {
             return;
@@ -173,11 +168,8 @@ public final class Runbook {
         }
         FairRounds rounds =
                 partitioned.isPresent() ? FairRounds.duringPartition(stepper) : new FairRounds(stepper, cluster);
-        // Every other round has an attempt.
-        int abridgedRounds = 2 * MAX_ATTEMPTS / stepper.shape().abridgment().divisorOf(Limit.TASK);
-        while ((attempts.size() < maxAttempts(task) || isPending(attempts))
-                && !(abridged && rounds.count() == abridgedRounds)
-                && rounds.next()) {
+        while ((attempts.size() < maxAttempts(task) || isPending(attempts)) && rounds.next()) {
+
             if (rounds.attempts()) {
                 rounds.elect();
                 if (attempt(task, attempts)) {

@@ -5,7 +5,6 @@ import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.explore.internal.engine.SteppedClients.Invocation;
-import io.schism.explore.internal.schedule.Abridgment.Limit;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
 import io.schism.nemesis.control.Node;
@@ -135,7 +134,7 @@ final class Settling {
 
     private void run(boolean checksReads) throws IOException {
         AdminEffects effects = new AdminEffects(cluster);
-        FairRounds rounds = FairRounds.forRecovery(stepper);
+        FairRounds rounds = new FairRounds(stepper, cluster);
         List<Stall> stalls = List.of();
         int leaderless = 0;
         int stalledRounds = 0;
@@ -212,9 +211,7 @@ final class Settling {
 
     /** The nodes of a message loop retry without a delay, so half of its rounds show that their retries do not help. */
     private int requiredStability(FairRounds rounds) {
-        return rounds.loops()
-                ? (rounds.count() + 1) / 2
-                : STABLE_ROUNDS / stepper.shape().abridgment().divisorOf(Limit.RECOVERY);
+        return rounds.loops() ? (rounds.count() + 1) / 2 : STABLE_ROUNDS;
     }
 
     /** The only node of a cluster sends no message that would show its role. */

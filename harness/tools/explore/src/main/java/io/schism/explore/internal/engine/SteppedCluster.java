@@ -102,7 +102,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
             throws IOException {
         this.loading = loading;
         this.workspace = workspace;
-        busyLoops = new BusyLoops(this, shape.abridgment());
+        busyLoops = new BusyLoops(this);
         changedLines = new LineRecorder(workspace.change);
         onDisks = shape.disks();
         fileFaults = new FileFaults(this, workspace, onDisks);

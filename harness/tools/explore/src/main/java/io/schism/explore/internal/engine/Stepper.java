@@ -78,7 +78,7 @@ public final class Stepper {
         this.proceed = proceed;
         this.cluster = cluster;
         this.shape = shape;
-        delivery = new FairDelivery(this, cluster.messages, shape.abridgment());
+        delivery = new FairDelivery(this, cluster.messages);
         outages = new OutageSteps(cluster, shape.disks());
         backups = new BackupSteps(cluster, shape.disks());
         time = new TimeSteps(cluster, servers, shape.kind().sharedClock());

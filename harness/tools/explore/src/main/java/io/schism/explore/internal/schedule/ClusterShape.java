@@ -14,15 +14,8 @@ import java.util.stream.IntStream;
  *
  * @param disks whether the nodes run on Schism's disks, which show syncs and can lose power
  * @param settings the settings of the system, as for {@code --set}
- * @param abridgment what a trial leaves out; a schedule file has none
  */
-public record ClusterShape(
-        int voters,
-        int learners,
-        boolean disks,
-        Map<String, String> settings,
-        EpisodeKind kind,
-        Abridgment abridgment) {
+public record ClusterShape(int voters, int learners, boolean disks, Map<String, String> settings, EpisodeKind kind) {
     /** The most voters that a cluster starts with. */
     public static final int MAX_VOTERS = 5;
 
@@ -31,11 +24,6 @@ public record ClusterShape(
             throw new UsageException("a cluster has 1 to " + MAX_VOTERS + " voters, and 0 or 1 learners");
         }
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
-    }
-
-    /** Creates the shape of an episode that is played in full. */
-    public ClusterShape(int voters, int learners, boolean disks, Map<String, String> settings, EpisodeKind kind) {
-        this(voters, learners, disks, settings, kind, Abridgment.NONE);
     }
 
     /** Creates the shape of an episode of the default kind. */
@@ -60,11 +48,6 @@ public record ClusterShape(
 
     /** Returns this shape with other settings. */
     public ClusterShape withSettings(Map<String, String> others) {
-        return new ClusterShape(voters, learners, disks, others, kind, abridgment);
-    }
-
-    /** Returns this shape with another abridgment. */
-    public ClusterShape withAbridgment(Abridgment other) {
-        return new ClusterShape(voters, learners, disks, settings, kind, other);
+        return new ClusterShape(voters, learners, disks, others, kind);
     }
 }

@@ -16,8 +16,6 @@ import io.schism.explore.internal.engine.SteppedApplication;
 import io.schism.explore.internal.engine.Stepper;
 import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.explore.internal.engine.Workspace;
-import io.schism.explore.internal.schedule.Abridgment;
-import io.schism.explore.internal.schedule.Abridgment.Limit;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleFile;
 import io.schism.linux.spi.step.SteppedProcess;
@@ -333,9 +331,8 @@ public final class EpisodePool implements AutoCloseable {
             checkHeap();
             Workspace workspace = Objects.requireNonNull(workspaces.get(Thread.currentThread()));
             Episode episode = Stepper.run(servers(shape.settings()), shape, workspace, script, classes, wanted);
-            // A short CPU limit can leave a correct node stuck, which says nothing about the search.
-            if (episode.stuck().isPresent() && !shape.abridgment().shortens(Limit.CPU_TIME)) {
-                stuckListener.accept(episode.replayedWith(Abridgment.NONE));
+            if (episode.stuck().isPresent()) {
+                stuckListener.accept(episode);
             }
             return Optional.of(episode);
         } catch (CancellationException abandoned) {

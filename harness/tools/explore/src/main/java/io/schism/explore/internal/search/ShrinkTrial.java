@@ -100,8 +100,7 @@ record ShrinkTrial(ClusterShape shape, List<Item> items) implements Stepper.Scri
     }
 
     ShrinkTrial on(int voters, int learners, boolean disks) {
-        return new ShrinkTrial(
-                new ClusterShape(voters, learners, disks, shape.settings(), shape.kind(), shape.abridgment()), items);
+        return new ShrinkTrial(new ClusterShape(voters, learners, disks, shape.settings(), shape.kind()), items);
     }
 
     @Override

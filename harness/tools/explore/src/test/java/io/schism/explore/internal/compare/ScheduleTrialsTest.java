@@ -2,12 +2,9 @@ package io.schism.explore.internal.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.LockStep.Request;
-import io.schism.api.system.LockStep.Task;
 import io.schism.explore.PrimaryBackup;
 import io.schism.explore.internal.engine.Episode;
 import io.schism.explore.internal.engine.Stepper;
-import io.schism.explore.internal.schedule.Abridgment;
 import io.schism.explore.internal.schedule.ClusterShape;
 import io.schism.explore.internal.schedule.ScheduleStep;
 import io.schism.explore.internal.schedule.StepKind;
@@ -25,94 +22,34 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ScheduleTrialsTest {
-    private final List<Episode> playedInFull = new ArrayList<>();
+    private final List<Episode> ofReference = new ArrayList<>();
 
     @Test
-    void theReferencePlaysTheRestOfAFailedRunbookOnlyOnce() throws IOException {
-        ScheduleTrials.Result result = compare("write n1", "runbook cleanup");
-
-        assertThat(result.sample().showsRise()).isTrue();
-        assertThat(result.shrunk().steps()).map(ScheduleStep::toString).containsExactly("runbook cleanup");
-        assertThat(result.shrunk().episode().shape().abridgment()).isEqualTo(Abridgment.NONE);
-        assertThat(playedInFull).hasSize(1);
-    }
-
-    /** Without a write, both builds refuse to catch up. */
-    @Test
-    void aScheduleIsNoEvidenceIfTheReferenceStallsLaterInItsRunbook() throws IOException {
-        ScheduleTrials.Result result = compare("write n1", "runbook catch-up");
-
-        assertThat(result.shrunk().steps()).map(ScheduleStep::toString).containsExactly("write n1", "runbook catch-up");
-    }
-
-    @Test
-    void theTrialsOfAStalledTaskAreShort() throws IOException {
-        ScheduleTrials.Result result = compare("runbook vacuum");
-
-        assertThat(result.sample().showsRise()).isTrue();
-        assertThat(result.shrunk().episode().shape().abridgment()).isEqualTo(Abridgment.NONE);
-        assertThat(playedInFull).hasSize(1);
-    }
-
-    @Test
-    void aSlowTaskOfTheReferenceDoesNotHideAStalledOne() throws IOException {
-        ScheduleTrials.Result result = compareBuilds("failing-admin", "slow-admin", "runbook vacuum");
-
-        assertThat(result.reproduced()).isFalse();
-        assertThat(result.sample().showsRise()).isTrue();
-        assertThat(playedInFull).hasSizeGreaterThan(1);
-    }
-
-    @Test
-    void theTrialsOfAMessageLoopAreShort() throws IOException {
+    void aMessageLoopIsNewAndShrunk() throws IOException {
         ScheduleTrials.Result result = compareBuilds("resending", "none", "read n1", "write n1", "settle");
 
         assertThat(result.sample().showsRise()).isTrue();
         assertThat(result.shrunk().steps()).map(ScheduleStep::toString).containsExactly("write n1", "settle");
         assertThat(result.shrunk().episode().counts().steps().get(StepKind.DELIVER))
                 .isGreaterThan(5_000);
-        assertThat(playedInFull).hasSize(1);
     }
 
-    /** A timer ends the exchange of the reference, but only after an abridged trial has taken it for a loop. */
+    /** A timer ends the exchange of the reference. */
     @Test
     void aBriefLoopOfTheReferenceDoesNotHideAnEndlessOne() throws IOException {
         ScheduleTrials.Result result = compareBuilds("resending", "resending-briefly", "write n1", "settle");
 
         assertThat(result.reproduced()).isFalse();
         assertThat(result.sample().showsRise()).isTrue();
-        assertThat(playedInFull).hasSizeGreaterThan(1);
     }
 
     @ParameterizedTest
-    @CsvSource({"ignoring, settle", "ignoring, heal", "mute-write, settle", "untidy, check-invariants"})
-    void theTrialsOfAStallOrABrokenInvariantAreShort(String flaw, String check) throws IOException {
+    @CsvSource({"ignoring, settle", "ignoring, heal", "mute-write, settle"})
+    void aStallIsNewAndShrunk(String flaw, String check) throws IOException {
         ScheduleTrials.Result result = compareBuilds(flaw, "none", "read n1", "write n1", check);
 
         assertThat(result.sample().showsRise()).isTrue();
-        assertThat(result.shrunk().episode().shape().abridgment()).isEqualTo(Abridgment.NONE);
         assertThat(result.shrunk().steps()).map(ScheduleStep::toString).doesNotContain("read n1");
-        assertThat(playedInFull).hasSize(1);
-    }
-
-    @Test
-    void aSlowRepairOfTheReferenceDoesNotHideABrokenInvariant() throws IOException {
-        ScheduleTrials.Result result = compareBuilds("untidy", "tidying", "write n1", "check-invariants");
-
-        assertThat(result.reproduced()).isFalse();
-        assertThat(result.sample().showsRise()).isTrue();
-        assertThat(playedInFull).hasSizeGreaterThan(1);
-    }
-
-    /** Without the write, both builds restore the invariant slowly: within the full limit, but not the short one. */
-    @Test
-    void shrinkingDoesNotSlipToASlowRepair() throws IOException {
-        ScheduleTrials.Result result =
-                compareBuilds("tidying-unless-written", "tidying-until-written", "write n1", "check-invariants");
-
-        assertThat(result.sample().showsRise()).isTrue();
-        assertThat(result.shrunk().steps()).map(ScheduleStep::toString).containsExactly("write n1", "check-invariants");
-        assertThat(playedInFull).hasSizeLessThan(8);
     }
 
     @Test
@@ -121,14 +58,14 @@ class ScheduleTrialsTest {
                         .sample()
                         .showsRise())
                 .isTrue();
-        int withIrrelevantSeeds = playedInFull.size();
-        playedInFull.clear();
+        int withIrrelevantSeeds = ofReference.size();
+        ofReference.clear();
 
         assertThat(compareToys("dice", ToyBuilds.script("write write write read"))
                         .sample()
                         .showsRise())
                 .isTrue();
-        assertThat(playedInFull.size()).isGreaterThanOrEqualTo(withIrrelevantSeeds + 3);
+        assertThat(ofReference.size()).isGreaterThanOrEqualTo(withIrrelevantSeeds + 3);
     }
 
     @ParameterizedTest
@@ -146,30 +83,16 @@ class ScheduleTrialsTest {
         assertThat(result.shrunk().steps()).hasSize(remaining);
     }
 
-    @Test
-    void aRunbookThatStartsWithOtherTasksIsNotAbridged() {
-        Abridgment abridgment = new Abridgment(Optional.empty(), Map.of("cleanup", tasks("vacuum")));
-
-        assertThat(abridgment.select("cleanup", tasks("vacuum", "sweep"))).isEqualTo(tasks("vacuum"));
-        assertThat(abridgment.select("cleanup", tasks("sweep", "vacuum"))).hasSize(2);
-        assertThat(abridgment.select("other", tasks("vacuum", "sweep"))).hasSize(2);
-    }
-
     /** The tested build has a stale read after three writes. There is time for shrinking, but not for polishing. */
     private ScheduleTrials.Result compareToys(String referenceFlaw, Stepper.Script steps) throws IOException {
         try (ToyBuilds builds = new ToyBuilds("toy-store", "stale", referenceFlaw)) {
             Episode episode = builds.tested.runFresh(ToyBuilds.SHAPE, steps);
             Reference.ReferenceReplay replay = builds.reference.replay(episode);
-            builds.reference.observe(playedInFull::add);
+            builds.reference.observe(ofReference::add);
             Catalog catalog = new Catalog(builds.system, builds.tested, builds.reference);
             return new ScheduleTrials(builds.tested, builds.reference, catalog, 1, () -> true, () -> false, () -> true)
                     .compare(Hit.of(episode, episode.violations().get(0)), replay, trial -> false);
         }
-    }
-
-    /** The tested build stalls in the first task of each runbook. */
-    private ScheduleTrials.Result compare(String... steps) throws IOException {
-        return compareBuilds("failing-admin", "none", steps);
     }
 
     private ScheduleTrials.Result compareBuilds(String flaw, String referenceFlaw, String... steps) throws IOException {
@@ -184,7 +107,7 @@ class ScheduleTrialsTest {
             Hit hit = Hit.of(
                     episode, episode.violations().get(episode.violations().size() - 1));
             Reference.ReferenceReplay replay = reference.replay(episode);
-            reference.observe(playedInFull::add);
+            reference.observe(ofReference::add);
             Catalog catalog = new Catalog(system, tested, reference);
             return new ScheduleTrials(tested, reference, catalog, 1, () -> true, () -> true, () -> true)
                     .compare(hit, replay, trial -> false);
@@ -197,23 +120,6 @@ class ScheduleTrialsTest {
             protected Map<String, String> settings() {
                 return Map.of("flaw", flaw);
             }
-
-            @Override
-            public Map<String, List<Task>> runbooks() {
-                return Map.of(
-                        "vacuum",
-                        tasks("vacuum"),
-                        "cleanup",
-                        tasks("vacuum", "sweep"),
-                        "catch-up",
-                        tasks("vacuum", "catch-up"));
-            }
         };
-    }
-
-    private static List<Task> tasks(String... operations) {
-        return Stream.of(operations)
-                .map(operation -> new Task(new Request.Maintain(operation), false))
-                .toList();
     }
 }
