@@ -174,7 +174,7 @@ final class SshEnvironmentIT {
 
     /**
      * Covers only the redirection of packets to an ifb device. Testing netem itself needs a kernel that has it; see
-     * {@code scripts/virtual-machines}.
+     * {@code src/test/netem/virtual-machines.sh}.
      */
     @Test
     void redirectsOnlyTrafficOfRunAndCleansUp() throws IOException, InterruptedException {

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Grades the diagnosis with the faults that {@code scripts/tune-nemesis} injected. Only the first problem and its first
- * member count. {@code -Dschism.faults=DIR} grades a new recording.
+ * Grades the diagnosis on logs that real clusters wrote under {@code schism test}, cut into one part per fault. Only
+ * the first problem and its first member count.
  */
 class InjectedFaultsTest {
     /** The right diagnoses of each fault. */
@@ -52,8 +52,7 @@ class InjectedFaultsTest {
         Map<String, TimeoutModel> systems = Conditions.tunableSystems(Plugins.installed());
         List<String> wrong = new ArrayList<>();
         int graded = 0;
-        for (Path logs : DirectoryTree.entries(
-                Path.of(System.getProperty("schism.faults", "src/test/resources/tuning/injected")))) {
+        for (Path logs : DirectoryTree.entries(Path.of("src/test/resources/tuning/injected"))) {
             // SYSTEM_TARGET_SEED_FAULT_MEMBER
             String[] label = logs.getFileName().toString().split("_", -1);
             if (label.length < 5 || !contains(logs, label[3].startsWith("clock") ? CLOCK_TRACE : TRACE)) {

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs a command with three Debian virtual machines, which $SCHISM_SSH reaches as m1, m2 and m3. Run it as root:
 #
-#   scripts/virtual-machines DIR ./schism test --env ssh --hosts m1,m2,m3 --system etcd --faults packet:delay \
+#   virtual-machines.sh DIR ./schism test --env ssh --hosts m1,m2,m3 --system etcd --faults packet:delay \
 #     --fault-interval 12s --rate 4 --call-timeout 3s --set heartbeat=400ms --set election-timeout=4s
 #
 # The machines are emulated, so injecting a fault takes seconds.
