@@ -1,4 +1,4 @@
-# Copy to .github/workflows/nightly.yml in your fork of etcd, and replace OWNER with the owner of Schism's repository.
+# Copy to .github/workflows/nightly.yml and add your build command. OWNER is the owner of Schism's repository.
 # The job fails for a new failure, or if too little was tested. See docs/how-to/test-your-build.md.
 name: nightly
 on:
@@ -14,9 +14,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5 # the source, schism-baseline.yaml and schism-regressions/
         with: {persist-credentials: false}
-      - uses: actions/setup-go@v6
-        with: {go-version-file: go.mod}
-      - run: make build
+      - run: ./your-build-command # builds bin/etcd
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "17"}
       - uses: OWNER/schism@v0.1.0

@@ -1,4 +1,4 @@
-# Copy to .github/workflows/schism.yml in your fork of etcd, and replace OWNER with the owner of Schism's repository.
+# Copy to .github/workflows/schism.yml, set the three variables, and replace OWNER with the owner of Schism's repository.
 # The job fails for a new failure, or if the search is inconclusive. See docs/how-to/gate-a-pull-request.md.
 name: schism
 on: pull_request # never pull_request_target: this job runs the code of the pull request
@@ -7,6 +7,10 @@ permissions:
 concurrency:
   group: schism-${{ github.ref }}
   cancel-in-progress: true
+env:
+  SYSTEM: etcd # as for --system
+  BUILD_COMMAND: ./your-build-command # runs in the root of each commit
+  BINARY: bin/etcd # the program or the directory of jars that it builds, relative to that root
 jobs:
   explore:
     runs-on: ubuntu-latest
@@ -27,22 +31,19 @@ jobs:
           git worktree add --detach ../base "$base"
           echo "Head $(git rev-parse HEAD), merge base $base." >>"$GITHUB_STEP_SUMMARY"
           git diff "$base" HEAD >../change.diff
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v5 # for Schism; set up the tools of your build here too
         with: {distribution: temurin, java-version: "17"}
-      - uses: actions/setup-go@v6
-        with: {go-version-file: head/go.mod, cache-dependency-path: head/server/go.sum}
       - name: Build both
-        env:
-          CGO_ENABLED: "0"
         run: |
-          go build -C base/server -trimpath -o ../bin/etcd .
-          go build -C head/server -trimpath -cover -coverpkg=go.etcd.io/etcd/... -o ../bin/etcd .
+          for commit in base head; do
+            (cd "$commit" && bash -e -c "$BUILD_COMMAND")
+          done
       - uses: OWNER/schism@v0.1.0
         with:
           command: explore
-          system: etcd
-          binary: head/bin/etcd
-          against: base/bin/etcd
+          system: ${{ env.SYSTEM }}
+          binary: head/${{ env.BINARY }}
+          against: base/${{ env.BINARY }}
           diff: change.diff
           budget: 5m
           args: --shrink-limit 5m
