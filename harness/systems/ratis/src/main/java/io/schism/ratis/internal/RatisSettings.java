@@ -110,7 +110,6 @@ final class RatisSettings {
             LibraryUsage.RECONFIGURE,
             LibraryUsage.REPLICATION,
             LibraryUsage.APPENDER,
-            LibraryUsage.MODEL_SEED,
             NATIVE);
 
     private RatisSettings() {}

@@ -4,13 +4,10 @@ import io.schism.api.system.SettingSpace;
 import io.schism.ratis.internal.node.LibraryUsage;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The settings of Ratis that vary with the seed. None of them may affect correctness. */
 final class RatisVariations {
-    private static final int MODEL_SEEDS = 1000;
-
     /**
      * A lease is measured on the monotonic clock, which no fault changes for Ratis. {@code RaftClient} is left to its
      * own workload, which tells its known bugs from others.
@@ -36,9 +33,6 @@ final class RatisVariations {
             .always(RatisSettings.PRE_VOTE.name(), "on", "off")
             .always(RatisSettings.SNAPSHOT_THRESHOLD.name(), "10", "10000")
             .always(LibraryUsage.RECONFIGURE.name(), "set", "compare-and-set", "add")
-            .sometimes(
-                    LibraryUsage.MODEL_SEED.name(),
-                    IntStream.range(1, MODEL_SEEDS).mapToObj(Integer::toString).toArray(String[]::new))
             .sometimes(LibraryUsage.APPLY.name(), "async", "slow", "slow")
             .sometimes(RatisSettings.READ.name(), "lease")
             .sometimes(LibraryUsage.REJECTIONS.name(), "on")

@@ -5,8 +5,6 @@ import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
-import io.schism.api.system.LockStep.Task;
-import io.schism.api.system.LockStep.Task.Option;
 import io.schism.api.system.NodeIsolation;
 import io.schism.api.system.Settings;
 import io.schism.checkers.UsageException;
@@ -15,10 +13,8 @@ import io.schism.ratis.internal.node.EmbeddedRatis;
 import io.schism.ratis.internal.node.LibraryUsage;
 import io.schism.ratis.internal.node.LibraryUsage.Replication;
 import io.schism.ratis.internal.node.NodeOptions.ReadMode;
-import io.schism.ratis.internal.node.StandaloneChecks;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -34,56 +30,6 @@ import org.apache.ratis.util.TimeDuration;
 
 /** A Ratis build and its settings, for lock-step. Thread-safe. */
 final class SteppedRatis implements EmbeddedServers {
-    private static final Task WRITE = new Task(new Request.Append(0, false), true);
-
-    /** The node's {@code RunbookChecks} implement the operations. */
-    private static final Map<String, List<Task>> RUNBOOKS = Map.of(
-            "clients",
-            List.of(atLeader("repeat-write"), atLeader("stream-message"), atLeader("read-in-each-mode")),
-            "leadership",
-            List.of(
-                    atLeader("raise-own-priority"),
-                    atLeader("reset-priorities"),
-                    atLeader("write-during-transfer"),
-                    WRITE),
-            "replication",
-            List.of(
-                    WRITE,
-                    atLeader("watch-commit"),
-                    atLeader("watch-pending-write"),
-                    atLeader("exceed-watch-limit"),
-                    atLeader("watch-future"),
-                    atFollower("read-future"),
-                    atLeader("report-commits"),
-                    atFollower("report-commits")),
-            "snapshots",
-            List.of(
-                    WRITE,
-                    WRITE,
-                    WRITE,
-                    WRITE,
-                    WRITE,
-                    WRITE,
-                    atFollower("await-automatic-snapshot"),
-                    atLeader("create-snapshot"),
-                    atLeader("await-purge"),
-                    atLeader("await-snapshot-retention")),
-            "members",
-            List.of(
-                    atLeader("keep-members"),
-                    atLeader("compare-stale-members"),
-                    atLeader("transfer-to-self"),
-                    atLeader("transfer-to-stranger"),
-                    atFollower("suggest-leader"),
-                    atLeader("step-down"),
-                    WRITE));
-
-    /** For runbooks that wait for timeouts: a shorter tick would end a task too early, and a longer one overshoot. */
-    private static final Duration TICK_OF_TIMED_RUNBOOKS = Duration.ofMillis(100);
-
-    private static final Duration MAX_TIMEOUT_FOR_OUTAGE = Duration.ofSeconds(1);
-    private static final String SLOWNESS_TIMEOUT = "1s";
-
     private final RatisSystem system;
     private final Settings settings;
     private final Map<String, String> nodeSettings;
@@ -107,61 +53,10 @@ final class SteppedRatis implements EmbeddedServers {
                         "\n", system.options(any, List.of(), Optional.empty()).arguments()));
     }
 
-    private static Task atLeader(String operation) {
-        return new Task(new Request.Maintain(operation), true);
-    }
-
-    private static Task atFollower(String operation) {
-        return new Task(new Request.Maintain(operation), false);
-    }
-
-    /** Returns tasks that run on a server of their own, so that another attempt would have the same result. */
-    private static List<Task> standalone(List<String> operations) {
-        return operations.stream()
-                .map(operation -> atFollower(operation).with(Option.ISOLATED))
-                .toList();
-    }
-
-    @Override
-    public Map<String, List<Task>> runbooks() {
-        Map<String, List<Task>> all = new HashMap<>(RUNBOOKS);
-        if (tick().equals(TICK_OF_TIMED_RUNBOOKS)) {
-            StandaloneChecks.operations().forEach((name, operations) -> all.put(name, standalone(operations)));
-            if (hasShortTimeouts()) {
-                all.put("outage", outage());
-            }
-        }
-        return all;
-    }
-
-    private boolean hasShortTimeouts() {
-        return system.electionTimeout().compareTo(MAX_TIMEOUT_FOR_OUTAGE) <= 0
-                && nodeSettings.keySet().stream()
-                        .noneMatch(name -> name.matches("raft\\.server\\.(rpc|staging|watch)\\.timeout.*"));
-    }
-
-    private List<Task> outage() {
-        List<String> partitioned = new ArrayList<>(List.of(
-                "watch-without-follower",
-                "transfer-to-lagging-follower",
-                "yield-to-lagging-follower",
-                "reset-priorities"));
-        // The blocking appender checks the health of a follower only after a response.
-        if (settings.get(LibraryUsage.APPENDER) == LibraryUsage.Appender.GRPC
-                && SLOWNESS_TIMEOUT.equals(nodeSettings.get(RaftServerConfigKeys.Rpc.SLOWNESS_TIMEOUT_KEY))) {
-            partitioned.add("await-slowness");
-        }
-        List<Task> tasks = new ArrayList<>(List.of(atLeader("stage-unreachable-peer"), atLeader("shut-down-stranger")));
-        partitioned.forEach(operation -> tasks.add(atLeader(operation).with(Option.PARTITIONED)));
-        tasks.add(WRITE);
-        return tasks;
-    }
-
     /** Enables the features that only add work for the server, and disables what fails on purpose or by a known bug. */
     @Override
     public Map<String, String> tourSettings() {
-        Map<String, String> changed = new HashMap<>(Map.of(
-                LibraryUsage.DATA.name(), "on", RaftServerConfigKeys.Rpc.SLOWNESS_TIMEOUT_KEY, SLOWNESS_TIMEOUT));
+        Map<String, String> changed = new HashMap<>(Map.of(LibraryUsage.DATA.name(), "on"));
         if (settings.text(RatisSettings.SNAPSHOT_FILES).equals(RatisSettings.SNAPSHOT_FILES.defaultValue())) {
             changed.put(RatisSettings.SNAPSHOT_FILES.name(), "large");
         }
@@ -258,8 +153,7 @@ final class SteppedRatis implements EmbeddedServers {
                 LockStep.Guarantee.ANSWERS_EVERY_REQUEST,
                 LockStep.Guarantee.AWAITS_TRANSFERS,
                 LockStep.Guarantee.CHECKS_QUORUM,
-                LockStep.Guarantee.COMPLETES_ADMINISTRATION,
-                LockStep.Guarantee.KEEPS_INVARIANTS);
+                LockStep.Guarantee.COMPLETES_ADMINISTRATION);
         if (Set.of(ReadMode.LINEARIZABLE, ReadMode.LEASE).contains(settings.get(RatisSettings.READ))) {
             guarantees.add(LockStep.Guarantee.FOLLOWERS_SERVE_READS);
         }

@@ -3,7 +3,6 @@ package io.schism.ratis.internal.node;
 import io.schism.api.system.EmbeddedNode;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.ratis.internal.node.ScriptedFollower.Outcome;
 import io.schism.ratis.internal.raft.RatisDecoder;
 import io.schism.ratis.internal.raft.ServerCall;
 import java.io.IOException;
@@ -11,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -22,14 +20,11 @@ import org.apache.ratis.util.IOUtils;
 
 /** Carries the calls of {@code LogAppenderDefault}, the log appender of every transport but gRPC, in lock-step. */
 final class BlockingRpc {
-
-    private final Testbed testbed;
     private final EmbeddedNode.Context context;
     private final RatisDecoder decoder;
     private final Duration timeout;
 
-    BlockingRpc(Testbed testbed, EmbeddedNode.Context context, RatisDecoder decoder, Duration timeout) {
-        this.testbed = testbed;
+    BlockingRpc(EmbeddedNode.Context context, RatisDecoder decoder, Duration timeout) {
         this.context = context;
         this.decoder = decoder;
         this.timeout = timeout;
@@ -37,16 +32,6 @@ final class BlockingRpc {
 
     /** Sends an append or a snapshot chunk, and waits for the response. */
     Object call(RaftRpcRequestProto header, Message request) throws IOException {
-        if (ScriptedPeer.receives(header)) {
-            Optional<ScriptedFollower> peer = testbed.receiverOf(header).filter(follower -> follower.connected);
-            CompletableFuture<Message> response = new CompletableFuture<>();
-            if (peer.isPresent() && peer.get().serve(header, request, response::complete) == Outcome.RESPONSE) {
-                return IOUtils.getFromFuture(response, () -> "the call to a scripted follower");
-            }
-            peer.ifPresent(follower -> follower.connected = false);
-            Expectations.sleep(timeout);
-            throw new IOException("the peer is unreachable");
-        }
         String to = decoder.receiver(header);
         List<RaftMessage> decoded = new ArrayList<>();
         var unused = decode(request, context.name(), to, decoded);

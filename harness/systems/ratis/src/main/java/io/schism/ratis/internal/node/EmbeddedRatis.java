@@ -11,7 +11,6 @@ import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -29,7 +28,6 @@ import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpc;
@@ -61,12 +59,10 @@ public final class EmbeddedRatis implements EmbeddedNode {
     private static final int ENTRY_OVERHEAD_BYTES = 140;
 
     private Context context;
-    private Testbed testbed;
     private SteppedGrpc grpc;
     private BlockingRpc blocking;
     private StateMachineWrapper stateMachine;
     private AdminClient admin;
-    private RunbookChecks checks;
     private volatile boolean shuttingDown;
     private RaftServer server;
     private RaftServer.Division division;
@@ -76,8 +72,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
     @Intercepts
     public static ServerBuilder<?> addService(
             ServerBuilder<?> builder, ServerServiceDefinition service, EmbeddedRatis node) {
-        node.transportOfNewServer().addService(service);
-        node.testbed.addService(service);
+        node.grpc.addService(service);
         return builder;
     }
 
@@ -88,7 +83,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
     /** Returns a server that opens no port. */
     @Intercepts
     public static Server build(ServerBuilder<?> builder, EmbeddedRatis node) {
-        return node.transportOfNewServer().server;
+        return node.grpc.server;
     }
 
     /** Returns a channel that opens no connection. */
@@ -105,11 +100,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
             LeaderState state,
             FollowerInfo follower,
             EmbeddedRatis node) {
-        boolean blocks = leader.getRaftServer().equals(node.server)
-                ? node.usesBlockingAppender()
-                : node.testbed.usesBlockingAppender();
-        node.testbed.follower(follower.getId()).ifPresent(scripted -> scripted.viewOfLeader = follower);
-        return blocks
+        return node.usesBlockingAppender()
                 ? LogAppender.newLogAppenderDefault(leader, state, follower)
                 : factory.newLogAppender(leader, state, follower);
     }
@@ -133,21 +124,11 @@ public final class EmbeddedRatis implements EmbeddedNode {
         return (InstallSnapshotReplyProto) node.blocking.call(request.getServerRequest(), request);
     }
 
-    /** Reconnects to a scripted follower, which a blocking transport does only when it handles an error. */
-    @Intercepts
-    public static void handleException(
-            RaftServerRpc rpc, RaftPeerId peer, Exception error, boolean reconnect, EmbeddedRatis node) {
-        node.testbed.follower(peer).ifPresent(scripted -> scripted.connected = true);
-        rpc.handleException(peer, error, reconnect);
-    }
-
     /** Ends a server that has closed its group, because it is not in its own configuration or in that of the leader. */
     @Intercepts
     public static void notifyServerShutdown(
             StateMachine.EventApi events, RoleInfoProto role, boolean allGroups, EmbeddedRatis node) {
-        if (events instanceof ScriptedStateMachine scripted) {
-            scripted.notifyServerShutdown(role, allGroups);
-        } else if (!node.shuttingDown) {
+        if (!node.shuttingDown) {
             Runtime.getRuntime().halt(allGroups ? 1 : 0);
         }
     }
@@ -169,16 +150,11 @@ public final class EmbeddedRatis implements EmbeddedNode {
         stateMachine = context instanceof ApplicationContext recorded
                 ? StateMachineWrapper.recording(recorded.application(), options, recorded::record)
                 : StateMachineWrapper.ofStore(new VariedStore(options, context), options);
-        testbed = new Testbed(
-                context.data().resolveSibling(context.name() + "-standalone"),
-                LibraryUsage.get(LibraryUsage.MODEL_SEED, context));
         grpc = new SteppedGrpc(
-                testbed,
                 context,
                 new RatisDecoder(stateMachine.ids()),
                 options.election().heartbeat().multipliedBy(2));
         blocking = new BlockingRpc(
-                testbed,
                 context,
                 new RatisDecoder(stateMachine.ids()),
                 options.election().heartbeat());
@@ -186,21 +162,7 @@ public final class EmbeddedRatis implements EmbeddedNode {
         local = new LocalServer(server, stateMachine, options.read());
         server.start();
         division = server.getDivision(RatisConfiguration.GROUP);
-        if (stateMachine.delegate() instanceof VariedStore store) {
-            store.contract().logOpened(division.getRaftLog().getLastEntryTermIndex());
-        }
-        checks = new RunbookChecks(division, testbed);
         admin = new AdminClient(division, LibraryUsage.get(LibraryUsage.RECONFIGURE, context), stateMachine.ids());
-    }
-
-    /**
-     * Returns an unconnected transport once the member has started, so that a {@link StandaloneServer} gets none of its
-     * messages.
-     */
-    private SteppedGrpc transportOfNewServer() {
-        return division == null
-                ? grpc
-                : new SteppedGrpc(testbed, context, new RatisDecoder(stateMachine.ids()), Duration.ZERO);
     }
 
     /**
@@ -243,8 +205,6 @@ public final class EmbeddedRatis implements EmbeddedNode {
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,1000000");
         RaftServerConfigKeys.Watch.setTimeout(properties, TimeDuration.ONE_SECOND);
-        RaftServerConfigKeys.Watch.setElementLimit(properties, RunbookChecks.WATCH_LIMIT);
-        RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf("8MB"));
         options.properties().forEach(properties::set);
         return properties;
     }
@@ -298,16 +258,6 @@ public final class EmbeddedRatis implements EmbeddedNode {
         return DivisionState.of(division);
     }
 
-    @Override
-    public Map<String, String> brokenInvariants() {
-        exitIfClosed();
-        Map<String, String> broken = new HashMap<>(new ServerInvariants(division).check());
-        if (stateMachine.delegate() instanceof VariedStore store) {
-            broken.putAll(store.contract().check(division));
-        }
-        return broken;
-    }
-
     private List<RaftPeer> peers(RaftPeerRole role) {
         return new ArrayList<>(division.getRaftConf().getCurrentPeers(role));
     }
@@ -347,8 +297,6 @@ public final class EmbeddedRatis implements EmbeddedNode {
         if (request instanceof Request.ShutDown) {
             shuttingDown = true;
             server.close();
-        } else if (request instanceof Request.Maintain maintain) {
-            checks.run(maintain.operation());
         } else {
             admin.execute(request);
         }

@@ -37,13 +37,6 @@ public final class LibraryUsage {
             Appender.GRPC,
             "In lock-step, the log appender: the pipelined one of `grpc`, or the `blocking` one of the Netty transport.");
 
-    public static final Parameter<Long> MODEL_SEED = Parameter.number(
-            "model-seed",
-            0,
-            0,
-            Integer.MAX_VALUE,
-            "In lock-step, the seed for the random choices of standalone runbooks. It does not affect the cluster.");
-
     /** The values of {@link #APPENDER}. */
     public enum Appender {
         GRPC,
@@ -89,7 +82,7 @@ public final class LibraryUsage {
     public static void requireUsual(Map<String, String> settings) {
         Map<String, String> usual =
                 new TreeMap<>(Map.of(RaftServerConfigKeys.Log.Appender.INSTALL_SNAPSHOT_ENABLED_KEY, "true"));
-        Stream.of(APPLY, DATA, REJECTIONS, RECONFIGURE, REPLICATION, APPENDER, MODEL_SEED)
+        Stream.of(APPLY, DATA, REJECTIONS, RECONFIGURE, REPLICATION, APPENDER)
                 .forEach(setting -> usual.put(setting.name(), setting.defaultValue()));
         usual.forEach((name, value) -> {
             if (!settings.getOrDefault(name, value).equals(value)) {

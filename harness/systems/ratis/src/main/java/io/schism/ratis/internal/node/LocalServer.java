@@ -178,22 +178,17 @@ final class LocalServer {
     private CompletableFuture<RaftClientReply> submit(
             ClientId sender, long callId, Message content, RaftClientRequest.Type type) {
         try {
-            return server.submitClientRequestAsync(
-                    request(server, sender, callId, content, type).build());
+            return server.submitClientRequestAsync(RaftClientRequest.newBuilder()
+                    .setClientId(sender)
+                    .setServerId(server.getId())
+                    .setGroupId(RatisConfiguration.GROUP)
+                    .setCallId(callId)
+                    .setMessage(content)
+                    .setType(type)
+                    .build());
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
-    }
-
-    static RaftClientRequest.Builder request(
-            RaftServer server, ClientId sender, long callId, Message content, RaftClientRequest.Type type) {
-        return RaftClientRequest.newBuilder()
-                .setClientId(sender)
-                .setServerId(server.getId())
-                .setGroupId(RatisConfiguration.GROUP)
-                .setCallId(callId)
-                .setMessage(content)
-                .setType(type);
     }
 
     /** Takes a snapshot and replies with its log index. */

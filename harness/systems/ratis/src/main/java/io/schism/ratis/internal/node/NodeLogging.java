@@ -42,8 +42,6 @@ final class NodeLogging {
     /** The cause of each member's latest shutdown. Nodes in lock-step share this class. */
     private static final Map<RaftGroupMemberId, Optional<Throwable>> SHUTDOWN_CAUSES = new ConcurrentHashMap<>();
 
-    private static final ThreadLocal<Boolean> EXPECTS_ERROR = ThreadLocal.withInitial(() -> false);
-
     private static volatile boolean lockStep;
     private static volatile boolean ownBinding;
 
@@ -91,14 +89,6 @@ final class NodeLogging {
         return SHUTDOWN_CAUSES.getOrDefault(member, Optional.empty());
     }
 
-    /**
-     * Sets whether the calling thread provokes an error and examines it itself. That thread then logs no stack traces,
-     * which {@code check-logs} would report, except that of a {@code NullPointerException}.
-     */
-    static void expectError(boolean expected) {
-        EXPECTS_ERROR.set(expected);
-    }
-
     /** Prints a message and closes the log, so that other threads cannot append their own stack traces to it. */
     static void printLast(String message) {
         System.err.println(message);
@@ -121,9 +111,7 @@ final class NodeLogging {
         PrintWriter out = new PrintWriter(text);
         out.print(lockStep ? "" : TIME.format(LocalDateTime.now(ZoneId.systemDefault())));
         out.println("[" + Thread.currentThread().getName() + "] " + level + " " + logger + " - " + message);
-        if (failure != null && EXPECTS_ERROR.get() && !Expectations.involvesNullPointer(failure)) {
-            out.println("as expected: " + failure.getMessage());
-        } else if (failure != null) {
+        if (failure != null) {
             failure.printStackTrace(out);
         }
         System.err.print(text);

@@ -50,7 +50,6 @@ final class SteppedGrpc {
     /** Serves the added services until it is shut down. */
     final Server server = new SteppedServer();
 
-    private final Testbed testbed;
     private final EmbeddedNode.Context context;
     private final Duration resetAfter;
     private final RatisDecoder decoder;
@@ -94,11 +93,10 @@ final class SteppedGrpc {
     }
 
     /** Creates the transport. A stream that has been closed fails unless it has ended within {@code resetAfter}. */
-    SteppedGrpc(Testbed testbed, EmbeddedNode.Context context, RatisDecoder decoder, Duration resetAfter) {
+    SteppedGrpc(EmbeddedNode.Context context, RatisDecoder decoder, Duration resetAfter) {
         this.resetAfter = resetAfter;
         this.context = context;
         this.decoder = decoder;
-        this.testbed = testbed;
     }
 
     void addService(ServerServiceDefinition service) {
@@ -109,17 +107,10 @@ final class SteppedGrpc {
     void receive(String from, Object message) throws IOException {
         if (message instanceof CallRequest request) {
             serve(new CallKey(from, request.call()), request);
-        } else if (message instanceof CallResponse response) {
-            respond(response);
+        } else if (message instanceof CallResponse response && outgoing.containsKey(response.call())) {
+            Objects.requireNonNull(outgoing.get(response.call())).received(response);
         } else if (message instanceof CallError error && outgoing.containsKey(error.call())) {
             Objects.requireNonNull(outgoing.get(error.call())).close(error.status(), error.trailers());
-        }
-    }
-
-    private void respond(CallResponse response) {
-        Outgoing<?, ?> call = outgoing.get(response.call());
-        if (call != null) {
-            call.received(response);
         }
     }
 
@@ -189,7 +180,6 @@ final class SteppedGrpc {
         private ClientCall.Listener<R> listener = new ClientCall.Listener<>() {};
         private String to = "";
         private boolean established;
-        private boolean congested;
         private boolean halfClosed;
         private boolean responded;
         private long requests;
@@ -224,10 +214,6 @@ final class SteppedGrpc {
             Message body = requireMessage(request);
             var header = (RaftRpcRequestProto)
                     body.getField(body.getDescriptorForType().findFieldByName("serverRequest"));
-            if (ScriptedPeer.receives(header)) {
-                callScriptedPeer(header, body);
-                return;
-            }
             to = decoder.receiver(header);
             Optional<RaftMessage> raft = new CallDecoder(decoder, method, context.name(), to, id).decode(body, true);
             String kind = kindOf(body, raft);
@@ -235,31 +221,6 @@ final class SteppedGrpc {
             if (options.getDeadline() == null) {
                 resetUnlessAnswered(++requests);
             }
-        }
-
-        /** Such a call is no message of the cluster. */
-        private void callScriptedPeer(RaftRpcRequestProto header, Message request) {
-            Optional<ScriptedFollower> peer = testbed.receiverOf(header);
-            congested |= peer.isPresent() && peer.get().congested;
-            if (peer.isEmpty() || congested) {
-                // Some builds retry without a delay, so an immediate error would keep the node busy forever.
-                closeAfter(resetAfter.toNanos(), RESET);
-                return;
-            }
-            peer.get().openCalls.add(id);
-            if (request instanceof AppendEntriesRequestProto append) {
-                (append.getEntriesCount() == 0 ? peer.get().heartbeatCalls : peer.get().entryCalls).add(id);
-            }
-            boolean last = CallRequest.isLast(request);
-            peer.get()
-                    .serve(header, request, reply -> respond(new CallResponse(id, responses, reply, last)))
-                    .endOfCall(header, request)
-                    .ifPresent(end -> close(end.getStatus(), end.getTrailers()));
-        }
-
-        @Override
-        public boolean isReady() {
-            return !congested;
         }
 
         /** Ratis repeats a request only after an error, because a real stream loses no message without breaking. */
@@ -290,7 +251,6 @@ final class SteppedGrpc {
 
         void close(Status status, Metadata trailers) {
             if (outgoing.remove(id) != null) {
-                testbed.endCall(id);
                 callbacks.execute(() -> listener.onClose(status, trailers));
             }
         }
@@ -310,7 +270,6 @@ final class SteppedGrpc {
         @Override
         public void halfClose() {
             halfClosed = true;
-            testbed.endCall(id);
             if (responded) {
                 close(Status.OK, new Metadata());
             }

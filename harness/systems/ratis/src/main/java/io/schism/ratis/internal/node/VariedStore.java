@@ -7,7 +7,6 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +22,6 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupMemberId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
@@ -53,7 +51,6 @@ final class VariedStore extends ReplicatedStore {
     private final LibraryUsage.Data data;
     private final boolean rejections;
     private final Set<Long> failedReads = ConcurrentHashMap.newKeySet();
-    private final CallbackContract contract = new CallbackContract();
     private final AtomicInteger stalls = new AtomicInteger();
     private volatile CompletableFuture<Boolean> stall = CompletableFuture.completedFuture(true);
 
@@ -66,19 +63,6 @@ final class VariedStore extends ReplicatedStore {
         apply = LibraryUsage.get(LibraryUsage.APPLY, context);
         data = LibraryUsage.get(LibraryUsage.DATA, context);
         rejections = LibraryUsage.get(LibraryUsage.REJECTIONS, context);
-    }
-
-    CallbackContract contract() {
-        return contract;
-    }
-
-    @Override
-    protected void setLastAppliedTermIndex(TermIndex ofSnapshot) {
-        super.setLastAppliedTermIndex(ofSnapshot);
-        // The constructor of BaseStateMachine calls this too.
-        if (ofSnapshot.getIndex() >= 0) {
-            contract.snapshotLoaded(ofSnapshot.getIndex());
-        }
     }
 
     private boolean oneIn(int odds, String purpose, long number) {
@@ -97,13 +81,6 @@ final class VariedStore extends ReplicatedStore {
         if (rejects("start", request)) {
             return transaction.setException(new IOException("rejected as invalid"));
         }
-        contract.started(transaction);
-        return transaction;
-    }
-
-    @Override
-    public TransactionContext cancelTransaction(TransactionContext transaction) {
-        contract.ended(List.of(transaction));
         return transaction;
     }
 
@@ -111,7 +88,6 @@ final class VariedStore extends ReplicatedStore {
     public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
         RaftClientRequest request = transaction.getClientRequest();
         if (rejects("append", request)) {
-            contract.ended(List.of(transaction));
             throw new StateMachineException(
                     "rejected before the append",
                     oneIn(3, "step down", request.getMessage().getContent().hashCode()));
@@ -131,11 +107,6 @@ final class VariedStore extends ReplicatedStore {
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         long index = transaction.getLogEntry().getIndex();
-        contract.delivered(index);
-        contract.ended(List.of(transaction));
-        if (data != LibraryUsage.Data.OFF) {
-            contract.dataNeeded(transaction.getLogEntry());
-        }
         mayStall(index);
         CompletableFuture<Message> result = super.applyTransaction(transaction);
         // Every node must fail the same entries.
@@ -152,7 +123,6 @@ final class VariedStore extends ReplicatedStore {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        contract.configured(index);
         // Installing a snapshot calls this too, on a thread that must respond to the leader.
         if (Thread.currentThread().getName().contains("StateMachineUpdater")) {
             mayStall(index);
@@ -161,7 +131,6 @@ final class VariedStore extends ReplicatedStore {
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        contract.delivered(index);
         super.notifyTermIndexUpdated(term, index);
         mayStall(-index);
     }
@@ -191,25 +160,12 @@ final class VariedStore extends ReplicatedStore {
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, @Nullable RaftPeerId leader) {
         if (leader != null) {
-            contract.leaderChanged(leader);
             overlap();
         }
     }
 
     @Override
-    public void notifyLeaderReady() {
-        contract.leading(true);
-    }
-
-    @Override
-    public void notifyFollowerSlowness(RoleInfoProto leader, RaftPeer follower) {
-        contract.slow(follower.getId());
-    }
-
-    @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        contract.leading(false);
-        contract.ended(pending);
         overlap();
     }
 
@@ -220,7 +176,6 @@ final class VariedStore extends ReplicatedStore {
 
     @Override
     public CompletableFuture<?> write(LogEntryProto entry) {
-        contract.dataWritten(entry);
         var content = entry.getStateMachineLogEntry();
         if (!content.getStateMachineEntry().getStateMachineData().equals(dataOf(content.getLogData()))) {
             StateMachineWrapper.exitAfterLogFailure(new IOException("an entry has the state machine data of another"));
@@ -228,18 +183,6 @@ final class VariedStore extends ReplicatedStore {
         return apply == LibraryUsage.Apply.ASYNC
                 ? later(true, entry.getIndex())
                 : CompletableFuture.completedFuture(true);
-    }
-
-    @Override
-    public CompletableFuture<Void> flush(long index) {
-        contract.dataFlushed(index);
-        return super.flush(index);
-    }
-
-    @Override
-    public CompletableFuture<Void> truncate(long index) {
-        contract.dataTruncated(index);
-        return super.truncate(index);
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.schism.ratis.internal.raft.PeerIds;
 import io.schism.ratis.internal.raft.RatisDecoder;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,8 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SteppedGrpcTest {
     private final Queue<Object> sent = new ArrayDeque<>();
-    private final SteppedGrpc grpc = new SteppedGrpc(
-            new Testbed(Path.of("unused"), 0), loopback(), new RatisDecoder(PeerIds.NAMES), Duration.ofDays(1));
+    private final SteppedGrpc grpc = new SteppedGrpc(loopback(), new RatisDecoder(PeerIds.NAMES), Duration.ofDays(1));
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
