@@ -9,7 +9,6 @@ import io.schism.cli.CommandRun;
 import io.schism.cli.Main;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.etcd.internal.raft.EtcdDriver;
-import io.schism.etcd.internal.release.EtcdReleases;
 import io.schism.linux.Requires;
 import io.schism.nemesis.Polling;
 import java.io.IOException;
@@ -267,119 +266,16 @@ class LockStepIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"etcd", "3.7"})
-    void completesItsRunbooksAndFailsOver(String binary) throws IOException {
+    void failsOver(String binary) throws IOException {
         NeedsEtcd.version("3.7");
-        Path schedule = schedule(
-                "voters=3", """
-                runbook alarms
-                runbook bulk
-                runbook keys
-                runbook leases
-                runbook maintenance
-                runbook members
+        Path schedule = schedule("voters=3", """
                 crash n3
                 check-failover
                 check-stability
                 check-election
-                """ + (binary.equals("3.7") ? "runbook revisions\nrunbook downgrade\nrunbook auth" : ""));
-
-        run(0, "replay " + schedule + " --binary " + binary);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"etcd", "3.7"})
-    void freesSpaceAndRestoresItsStreams(String binary) throws IOException {
-        NeedsEtcd.version("3.7");
-        Path schedule = schedule("voters=3", """
-                runbook space
-                write n1
-                break append n1>n2
-                check-invariants
-                add-voter n1 n4
-                check-invariants
                 """);
 
         run(0, "replay " + schedule + " --binary " + binary);
-    }
-
-    @Test
-    void bootstrapsThroughADiscoveryService() throws IOException {
-        NeedsEtcd.version("3.7");
-        String replay = "replay " + schedule("voters=3", "runbook discovery\nheal") + " --binary ";
-        Path ignoringSize = withHiddenFlag("$(case \"$*\" in *--discovery-token*) echo --discovery-token=2 ;; esac)");
-
-        run(0, replay + "3.7");
-        assertThat(run(1, replay + ignoringSize).get("reason").asText()).contains("discover-full-cluster");
-    }
-
-    @Test
-    void keepsItsDataBesideBoundaryValues() throws IOException {
-        NeedsEtcd.version("3.7");
-
-        run(0, "replay " + schedule("voters=3", "runbook boundaries\nheal") + " --binary 3.7");
-    }
-
-    @Test
-    void raisesAnAlarmForAMemberWhoseHashDiffers() throws IOException {
-        NeedsEtcd.version("3.7");
-        String replay =
-                "replay " + schedule("voters=3", "runbook corruption\nheal") + " --set corrupt-check=3s --binary ";
-
-        run(0, replay + "3.7");
-        assertThat(run(1, replay + withHiddenFlag("--corrupt-check-time=1h"))
-                        .get("reason")
-                        .asText())
-                .contains("await-corruption-alarm");
-        assertThat(run(1, replay + withHiddenFlag("--compact-hash-check-time=1h"))
-                        .get("reason")
-                        .asText())
-                .contains("await-compaction-alarm");
-        assertUsageError(replay + "3.7 --set flag=--compact-hash-check-time=1h", "needs a runbook");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "outage, --strict-reconfig-check=false, remove-member-of-active-quorum",
-        "startup, --feature-gates=InitialCorruptCheck=false, did not refuse to start",
-        "recovery, --feature-gates=LeaseCheckpoint=false, keep-remaining-ttl",
-        "limits, --max-learners=2, did not refuse to start",
-        "limits, --auto-compaction-retention=0, await-automatic-compaction",
-        "limits, --max-snapshots=1, purge-no-snapshot-file",
-        "history, --watch-progress-notify-interval=1h, request-progress-of-idle-watcher",
-        "peers, --strict-reconfig-check=false, refuse-to-add-voting-member",
-        "followers, --strict-reconfig-check=false, refuse-to-add-member-beside-new-connection",
-        "backlog, --feature-gates=PriorityRequest=false, apply-priority-request",
-        "slow-reads, --auth-token-ttl=300, range-with-expired-token",
-        "reconfiguration, --downgrade-check-time=1h, monitor-downgrade-until-complete",
-        "migration, --snapshot-count=1, refuse-to-migrate-with-incompatible-entry",
-        "removal, --strict-reconfig-check=true, promote-bystander-without-strict-reconfig-check",
-        "backend, --backend-batch-limit=10000, commit-at-batch-limit",
-        "checkpoints, --feature-gates=LeaseCheckpoint=false, time-to-live-from-checkpoint-of-previous-term",
-        "pile-up, --feature-gates=LeaseCheckpoint=false, expire-spread-leases",
-        "retention, --snapshot-catchup-entries=1000, send-snapshot-to-slow-learner",
-        "hung-peers, --snapshot-catchup-entries=1000, begin-congested-transfer",
-        "quota, --quota-backend-bytes=0, await-alarm-of-applied-put",
-        "repair, --force-new-cluster=false, put-after-regaining-quorum",
-        "recovery, --quota-backend-bytes=0, exceed-quota",
-        "recovery, --max-snapshots=0, purge-snapshot-files"
-    })
-    void aRunbookDetectsAFlagThatHasNoEffect(String runbook, String override, String reason) throws IOException {
-        NeedsEtcd.version("3.7");
-        String replay = "replay " + schedule("voters=3", "runbook " + runbook + "\ncheck-invariants\nheal")
-                + " --set etcd.strict-reconfig-check=true --binary ";
-
-        run(0, replay + "3.7");
-        assertThat(run(1, replay + withHiddenFlag(override)).get("reason").asText())
-                .contains(reason);
-    }
-
-    /** Returns a script that starts etcd 3.7 with a flag of which Schism knows nothing. */
-    private Path withHiddenFlag(String flag) throws IOException {
-        Path wrapper = Files.writeString(
-                Files.createTempFile(directory, "etcd", ""),
-                "#!/bin/sh\nexec '" + EtcdReleases.ofThisMachine().program("3.7") + "' \"$@\" " + flag + "\n");
-        assertThat(wrapper.toFile().setExecutable(true)).isTrue();
-        return wrapper;
     }
 
     @Test
@@ -391,13 +287,6 @@ class LockStepIT {
                         .get("reason")
                         .asText())
                 .contains("n1 did not transfer its leadership");
-    }
-
-    @Test
-    void failsARunbookIfAValidRequestIsAlwaysRejected() throws IOException {
-        JsonNode result = run(1, "replay " + schedule("voters=3", "runbook keys") + " --set etcd.max-txn-ops=1");
-
-        assertThat(result.get("reason").asText()).contains("the runbook keys", "too many operations");
     }
 
     @ParameterizedTest
@@ -479,7 +368,6 @@ class LockStepIT {
         assertUsageError("explore --system etcd --nodes 6", "must be from 1 to 5");
         assertUsageError("replay " + schedule("voters=3", "explode n1"), "line 4: unknown step");
         assertUsageError("replay " + schedule("voters=3", "set flag=--name=x\nheal"), "repeat it with --set flag");
-        assertUsageError("replay " + schedule("voters=3", "runbook vacuum"), "use one of [alarms, ");
         assertUsageError("test --system etcd --set wal-segment-bytes=512", "needs lock-step");
         assertThat(directory.resolve("runs")).doesNotExist();
     }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
-import io.schism.etcd.internal.EtcdProvider;
-import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.ratis.internal.RatisProvider;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,12 +21,6 @@ class TourIndexIT {
     @Test
     void ratisHasEveryTourInItsIndex() throws IOException {
         assertIndexed(new RatisProvider(), Optional.empty());
-    }
-
-    @Test
-    void etcdHasEveryTourInItsIndex() throws IOException {
-        NeedsEtcd.version("3.7");
-        assertIndexed(new EtcdProvider(), Optional.of("3.7"));
     }
 
     private static <S extends DatabaseProvider & LockStep> void assertIndexed(S system, Optional<String> program)

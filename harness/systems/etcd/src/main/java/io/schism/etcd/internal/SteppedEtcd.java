@@ -8,7 +8,6 @@ import io.schism.api.system.SteppedStore;
 import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.client.EtcdStore;
 import io.schism.etcd.internal.raft.EtcdDriver;
-import io.schism.etcd.internal.raft.EtcdRunbooks;
 import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.settings.EtcdFlags;
 import io.schism.etcd.internal.settings.EtcdIssue;
@@ -52,7 +51,7 @@ final class SteppedEtcd implements LockStep.Servers {
             .collect(Collectors.toUnmodifiableSet());
 
     /** With one processor and no garbage collection, goroutines run in nearly the same order every time. */
-    private static final Map<String, String> GO_RUNTIME = Map.of("GOMAXPROCS", "1", "GOGC", "off", "GOMEMLIMIT", "off");
+    private static final Map<String, String> GO_RUNTIME = Map.of("GOMAXPROCS", "1", "GOGC", "off");
 
     private static final Map<String, String> FREQUENT_SNAPSHOTS =
             Map.of(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "3", EtcdSettings.CATCH_UP_ENTRIES.name(), "1");
@@ -64,14 +63,7 @@ final class SteppedEtcd implements LockStep.Servers {
             Map.of(EtcdSettings.VERIFY.name(), "on"),
             Map.of(EtcdSettings.CORRUPT_CHECK.name(), "3s"));
 
-    /** A task may take about 120 election timeouts, which must span several hash checks. */
-    private static final int TIMEOUTS_PER_HASH_CHECK = 20;
-
-    /** With a shorter election timeout, a task could end before etcd's fixed intervals of up to 5 s have passed. */
-    private static final Duration MIN_TIMEOUT_FOR_RUNBOOKS = Duration.ofMillis(200);
-
     private final EtcdRelease release;
-    private final EtcdRunbooks runbooks;
     private final Settings settings;
     private final EtcdSystem system;
 
@@ -86,17 +78,6 @@ final class SteppedEtcd implements LockStep.Servers {
             }
         }
         system = new EtcdSystem(release, settings, false);
-        Duration hashInterval = settings.get(EtcdSettings.CORRUPT_CHECK);
-        // Without this setting, only the flags that override it remain.
-        Map<String, String> others = new HashMap<>(explicit);
-        others.remove(EtcdSettings.CORRUPT_CHECK.name());
-        List<String> flags = new ArrayList<>(EtcdFlags.ofSettings(release.version(), EtcdSettings.of(others)));
-        flags.add(EtcdSettings.WAL_SEGMENT_BYTES.name() + "=" + settings.get(EtcdSettings.WAL_SEGMENT_BYTES));
-        runbooks = new EtcdRunbooks(
-                release.version(),
-                flags,
-                !hashInterval.isZero()
-                        && hashInterval.compareTo(system.electionTimeout().multipliedBy(TIMEOUTS_PER_HASH_CHECK)) <= 0);
     }
 
     /** Returns the shortest election timeout that etcd allows, with and without pre-vote and frequent snapshots. */
@@ -124,11 +105,6 @@ final class SteppedEtcd implements LockStep.Servers {
     @Override
     public boolean skipsMissedTicks() {
         return true;
-    }
-
-    @Override
-    public List<String> preemptedPackages() {
-        return List.of("go.etcd.io/");
     }
 
     @Override
@@ -162,7 +138,7 @@ final class SteppedEtcd implements LockStep.Servers {
         command.addAll(EtcdFlags.ofSettings(release.version(), settings));
         boolean serializable = settings.get(EtcdSettings.READ) == EtcdSettings.Read.SERIALIZABLE;
         return new EtcdDriver(
-                new EtcdDriver.Program(new LaunchSpec(command, environment()), variables(), runbooks),
+                new EtcdDriver.Program(new LaunchSpec(command, environment()), variables()),
                 release.version().text(),
                 serializable,
                 EtcdIssue.checkedIssues(release.version(), settings.get(EtcdSettings.KNOWN_BUGS)),
@@ -185,16 +161,10 @@ final class SteppedEtcd implements LockStep.Servers {
     }
 
     @Override
-    public Map<String, List<LockStep.Task>> runbooks() {
-        return electionTimeout().compareTo(MIN_TIMEOUT_FOR_RUNBOOKS) < 0 ? Map.of() : runbooks.tasks();
-    }
-
-    @Override
     public Map<String, String> tourSettings() {
         Map<String, String> all = new HashMap<>(FREQUENT_SNAPSHOTS);
         OPTIONS.forEach(all::putAll);
         all.put("etcd.strict-reconfig-check", "true");
-        all.put("etcd.bcrypt-cost", "4");
         return all;
     }
 
@@ -218,8 +188,7 @@ final class SteppedEtcd implements LockStep.Servers {
                 LockStep.Guarantee.COMPLETES_ADMINISTRATION,
                 LockStep.Guarantee.FOLLOWERS_CAMPAIGN,
                 LockStep.Guarantee.FOLLOWERS_SERVE_READS,
-                LockStep.Guarantee.FOLLOWERS_SERVE_WRITES,
-                LockStep.Guarantee.KEEPS_INVARIANTS);
+                LockStep.Guarantee.FOLLOWERS_SERVE_WRITES);
         // Earlier versions set aside a snapshot file that they have failed to read.
         if (release.version().atLeast(3, 7)) {
             guarantees.add(LockStep.Guarantee.SURVIVES_READ_ERRORS);

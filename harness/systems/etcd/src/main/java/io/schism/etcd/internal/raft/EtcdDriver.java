@@ -15,7 +15,6 @@ import io.schism.api.system.RaftProtocol;
 import io.schism.api.system.SteppedStore;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.etcd.internal.client.SteppedEtcdStore;
-import io.schism.etcd.internal.raft.EtcdRunbooks.Target;
 import io.schism.etcd.internal.raft.UnixSockets.Connection;
 import io.schism.etcd.internal.settings.EtcdIssue;
 import io.schism.nemesis.control.Link;
@@ -63,9 +62,6 @@ public final class EtcdDriver implements LockStep.Driver {
 
     private final PeerTransport transport = new PeerTransport();
     private final Map<Node, UnixGrpcClient> clients = new HashMap<>();
-    private final RunbookClient runbooks;
-    private final Bystander bystander;
-    private final PeerFaults faults;
     private final PeerRelay relay;
     private final SteppedStore store;
 
@@ -79,7 +75,7 @@ public final class EtcdDriver implements LockStep.Driver {
      *
      * @param variables see {@link LockStep.Host#launch}
      */
-    public record Program(LaunchSpec launch, Map<Long, Long> variables, EtcdRunbooks runbooks) {}
+    public record Program(LaunchSpec launch, Map<Long, Long> variables) {}
 
     /**
      * Creates the sockets of a new cluster.
@@ -101,12 +97,9 @@ public final class EtcdDriver implements LockStep.Driver {
         this.version = version;
         this.voters = voters;
         this.host = host;
-        runbooks = new RunbookClient(host.directory().resolve("scratch"));
-        bystander = new Bystander(sockets, host.directory(), node -> socket("raft", node));
-        faults = new PeerFaults(version, runbooks::peersOf);
-        relay = new PeerRelay(host, sockets, runbooks);
+        relay = new PeerRelay(host, sockets);
         store = new SteppedEtcdStore(
-                (node, method, receiver) -> client(node).call(method, Map.of(), receiver), serializable, checkedIssues);
+                (node, method, receiver) -> client(node).call(method, receiver), serializable, checkedIssues);
         for (Node voter : voters) {
             advertise(voter);
         }
@@ -166,14 +159,7 @@ public final class EtcdDriver implements LockStep.Driver {
                                 .collect(Collectors.joining(",")),
                 "--initial-cluster-state=" + (initial ? "new" : "existing"),
                 "--initial-election-tick-advance=false"));
-        AlteredStart start = runbooks.takeStart(node);
-        if (start.data() == AlteredStart.Data.EMPTY) {
-            memberList = Optional.of(memberList(running.get(0)));
-        }
-        arguments.addAll(start.prepare(host.dataDirectory(node), runbooks.scratch()));
-        Map<String, String> environment = new HashMap<>(program.launch().environment());
-        environment.putAll(start.environment());
-        host.launch(node, new LaunchSpec(arguments, environment), program.variables());
+        host.launch(node, new LaunchSpec(arguments, program.launch().environment()), program.variables());
         return true;
     }
 
@@ -223,9 +209,7 @@ public final class EtcdDriver implements LockStep.Driver {
     /** Responds to a member's request to one of its peers. */
     private void serve(Node peer, Connection connection, FullHttpRequest request) throws IOException {
         String path = request.uri();
-        if (faults.fail(host.reacting(), peer, path, connection)) {
-            return;
-        } else if (path.startsWith("/raft/stream/")) {
+        if (path.startsWith("/raft/stream/")) {
             Node member = identifySender(peer, connection, request.headers());
             if (!peer.equals(member) && hexId(peer).equals(request.headers().get("X-Raft-To"))) {
                 openStream(new Link(peer, member), connection, path);
@@ -247,20 +231,19 @@ public final class EtcdDriver implements LockStep.Driver {
             status = HttpResponseStatus.NO_CONTENT;
         } else if (carriesMessage) {
             Link link = new Link(identifySender(peer, connection, request.headers()), peer);
-            transport.checkSingleRequest(link);
             byte[] payload = ByteBufUtil.getBytes(request.content());
             ByteBuffer message = ByteBuffer.wrap(payload);
             // A snapshot message has a length prefix, because the database follows it.
             sent(link, path.equals("/raft") ? message : message.slice(Long.BYTES, (int) message.getLong()), payload);
             status = HttpResponseStatus.NO_CONTENT;
         } else if (path.equals("/version")) {
-            body = faults.versionsSeenBy(host.reacting());
+            body = versions();
         } else if (path.equals("/downgrade/enabled")) {
-            body = String.valueOf(faults.downgradeSeenBy(host.reacting()));
+            body = "false";
         } else if (path.equals("/raft/probing")) {
             body = "{\"OK\":true}";
         } else if (path.equals("/members") && memberList.isPresent()) {
-            body = faults.membersSeenBy(host.reacting(), memberList.get());
+            body = memberList.get();
         } else {
             status = HttpResponseStatus.NOT_FOUND;
         }
@@ -271,11 +254,16 @@ public final class EtcdDriver implements LockStep.Driver {
         connection.close();
     }
 
+    /** Returns the response to {@code /version}: every peer runs the same release. */
+    private String versions() {
+        return "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
+                .formatted(version, version.replaceFirst("^(\\d+\\.\\d+).*", "$1.0"));
+    }
+
     private Node identifySender(Node peer, Connection connection, HttpHeaders headers) throws IOException {
         Node sender = MemberLists.nodeIn(headers.get("X-PeerURLs", ""))
                 .orElseThrow(() -> new IOException("a request to " + peer + " names no known peer URL"));
         connection.openedBy(sender);
-        transport.checkRequest(sender, headers);
         clusterId = headers.get("X-Etcd-Cluster-ID", clusterId);
         raft.identify(sender, Long.parseUnsignedLong(headers.get("X-Server-From"), 16));
         if (headers.contains("X-Raft-To")) {
@@ -285,7 +273,7 @@ public final class EtcdDriver implements LockStep.Driver {
     }
 
     private void openStream(Link inbound, Connection connection, String path) throws IOException {
-        Map<String, String> release = Map.of("X-Server-Version", faults.releaseSeenBy(inbound.to()));
+        Map<String, String> release = Map.of("X-Server-Version", version);
         PeerStreams streams = transport.streams(inbound, path.startsWith("/raft/stream/msgapp/"));
         if (streams.takeBreak()) {
             // A peer that has restarted does not know its members at first.
@@ -350,7 +338,7 @@ public final class EtcdDriver implements LockStep.Driver {
                 link.to(),
                 socket("raft", link.to()),
                 Arrays.copyOf(request, request.length - (whole ? 0 : payload.length / 2)),
-                transport.responseOf(link.to()));
+                HttpCodecs.rawResponseReceiver(response -> {}));
     }
 
     /** The sender of a snapshot has had its response already, so it sees only its streams break. */
@@ -370,15 +358,6 @@ public final class EtcdDriver implements LockStep.Driver {
         }
         for (Connection connection : broken) {
             connection.close();
-        }
-    }
-
-    @Override
-    public void setPartitioned(Node node, boolean partitioned) throws IOException {
-        faults.setPartitioned(node, partitioned);
-        for (Link inbound : partitioned ? transport.connectedLinksOf(node) : List.<Link>of()) {
-            transport.close(inbound);
-            host.settle(inbound.to());
         }
     }
 
@@ -406,70 +385,11 @@ public final class EtcdDriver implements LockStep.Driver {
         if (request instanceof Request.Add add) {
             advertise(add.member());
         }
-        Optional<EtcdRunbooks.Check> check = program.runbooks().checkOf(request);
-        if (check.isPresent()) {
-            bystander.prepare(check.get(), node);
-        }
-        Optional<AlteredStart> start = program.runbooks().startAfter(request);
-        if (start.isPresent()) {
-            bystander.prepare(start.get());
-            runbooks.alterNextStart(start.get());
-            response.accept(new Response(Optional.empty(), List.of()));
-        } else if (check.isPresent() && check.get().target().isLocal()) {
-            response.accept(runbooks.inspect(check.get(), bystander));
-        } else if (check.isPresent() && check.get().target() == Target.STREAM) {
-            runbooks.stream(check.get(), client(node), response);
-        } else if (check.isPresent() && check.get().target() == Target.CANCEL) {
-            response.accept(runbooks.cancel(check.get(), client(node)));
-        } else if (check.isPresent()) {
-            faults.setForwarding(check.get().forwarding());
-            send(node, check.get(), 1, response);
-        } else {
-            sockets.connect(
-                    node,
-                    socket("client", node),
-                    GatewayCall.of(request, serializable, raft::id).encode(Map.of()),
-                    HttpCodecs.responseReceiver((ok, body) -> response.accept(GatewayCall.response(ok, body))));
-        }
-    }
-
-    /** Sends the requests of a task from the given one on, each after the previous one has succeeded. */
-    private void send(Node node, EtcdRunbooks.Check check, int number, Consumer<Response> result) throws IOException {
-        runbooks.number(number);
-        Path port = socket(check.target() == Target.PEER ? "raft" : "client", node);
-        byte[] request = runbooks.request(check, node, raft.id(node), clusterId);
-        if (!check.deferredAs().isEmpty()) {
-            UnixSockets.Receiver receiver = number < check.times()
-                    ? runbooks.receiver(check, response -> send(node, check, number + 1, ignored -> {}))
-                    : runbooks.deferredReceiver(check);
-            sockets.connect(node, port, request, receiver).ifPresent(runbooks::addDeferredCall);
-            result.accept(new Response(Optional.empty(), List.of()));
-            return;
-        }
-        sockets.connect(node, port, request, runbooks.receiver(check, response -> {
-            if (response.error().isEmpty() && number < check.times()) {
-                send(node, check, number + 1, result);
-            } else {
-                result.accept(response);
-            }
-        }));
-    }
-
-    @Override
-    public Map<String, String> brokenInvariants(Node node) throws IOException {
-        Set<Node> members = members(node);
-        transport.redial(node, members);
-        host.settle(node);
-        Map<String, String> broken = new HashMap<>(transport.brokenInvariants(node, members));
-        if (joined.containsKey(node) && MemberLists.isLearner(node, memberList(node)) && listsLeases(node)) {
-            broken.put("learner-requests", "a learner serves a request that only voters may serve");
-        }
-        return broken;
-    }
-
-    private boolean listsLeases(Node node) throws IOException {
-        return !ask(node, "client", new GatewayCall("lease/leases", "{}").encode(Map.of()))
-                .isEmpty();
+        sockets.connect(
+                node,
+                socket("client", node),
+                GatewayCall.of(request, serializable, raft::id).encode(),
+                HttpCodecs.responseReceiver((ok, body) -> response.accept(GatewayCall.response(ok, body))));
     }
 
     @Override

@@ -79,8 +79,8 @@ record GatewayCall(String path, String body) {
     }
 
     /** Returns the HTTP request. */
-    byte[] encode(Map<String, String> headers) {
-        return HttpCodecs.request(HttpMethod.POST, "/v3/" + path, headers, body.getBytes(StandardCharsets.UTF_8));
+    byte[] encode() {
+        return HttpCodecs.request(HttpMethod.POST, "/v3/" + path, Map.of(), body.getBytes(StandardCharsets.UTF_8));
     }
 
     private static GatewayCall withId(String path, String field, long id) {

@@ -31,15 +31,6 @@ final class MemberLists {
         return members;
     }
 
-    static boolean isLearner(Node node, String list) throws IOException {
-        for (JsonNode member : GatewayCall.JSON.readTree(list)) {
-            if (nodeIn(member.path("peerURLs").toString()).equals(Optional.of(node))) {
-                return member.path("isLearner").asBoolean();
-            }
-        }
-        return false;
-    }
-
     /** Converts a member list, unless the node did not respond with both the list and its applied index. */
     static Optional<RaftEvent.Configured> configured(long time, Node node, long applied, String list)
             throws IOException {

@@ -27,15 +27,13 @@ final class PeerRelay {
 
     private final LockStep.Host host;
     private final UnixSockets sockets;
-    private final RunbookClient runbooks;
 
     /** The payload of a request or its response. */
     private record Forwarded(Connection caller, ByteBuffer bytes) {}
 
-    PeerRelay(LockStep.Host host, UnixSockets sockets, RunbookClient runbooks) {
+    PeerRelay(LockStep.Host host, UnixSockets sockets) {
         this.host = host;
         this.sockets = sockets;
-        this.runbooks = runbooks;
     }
 
     static boolean carries(Message message) {
@@ -50,10 +48,7 @@ final class PeerRelay {
             return false;
         }
         caller.openedBy(host.reacting());
-        String token = request.headers().get("Authorization", "");
-        boolean foreign = runbooks.peersOf(host.reacting()) == AlteredStart.Peers.FOREIGN
-                && request.headers().contains("X-Etcd-Cluster-ID");
-        Map<String, String> headers = Map.of("X-Etcd-Cluster-ID", foreign ? "1" : clusterId, "Authorization", token);
+        Map<String, String> headers = Map.of("X-Etcd-Cluster-ID", clusterId);
         byte[] copy = HttpCodecs.request(request.method(), path, headers, ByteBufUtil.getBytes(request.content()));
         host.sent(new Message(
                 kind, host.reacting(), peer, Optional.empty(), new Forwarded(caller, ByteBuffer.wrap(copy))));
@@ -76,7 +71,7 @@ final class PeerRelay {
                             message.to(),
                             message.from(),
                             Optional.empty(),
-                            new Forwarded(caller, runbooks.relayed(message.to(), message.from(), response))))));
+                            new Forwarded(caller, response)))));
         } else if (caller.isOpen()) {
             caller.write(bytes);
             caller.close();

@@ -13,9 +13,6 @@ import java.util.Optional;
  * one and encodes the other, so even compact appends can be reordered. Not thread-safe.
  */
 final class PeerStreams {
-    /** Exceeds the 68 single requests that a member may have queued or begun before its stream came up. */
-    static final int MAX_BYPASSES = 80;
-
     private final boolean appendsOnly;
     private AppendStream encoder = new AppendStream();
 
@@ -24,15 +21,7 @@ final class PeerStreams {
 
     private Optional<Connection> outbox = Optional.empty();
 
-    private Optional<Opposite> opposite = Optional.empty();
     private boolean broken;
-
-    /** Whether the member has written to its current stream, which proves that it could send messages there. */
-    private boolean attached;
-
-    private int bypasses;
-
-    private record Opposite(Dialer dialer, HttpCodecs.Stream messages) {}
 
     /** Requests a stream from the member. */
     interface Dialer {
@@ -44,34 +33,24 @@ final class PeerStreams {
     }
 
     /**
-     * Takes the stream that the member has requested, and requests the opposite one.
+     * Takes the stream that the member has requested, and requests the opposite one unless that is up.
      *
      * @param messages receives each serialized {@code Message} that the member sends
      */
     void open(Connection requested, Dialer dialer, HttpCodecs.Stream messages) throws IOException {
         inbox = Optional.of(requested);
         encoder = new AppendStream();
-        opposite = Optional.of(new Opposite(dialer, messages));
-        dial();
-    }
-
-    /** Requests the member's stream unless that is up. The member refuses it until it knows the peer. */
-    void dial() throws IOException {
-        if (opposite.isPresent() && outbox.filter(Connection::isOpen).isEmpty()) {
-            attached = false;
-            bypasses = 0;
+        if (outbox.filter(Connection::isOpen).isEmpty()) {
             HttpCodecs.Stream sink = message -> {
-                attached = true;
                 if (RaftPb.kind(message).isPresent()) {
-                    bypasses = 0;
-                    opposite.orElseThrow().messages().add(message);
+                    messages.add(message);
                 } else {
                     echoKeepAlive(message);
                 }
             };
             FrameBuffer frames =
                     appendsOnly ? new AppendStream().decoder(sink) : RaftHttpConnection.messageDecoder(sink);
-            outbox = opposite.get().dialer().dial(HttpCodecs.streamReceiver(frames::add));
+            outbox = dialer.dial(HttpCodecs.streamReceiver(frames::add));
         }
     }
 
@@ -85,17 +64,6 @@ final class PeerStreams {
     /** Returns whether the member reads from its stream. */
     boolean isReadable() {
         return inbox.filter(Connection::isOpen).isPresent();
-    }
-
-    /** Returns whether both streams are up. */
-    boolean isOpen() {
-        return isReadable() && outbox.filter(Connection::isOpen).isPresent();
-    }
-
-    /** Counts a message that the member has sent as a single request, and returns whether it ignores its stream. */
-    boolean countBypass() {
-        bypasses = attached && isOpen() ? bypasses + 1 : 0;
-        return bypasses > MAX_BYPASSES;
     }
 
     /** Returns whether the streams have been broken since the last call. */

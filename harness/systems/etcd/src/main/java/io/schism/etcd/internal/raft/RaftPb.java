@@ -49,7 +49,7 @@ final class RaftPb {
     private static final int SNAPSHOT = 9;
     private static final int REJECT = 10;
 
-    static final int ENTRY_DATA = 4;
+    private static final int ENTRY_DATA = 4;
     private static final int ENTRY_CONF_CHANGE = 1;
     private static final int ADD_NODE = 0;
     private static final int REMOVE_NODE = 1;

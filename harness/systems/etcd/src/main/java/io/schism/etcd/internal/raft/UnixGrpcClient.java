@@ -22,7 +22,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -33,7 +32,7 @@ import java.util.TreeMap;
  */
 final class UnixGrpcClient implements UnixSockets.Receiver {
     /** A message starts with a flag for compression, and its length. */
-    static final int PREFIX_BYTES = 5;
+    private static final int PREFIX_BYTES = 5;
 
     private final Map<Integer, Call> calls = new TreeMap<>();
     private final Http2ConnectionHandler http = new Http2ConnectionHandlerBuilder()
@@ -64,7 +63,7 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
     }
 
     /** Starts a call, which is sent with its first message. */
-    Sender call(String method, Map<String, String> metadata, Receiver receiver) {
+    Sender call(String method, Receiver receiver) {
         int stream = http.connection().local().incrementAndGetNextStreamId();
         calls.put(stream, new Call(receiver, HttpCodecs.HEAP.heapBuffer()));
         Http2Headers headers = new DefaultHttp2Headers()
@@ -74,7 +73,6 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
                 .path("/" + method)
                 .add("content-type", "application/grpc")
                 .add("te", "trailers");
-        metadata.forEach((name, value) -> headers.add(name.toLowerCase(Locale.ROOT), value));
         var unusedHeaders = http.encoder().writeHeaders(context, stream, headers, 0, false, context.newPromise());
         return new Sender() {
             @Override
@@ -94,7 +92,7 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
     }
 
     /** Frames a serialized message with gRPC's compression flag and length prefix. */
-    static ByteBuf frame(byte[] message) {
+    private static ByteBuf frame(byte[] message) {
         return Unpooled.wrappedBuffer(
                 ByteBuffer.allocate(PREFIX_BYTES).putInt(1, message.length).array(), message);
     }

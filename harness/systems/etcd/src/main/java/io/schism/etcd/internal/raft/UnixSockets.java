@@ -123,12 +123,6 @@ final class UnixSockets implements AutoCloseable {
             node = client;
         }
 
-        void shutdownOutput() throws IOException {
-            if (isOpen()) {
-                channel.shutdownOutput();
-            }
-        }
-
         boolean isOpen() {
             return channel.isOpen();
         }

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes the writes to one segment of etcd's write-ahead log. */
 final class WalSegment implements RaftProtocol.FileDecoder {
-    static final int METADATA = 1;
-    static final int ENTRY = 2;
-    static final int STATE = 3;
-    static final int CHECKSUM = 4;
-    static final int SNAPSHOT = 5;
+    private static final int METADATA = 1;
+    private static final int ENTRY = 2;
+    private static final int STATE = 3;
+    private static final int CHECKSUM = 4;
+    private static final int SNAPSHOT = 5;
     private static final int LENGTH_BITS = 56;
 
     private final RaftPb raft;
@@ -41,7 +41,7 @@ final class WalSegment implements RaftProtocol.FileDecoder {
      * Consumes a frame and returns its record, or null if it is incomplete. A record follows its little-endian length,
      * whose top byte holds the number of padding bytes. Preallocated space reads as empty records.
      */
-    static @Nullable ByteBuffer takeRecord(ByteBuffer bytes) throws IOException {
+    private static @Nullable ByteBuffer takeRecord(ByteBuffer bytes) throws IOException {
         if (bytes.remaining() < Long.BYTES) {
             return null;
         }
