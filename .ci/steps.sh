@@ -36,7 +36,7 @@ PATH=$JAVA_HOME/bin:$PATH
 # Builds everything, and runs the static analysis and the unit tests. Later steps reuse the classes.
 step_verify() {
   local status=0 options=(-Panalysis -Dmaven.compiler.failOnWarning=false)
-  rm -rf {*,harness/*,harness/*/*}/target # the analysis sees only what is compiled
+  rm -rf {*,harness/*,harness/*/*,harness/*/*/*}/target # the analysis sees only what is compiled
   if [ -d ../shared/corpus ]; then options+=(-Dschism.corpus=../shared/corpus); fi
   on_bare_machine mvn_verify "-Dschism.test.jvm=-Xmx2g -Duser.home=$work/home" "${options[@]}" || status=1
   if compgen -G 'harness/distribution/target/lib/*.jar' >/dev/null; then
@@ -168,7 +168,7 @@ on_bare_machine() (
 integration_tests() {
   local status=0
   start_docker
-  rm -rf {*,harness/*,harness/*/*}/target/failsafe-reports # reports of earlier steps must not count
+  rm -rf {*,harness/*,harness/*/*,harness/*/*/*}/target/failsafe-reports # reports of earlier steps must not count
   # Most modules have one or two integration tests that mostly wait, so test two modules at a time. harness/it comes
   # last and runs alone.
   mvn_verify -Pit -DskipUnitTests "-Dgroups=$1" -T2 || status=1

@@ -30,7 +30,6 @@
     <module>core</module>
     <module>junit</module>
     <module>tools/simulation</module>
-    <module>tools/explore</module>
     <module>tools/nightly</module>
     <module>tools/tune</module>
     <module>tools/learn</module>
@@ -41,6 +40,18 @@
   </modules>
 
   <profiles>
+    <profile>
+      <!-- Lock-step is optional: without its directory, everything else still builds. -->
+      <id>lock-step</id>
+      <activation>
+        <file>
+          <exists>${basedir}/lock-step/pom.xml</exists>
+        </file>
+      </activation>
+      <modules>
+        <module>lock-step</module>
+      </modules>
+    </profile>
     <profile>
       <!-- This module depends on every plug-in, so the default build leaves it out. -->
       <id>it</id>

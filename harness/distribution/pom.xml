@@ -51,10 +51,6 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-explore</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
       <artifactId>schism-maelstrom-cli</artifactId>
     </dependency>
     <dependency>
@@ -115,6 +111,20 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>lock-step</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../lock-step/pom.xml</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.schism</groupId>
+          <artifactId>schism-explore</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <!-- ./schism builds without tests, in which case the test jars do not exist. -->
       <id>tests</id>

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 /** Enforces the rules of docs/architecture.md for packages and the public API. */
 class PackageLayoutTest {
     private static final Path ROOT = Path.of("../..");
-    private static final Pattern SOURCE = Pattern.compile("([\\w-]+)/src/(main|test)/java/(.+)/(\\w+)\\.java$");
+    private static final Pattern SOURCE = Pattern.compile("(.+)/src/(main|test)/java/(.+)/(\\w+)\\.java$");
+    private static final Pattern ARTIFACT = Pattern.compile("(?m)^  <artifactId>schism-(.+)</artifactId>");
     private static final Pattern PUBLIC = Pattern.compile("(?m)^public ");
     private static final Pattern EXTENSIBLE = Pattern.compile("(?m)^public (interface|(abstract )?class) ");
 
@@ -47,7 +48,7 @@ class PackageLayoutTest {
                 Matcher path = SOURCE.matcher(file.toString());
                 if (path.find()) {
                     SOURCES.add(new Source(
-                            path.group(1),
+                            moduleIn(Path.of(path.group(1))),
                             path.group(2).equals("main"),
                             path.group(3).replace('/', '.'),
                             path.group(4),
@@ -56,6 +57,13 @@ class PackageLayoutTest {
             }
         }
         assertThat(SOURCES).isNotEmpty();
+    }
+
+    /** Returns the artifact ID of a module, without its prefix. */
+    private static String moduleIn(Path directory) throws IOException {
+        Matcher artifact = ARTIFACT.matcher(Files.readString(directory.resolve("pom.xml")));
+        assertThat(artifact.find()).as(directory.toString()).isTrue();
+        return artifact.group(1);
     }
 
     /** The tests in {@code it} need whole clusters, and some of them need package-private members too. */

@@ -9,7 +9,7 @@ import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.lessons.Recordings;
 import io.schism.linux.Requires;
-import io.schism.linux.spi.step.SteppedProcess;
+import io.schism.lockstep.spi.step.SteppedProcess;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;

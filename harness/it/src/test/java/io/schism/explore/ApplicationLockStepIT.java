@@ -7,10 +7,10 @@ import io.schism.api.application.Application;
 import io.schism.api.system.LockStep;
 import io.schism.checkers.UsageException;
 import io.schism.explore.internal.compare.Reference;
-import io.schism.explore.internal.engine.Episode;
-import io.schism.explore.internal.engine.Stepper;
-import io.schism.explore.internal.schedule.ScheduleFile;
-import io.schism.explore.internal.search.EpisodePool;
+import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.ratis.Ratis;
 import io.schism.ratis.bank.AsyncBank;
 import io.schism.ratis.bank.Bank;
@@ -97,7 +97,7 @@ class ApplicationLockStepIT {
     @Test
     void theControlRepeatsARaceOfTheLibraryWithASlowCallback() throws IOException {
         ScheduleFile slowReload = ScheduleFile.parse(Files.readString(slowReload()));
-        try (EpisodePool pool = new EpisodePool((LockStep) CORRECT.system(), Optional.empty(), 1);
+        try (EpisodePool pool = new EpisodePool(LockStep.require(CORRECT.system()), Optional.empty(), 1);
                 Reference control = Reference.controlOf(pool)) {
             pool.open(Optional.empty());
             control.open(3);

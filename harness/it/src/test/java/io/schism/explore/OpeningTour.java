@@ -2,14 +2,14 @@ package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.explore.internal.change.SourceFunction;
-import io.schism.explore.internal.engine.Episode;
-import io.schism.explore.internal.schedule.ClusterShape;
-import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.SearchGuide.Proposal;
 import io.schism.explore.internal.search.TourGuide;
 import io.schism.explore.internal.search.TourIndex;
+import io.schism.lockstep.spi.change.SourceFunction;
+import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.schedule.ClusterShape;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

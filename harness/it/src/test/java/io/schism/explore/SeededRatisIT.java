@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.cli.CommandRun;
-import io.schism.explore.internal.schedule.ClusterShape;
-import io.schism.explore.internal.search.EpisodePool;
 import io.schism.explore.internal.search.SearchGuide.Proposal;
 import io.schism.explore.internal.search.TourGuide;
+import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.ratis.internal.RatisProvider;
 import java.io.File;
 import java.io.IOException;

@@ -67,9 +67,8 @@ public interface DatabaseProvider {
      * its bugs. Each sentence becomes a note of the run. Empty by default.
      *
      * @param settings the {@code --set} values
-     * @param lockStep whether the nodes run in lock-step rather than in real time
      */
-    default List<String> deviations(Map<String, String> settings, boolean lockStep) {
+    default List<String> deviations(Map<String, String> settings) {
         return List.of();
     }
 }

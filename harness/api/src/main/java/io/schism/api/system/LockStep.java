@@ -1,6 +1,8 @@
 package io.schism.api.system;
 
+import io.schism.api.application.Application;
 import io.schism.api.environment.LaunchSpec;
+import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
@@ -12,18 +14,69 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A {@link DatabaseProvider} whose servers can run in lock-step, for {@code schism explore} and {@code schism replay}.
+ * Runs the servers of a system in lock-step, for {@code schism explore} and {@code schism replay}. Either the system's
+ * {@link DatabaseProvider} implements this interface, or a separate module supplies it as a {@link LockStepProvider}.
  *
  * <p>Schism starts the servers with frozen clocks, waits until they are idle, and chooses what happens next. The system
  * supplies the wire protocol: a {@link Driver} stands in for the peers and the clients of every node. It must have no
  * threads or timers, and use only connections that wake their receiver before a write returns, such as Unix sockets.
  * A Java library needs no driver; see {@link EmbeddedLibrary}.
  */
-public interface LockStep extends VariedSettings {
+public interface LockStep {
+
+    /**
+     * Returns how a system runs in lock-step: the provider itself if it implements this interface, and otherwise what
+     * an installed {@link LockStepProvider} has for it. Empty if there is neither.
+     */
+    static Optional<LockStep> of(DatabaseProvider system) {
+        if (system instanceof LockStep own) {
+            return Optional.of(own);
+        }
+        return ServiceLoader.load(LockStepProvider.class, system.getClass().getClassLoader()).stream()
+                .flatMap(provider -> provider.get().forSystem(system).stream())
+                .findFirst();
+    }
+
+    /**
+     * Like {@link #of}, for a system that must run in lock-step.
+     *
+     * @throws UsageException if it cannot; the message is one line
+     */
+    static LockStep require(DatabaseProvider system) {
+        return of(system).orElseThrow(() -> {
+            String library = system instanceof ApplicationProvider provider
+                    ? provider.application().library().name()
+                    : system.name();
+            return new UsageException(system.name() + " cannot run in lock-step, because no driver for " + library
+                    + " is installed; add its module, such as schism-ratis-driver for Ratis, or use schism test");
+        });
+    }
+
+    /**
+     * Returns the settings that each episode of {@code explore} draws from. None by default. List only values that the
+     * system documents as safe, because a failure under them counts against it. A reference build runs with the drawn
+     * settings alone, so they must also be valid without the user's.
+     *
+     * @param explicit the user's {@code --set} values, which override the draws and must be compatible with each
+     */
+    default SettingSpace lockStepSettings(Map<String, String> explicit) {
+        return SettingSpace.EMPTY;
+    }
+
+    /** Like {@link DatabaseProvider#deviations}, for nodes that run in lock-step. Empty by default. */
+    default List<String> lockStepDeviations(Map<String, String> settings) {
+        return List.of();
+    }
+
+    /** Returns the user's state machine, if the nodes run one instead of Schism's own. Empty by default. */
+    default Optional<Application<?>> steppedApplication() {
+        return this instanceof ApplicationProvider provider ? Optional.of(provider.application()) : Optional.empty();
+    }
 
     /**
      * Selects the servers without starting one. A search calls this for most episodes, so it should be fast.

@@ -18,16 +18,6 @@ public interface VariedSettings {
         return SettingSpace.EMPTY;
     }
 
-    /**
-     * Returns the settings that each episode of {@code explore} draws from. None by default. A reference build runs
-     * with the drawn settings alone, so they must also be valid without the user's.
-     *
-     * @param explicit the user's {@code --set} values, with which every draw must be compatible
-     */
-    default SettingSpace lockStepSettings(Map<String, String> explicit) {
-        return SettingSpace.EMPTY;
-    }
-
     /** Returns the provider's implementation, or one that varies nothing. */
     static VariedSettings of(DatabaseProvider provider) {
         return provider instanceof VariedSettings varied ? varied : new VariedSettings() {};

@@ -125,7 +125,7 @@ final class RunConclusion {
                 .ifPresent(missing -> notes.add(missing + "; the run cannot be checked again"));
         recording.cluster.resources().describeGrowth().forEach(notes::add);
         NodeLogScan.notes(directory.path()).forEach(notes::add);
-        notes.addAll(run.configuration().system().deviations(run.configuration().settings(), false));
+        notes.addAll(run.configuration().system().deviations(run.configuration().settings()));
     }
 
     /** Stores the result at once, so that it remains whatever follows, and then reaches the verdict. */

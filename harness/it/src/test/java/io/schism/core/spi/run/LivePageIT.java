@@ -15,7 +15,7 @@ import io.schism.learn.internal.play.Playground;
 import io.schism.learn.internal.play.Stage;
 import io.schism.learn.internal.play.SteppedPlay;
 import io.schism.linux.Requires;
-import io.schism.linux.spi.step.SteppedProcess;
+import io.schism.lockstep.spi.step.SteppedProcess;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.results.spi.store.RunStore;

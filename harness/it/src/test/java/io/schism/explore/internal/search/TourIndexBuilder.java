@@ -1,6 +1,6 @@
 package io.schism.explore.internal.search;
 
-import io.schism.explore.internal.change.SourceFunction;
+import io.schism.lockstep.spi.change.SourceFunction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package io.schism.explore.internal.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.explore.internal.change.SourceFunction;
+import io.schism.lockstep.spi.change.SourceFunction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
+import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.ratis.internal.RatisProvider;
 import java.io.IOException;
 import java.io.InputStream;

@@ -18,6 +18,7 @@ import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
+import io.schism.api.system.VariedSettings;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
 import io.schism.checkers.Evidence;
@@ -68,6 +69,7 @@ public final class EtcdProvider
                 SystemWorkloads,
                 Binaries,
                 KnownBugs,
+                VariedSettings,
                 LockStep,
                 LogFormat {
     /** The port that IANA has assigned to etcd's clients. */

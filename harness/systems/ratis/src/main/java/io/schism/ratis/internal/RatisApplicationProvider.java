@@ -72,7 +72,16 @@ final class RatisApplicationProvider implements ApplicationProvider, TestDefault
     }
 
     @Override
-    public List<String> deviations(Map<String, String> settings, boolean lockStep) {
+    public List<String> deviations(Map<String, String> settings) {
+        return deviations(settings, false);
+    }
+
+    @Override
+    public List<String> lockStepDeviations(Map<String, String> settings) {
+        return deviations(settings, true);
+    }
+
+    private List<String> deviations(Map<String, String> settings, boolean lockStep) {
         ApplicationSettings own = new ApplicationSettings(application.settings(), lockStep);
         return own.deviations(own.settings(settings));
     }

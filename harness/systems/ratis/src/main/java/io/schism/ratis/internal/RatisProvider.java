@@ -11,6 +11,7 @@ import io.schism.api.system.SettingSpace;
 import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
+import io.schism.api.system.VariedSettings;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
 import io.schism.nemesis.plan.Parameter;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
 
 /** The {@code ratis} system: the built-in key-value store based on Apache Ratis. */
 public final class RatisProvider
-        implements DatabaseProvider, Tunable, Documented, TestDefaults, Binaries, LogFormat, LockStep {
+        implements DatabaseProvider, Tunable, Documented, TestDefaults, Binaries, LogFormat, VariedSettings, LockStep {
     static final String SNAPSHOT_INSTALLED = "successfully install the entire snapshot";
 
     /** The thread and the logger, which precede each message and are often longer than it. */
@@ -107,10 +108,9 @@ public final class RatisProvider
                 """;
     }
 
-    /** Lock-step has no such note, because its episodes vary these settings. */
     @Override
-    public List<String> deviations(Map<String, String> settings, boolean lockStep) {
-        return lockStep || RatisSettings.withoutWorkarounds(settings).isEmpty()
+    public List<String> deviations(Map<String, String> settings) {
+        return RatisSettings.withoutWorkarounds(settings).isEmpty()
                 ? List.of()
                 : List.of("The nodes work around some Ratis bugs; see docs/reference/systems.md");
     }

@@ -59,7 +59,16 @@ final class JraftApplicationCluster extends JraftCluster implements ApplicationP
     }
 
     @Override
-    public List<String> deviations(Map<String, String> settings, boolean lockStep) {
+    public List<String> deviations(Map<String, String> settings) {
+        return deviations(settings, false);
+    }
+
+    @Override
+    public List<String> lockStepDeviations(Map<String, String> settings) {
+        return deviations(settings, true);
+    }
+
+    private List<String> deviations(Map<String, String> settings, boolean lockStep) {
         Map<String, String> defaults = new TreeMap<>(JraftOptions.FREQUENT_SNAPSHOTS);
         if (lockStep) {
             defaults = EmbeddedJraft.withDefaults(defaults);

@@ -1,8 +1,8 @@
 package io.schism.linux.spi.clock;
 
-import io.schism.linux.internal.proc.ProcessMemory;
 import io.schism.linux.spi.clock.ClockParameters.LinearSkew;
 import io.schism.linux.spi.clock.TargetProcess.AddressRange;
+import io.schism.linux.spi.proc.ProcessMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,7 +1,7 @@
 package io.schism.linux.spi.clock;
 
 import io.schism.api.spi.process.Subprocess;
-import io.schism.linux.internal.proc.ProcessMemory;
+import io.schism.linux.spi.proc.ProcessMemory;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,5 +1,0 @@
-/** Access to another process through {@code /proc}, which clock faults and lock-step share. */
-@NullMarked
-package io.schism.linux.internal.proc;
-
-import org.jspecify.annotations.NullMarked;

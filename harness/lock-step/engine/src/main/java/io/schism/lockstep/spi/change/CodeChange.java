@@ -1,0 +1,65 @@
+package io.schism.lockstep.spi.change;
+
+import io.schism.api.system.EmbeddedServers;
+import io.schism.api.system.LockStep;
+import io.schism.results.spi.comparison.ChangeCoverage;
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The executable lines that the tested build adds or modifies. Each has an id, counted from 0. Thread-safe. */
+public sealed interface CodeChange permits JavaChange, GoChange, CodeChange.Unmeasured {
+    /** The change of a build that is not compared with another. */
+    CodeChange NONE = new Unmeasured("there is no other build; pass one to --against");
+
+    /**
+     * Finds the changed lines. If the builds do not allow that, the {@link #coverage} says why.
+     *
+     * @param diff the change of the sources, which only Go programs need
+     */
+    static CodeChange between(LockStep.Servers reference, LockStep.Servers tested, Optional<UnifiedDiff> diff) {
+        try {
+            if (reference instanceof EmbeddedServers before && tested instanceof EmbeddedServers after) {
+                return JavaChange.between(
+                        before.classPath(), after.classPath(), after.nodeClass().getClassLoader());
+            }
+            return GoChange.of(Path.of(tested.description().getOrDefault("binary", "")), diff);
+        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException e) {
+            // ASM and ByteBuffer reject an unknown format with unchecked exceptions. The search is of use regardless.
+            return new Unmeasured("the code of a build cannot be read (" + e + ")");
+        }
+    }
+
+    /** Returns the number of lines; 0 if they are not known. */
+    int size();
+
+    /** Returns the function of each line, by its id. If the lines are not known, it has those that a diff names. */
+    List<SourceFunction> functions();
+
+    /** Returns whether it adds, removes or reorders uses of locks, channels, or volatile or atomic variables. */
+    boolean altersSynchronization();
+
+    /** Returns the result of a search, given the ids of the lines that ran in it. */
+    ChangeCoverage coverage(Set<Integer> reached);
+
+    /** A change whose lines are not known. The reason is one line, with a hint. */
+    record Unmeasured(String reason, List<SourceFunction> functions, boolean altersSynchronization)
+            implements CodeChange {
+        Unmeasured(String reason) {
+            this(reason, List.of(), false);
+        }
+
+        @Override
+        public int size() {
+            return 0;
+        }
+
+        @Override
+        public ChangeCoverage coverage(Set<Integer> reached) {
+            return ChangeCoverage.notMeasured(reason);
+        }
+    }
+}

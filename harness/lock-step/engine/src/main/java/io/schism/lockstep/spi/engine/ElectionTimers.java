@@ -1,0 +1,66 @@
+package io.schism.lockstep.spi.engine;
+
+import io.schism.api.system.LockStep.Guarantee;
+import io.schism.checkers.SystemFailure;
+import io.schism.lockstep.spi.schedule.ScheduleStep;
+import io.schism.lockstep.spi.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The end of the step {@code heal campaign}, in which followers time out and no message is delivered. A voter that no
+ * longer campaigns would otherwise go unnoticed until the others are gone. Not thread-safe.
+ */
+final class ElectionTimers {
+    /** Outlasts a slow state machine, during which a follower may suspend its timer. */
+    private static final int MAX_TIMEOUTS = 20;
+
+    private final Stepper stepper;
+    private final SteppedCluster cluster;
+
+    ElectionTimers(Stepper stepper) {
+        this.stepper = stepper;
+        cluster = stepper.cluster;
+    }
+
+    /** Checks the voters that were acknowledged before a write that all members have applied. */
+    void check(Set<Node> voters) throws IOException {
+        List<SteppedNode> staying = stepper.running().stream()
+                .filter(node -> voters.contains(node.name()) && !node.removalRequested)
+                .toList();
+        if (staying.size() < 2) {
+            return; // the only voter requests no votes
+        }
+        boolean checksAll = cluster.guarantees.contains(Guarantee.FOLLOWERS_CAMPAIGN);
+        for (SteppedNode node : staying) {
+            boolean untried = !cluster.voters.contains(node.name()) && node.campaigns == 0;
+            if (!node.leads() && (untried || (checksAll && node.followsLeader))) {
+                expire(node);
+            }
+        }
+    }
+
+    private void expire(SteppedNode node) throws IOException {
+        int campaigns = node.campaigns;
+        int preVotes = node.preVotes;
+        for (int i = 0; i < MAX_TIMEOUTS && node.campaigns == campaigns; i++) {
+            if (!stepper.perform(ScheduleStep.of(StepKind.TIMEOUT, node.name())) || !node.running()) {
+                return;
+            }
+        }
+        if (node.campaigns == campaigns) {
+            fail(node, "passive voter", "is a voter, but starts no election when its leader is silent");
+        } else if (node.preVotes == preVotes
+                && !node.askedToCampaign
+                && cluster.guarantees.contains(Guarantee.PRE_VOTES)) {
+            fail(node, "skipped pre-vote", "requested votes without a pre-vote when its leader was silent");
+        }
+    }
+
+    private void fail(SteppedNode node, String signature, String clause) {
+        cluster.failures.add(cluster.log.failure(
+                SystemFailure.IMPOSSIBLE_RESPONSE, signature, node.name(), node.name() + " " + clause, List.of()));
+    }
+}

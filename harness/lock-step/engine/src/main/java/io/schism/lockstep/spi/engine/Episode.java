@@ -1,0 +1,303 @@
+package io.schism.lockstep.spi.engine;
+
+import io.schism.api.spi.application.ApplicationChecker;
+import io.schism.api.spi.request.RequestOutcomes;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.History;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.checkers.spi.raft.RaftChecker;
+import io.schism.checkers.txn.ListAppend;
+import io.schism.lockstep.spi.process.Preemption;
+import io.schism.lockstep.spi.schedule.Abridgment;
+import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.lockstep.spi.schedule.Occurrence;
+import io.schism.lockstep.spi.schedule.ScheduleFile.Line;
+import io.schism.lockstep.spi.schedule.ScheduleStep;
+import io.schism.nemesis.control.Node;
+import io.schism.results.Failure;
+import io.schism.results.RoleChange;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * An episode that has ended and been checked. In its history and trace, the time in whole seconds is the number of the
+ * step.
+ *
+ * @param lines the steps that applied, with their recordings
+ * @param causes for the number of each delivery, the number of the step that sent its message
+ * @param parks where threads have parked; under a {@link ParkTranslation}, the original stops that were repeated
+ * @param milestones the events that tell its story
+ * @param observations what is compared with another build
+ * @param powerFailures what each power failure discarded, in the form that known bugs are matched against
+ * @param checker has checked the history
+ * @param output what each node logged
+ * @param protocol the check of the rules of Raft, which is also a part of the result
+ * @param brokenRules every violation of those rules, in the order of the steps
+ * @param stuck why its last step could not be completed, if so. The result is then unknown, unless it has a violation.
+ * @param reached the changed lines that ran; none unless its workspace measures a change
+ */
+public record Episode(
+        ClusterShape shape,
+        List<Line> lines,
+        Map<Integer, Integer> causes,
+        List<Park> parks,
+        EpisodeCounts counts,
+        List<Milestone> milestones,
+        List<NodeActivity> observations,
+        List<FaultPeriod> powerFailures,
+        History history,
+        Checker checker,
+        List<RaftEvent> trace,
+        List<RoleChange> roles,
+        Map<Node, String> output,
+        ProtocolReport protocol,
+        List<Occurrence> brokenRules,
+        CheckResult result,
+        Optional<Stuck> stuck,
+        ReachedLines reached) {
+
+    /** Checks a history of the list. A search for a linearization would not cope with its many indeterminate writes. */
+    public static final Checker HISTORY_CHECKER = ListAppend.ofDefaults();
+
+    /** The name of the result that reports crashes and stalls. */
+    public static final String SYSTEM_CHECKER = "supervisor";
+
+    /** An event in the given step, as a clause such as {@code n2 became the leader of term 3}. */
+    public record Milestone(int step, String clause) {}
+
+    /** A thread of a node that has parked in the given step. */
+    public record Park(int step, Node node, Preemption.Stop stop) {}
+
+    /**
+     * A step that could not be completed. The cause may lie in the system, in the harness or in the machine.
+     *
+     * @param step its number, or 0 for the setup
+     * @param reason one line
+     * @param threads the states of all running nodes' threads, line by line
+     */
+    public record Stuck(int step, String reason, List<String> threads) {
+
+        /** Returns the reason with the step, in one line. */
+        public String describe() {
+            return step == 0 ? reason : "stuck in step " + step + ": " + reason;
+        }
+    }
+
+    /**
+     * Returns this episode, for callers that have no use for an incomplete one.
+     *
+     * @throws IOException if it is stuck
+     */
+    public Episode requireComplete() throws IOException {
+        if (stuck.isPresent()) {
+            throw new IOException(stuck.get().describe());
+        }
+        return this;
+    }
+
+    /** Returns a result that counts its violations. */
+    static CheckResult invalid(String checker, List<Evidence> violations) {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        violations.forEach(violation -> counts.merge(violation.anomaly().id(), 1L, Long::sum));
+        return CheckResult.invalid(checker, violations.get(0).message(), Map.of(), violations)
+                .withDetails(new CheckResult.Counts(counts));
+    }
+
+    /** Returns the number of the step at a time in the history or the trace, in nanoseconds. */
+    public static int stepAt(long time) {
+        return (int) (time / EpisodeLog.STEP_NANOS);
+    }
+
+    /**
+     * Returns the model with which the stored history can be checked again. Empty if it has nothing to compare, or
+     * TTLs, which the numbers of steps cannot measure, or if only its application can check it.
+     */
+    public Optional<String> model() {
+        if (shape.kind().application()) {
+            return Optional.empty();
+        }
+        boolean checkable = shape.kind().store()
+                ? result.allGuarantees().stream()
+                                .anyMatch(guarantee -> guarantee.id().equals("watch-events") && guarantee.tested())
+                        && !(shape.kind().sharedClock()
+                                && history.operations().stream()
+                                        .anyMatch(operation -> operation.f().equals("grant")))
+                : SteppedClients.isCheckable(history);
+        return checkable ? Optional.of(shape.kind().store() ? "store" : "list-append") : Optional.empty();
+    }
+
+    /** Returns whether a thread has parked at each place at which one did in the first steps of another episode. */
+    public boolean parkedLike(Episode original, int lastStep) {
+        return parksMissedOf(original, lastStep).isEmpty();
+    }
+
+    /** Returns the parks in the first steps of another episode that it has not repeated, counting each park. */
+    public List<Park> parksMissedOf(Episode original, int lastStep) {
+        List<Preemption.Arrival> unmatched = new ArrayList<>();
+        parks.forEach(park -> unmatched.add(park.stop().arrival()));
+        List<Park> missed = new ArrayList<>();
+        for (Park park : original.parks) {
+            if (park.step() <= lastStep && !unmatched.remove(park.stop().arrival())) {
+                missed.add(park);
+            }
+        }
+        return missed;
+    }
+
+    /** Returns the number of the step in which a thread has parked. Inserted {@code park} steps can displace it. */
+    public int stepOf(Park park) {
+        return EpisodeLog.stepAfterTraps(park.step(), lines);
+    }
+
+    /** Returns whether it has skipped no kind of progress check more often than another episode. */
+    public boolean checkedProgressLike(Episode original) {
+        return Stream.of(Tolerance.UNSETTLED, Tolerance.WAIVED, Tolerance.MISSED_SITE)
+                .allMatch(kind -> counts.of(kind) <= original.counts.of(kind));
+    }
+
+    /** Returns why the episode proves nothing beyond its violations: it got stuck, or a checker reached no verdict. */
+    public Optional<String> inconclusiveReason() {
+        return stuck.map(Stuck::describe)
+                .or(() -> result.verdict() == Verdict.UNKNOWN ? Optional.of(result.reason()) : Optional.empty())
+                .or(this::gapInApplication);
+    }
+
+    /**
+     * Returns what was not checked of an application, which a failure of its library must not hide. Differing logs end
+     * that check too, but are reported as a violation.
+     */
+    private Optional<String> gapInApplication() {
+        return applicationResult()
+                .filter(part -> part.allEvidence()
+                        .map(Evidence::anomaly)
+                        .noneMatch(anomaly -> ApplicationChecker.blamesApplication(anomaly)
+                                || anomaly.equals(Anomaly.REPLICAS_DIVERGED)))
+                .flatMap(part -> part.verdict() == Verdict.UNKNOWN
+                        ? Optional.of(part.reason())
+                        : part.unchecked().stream().findFirst());
+    }
+
+    private Optional<CheckResult> applicationResult() {
+        return result.parts().stream()
+                .filter(part -> part.checker().equals(ApplicationChecker.NAME))
+                .findFirst();
+    }
+
+    /** Returns how the commands and queries of an application ended. */
+    public RequestOutcomes requestOutcomes() {
+        return applicationResult()
+                .flatMap(part -> part.details(RequestOutcomes.class))
+                .orElse(RequestOutcomes.NONE);
+    }
+
+    /** Returns whether there is no {@link #inconclusiveReason}. */
+    public boolean conclusive() {
+        return inconclusiveReason().isEmpty();
+    }
+
+    /** Returns the steps that applied. */
+    public List<ScheduleStep> steps() {
+        return lines.stream().map(Line::step).toList();
+    }
+
+    /** Returns the failures, with broken rules first. */
+    public List<Failure> failures() {
+        return Failure.in(result);
+    }
+
+    /** Returns this episode's failure of the same anomaly as another's. */
+    public Optional<Failure> find(Failure other) {
+        return evidenceOf(other).map(evidence -> other.shownBy(evidence).withCount(1));
+    }
+
+    /** Returns the number of the step that completed a failure, or that of the last step if it is not known. */
+    public int stepOf(Failure failure) {
+        return evidenceOf(failure).stream()
+                .flatMapToLong(evidence -> evidence.time().stream())
+                .mapToInt(this::stepOfEvent)
+                .findFirst()
+                .orElse(lines.size());
+    }
+
+    /** Returns the violations in the order of their steps. Within a step, broken rules come first. */
+    public List<Occurrence> violations() {
+        Set<Occurrence> all = new LinkedHashSet<>(brokenRules);
+        Set<Anomaly> rules = all.stream().map(Occurrence::anomaly).collect(Collectors.toSet());
+        for (Failure failure : failures()) {
+            if (!rules.contains(failure.anomaly())) {
+                all.add(new Occurrence(stepOf(failure), failure.anomaly()));
+                result.allEvidence()
+                        .filter(evidence -> evidence.anomaly().equals(failure.anomaly()))
+                        .flatMapToLong(evidence -> evidence.time().stream())
+                        .forEach(time -> all.add(new Occurrence(stepOfEvent(time), failure.anomaly())));
+            }
+        }
+        return all.stream().sorted(Comparator.comparingInt(Occurrence::step)).toList();
+    }
+
+    /** A report dates only the first violation of each rule, so the trace is checked again step by step. */
+    static List<Occurrence> brokenRulesIn(List<RaftEvent> trace, List<Line> lines) {
+        List<Occurrence> broken = new ArrayList<>();
+        Map<String, Long> totals = new HashMap<>();
+        RaftChecker checker = new RaftChecker();
+        for (int i = 0; i < trace.size(); i++) {
+            checker.accept(trace.get(i));
+            int step = EpisodeLog.stepOf(trace.get(i).time(), lines);
+            if (i + 1 == trace.size() || EpisodeLog.stepOf(trace.get(i + 1).time(), lines) != step) {
+                checker.report().findings().stream()
+                        .collect(Collectors.groupingBy(
+                                ProtocolReport.Finding::rule,
+                                LinkedHashMap::new,
+                                Collectors.summingLong(ProtocolReport.Finding::count)))
+                        .forEach((rule, total) -> {
+                            if (!total.equals(totals.put(rule, total))) {
+                                broken.add(new Occurrence(step, Anomaly.of(rule)));
+                            }
+                        });
+            }
+        }
+        return broken;
+    }
+
+    /** Returns the evidence that covers a violation, or else the first of its anomaly. */
+    public Optional<Evidence> evidenceOf(Occurrence violation) {
+        return result.allEvidence()
+                .filter(evidence -> evidence.anomaly().equals(violation.anomaly()))
+                .min(Comparator.comparing(
+                        evidence -> timesOf(evidence).noneMatch(time -> stepOfEvent(time) == violation.step())));
+    }
+
+    private Optional<Evidence> evidenceOf(Failure failure) {
+        return result.allEvidence()
+                .filter(evidence -> evidence.anomaly().equals(failure.anomaly()))
+                .findFirst();
+    }
+
+    private static LongStream timesOf(Evidence evidence) {
+        return evidence.details(ProtocolReport.Details.class)
+                .map(rule -> rule.occurrences().stream().mapToLong(ProtocolReport.Occurrence::time))
+                .orElseGet(() -> evidence.time().stream());
+    }
+
+    /** Returns the number of the step in which an event occurred, given its time in nanoseconds. */
+    public int stepOfEvent(long time) {
+        return EpisodeLog.stepOf(time, lines);
+    }
+}

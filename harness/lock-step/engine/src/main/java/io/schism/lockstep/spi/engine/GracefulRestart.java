@@ -1,0 +1,125 @@
+package io.schism.lockstep.spi.engine;
+
+import io.schism.api.spi.process.CrashReport;
+import io.schism.api.system.LockStep.Request;
+import io.schism.checkers.SystemFailure;
+import io.schism.checkers.spi.Formats;
+import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
+import io.schism.lockstep.spi.process.ControlledProcess;
+import io.schism.lockstep.spi.schedule.Abridgment.Limit;
+import io.schism.lockstep.spi.schedule.ScheduleStep;
+import io.schism.lockstep.spi.schedule.StepKind;
+import io.schism.lockstep.spi.step.SteppedProcess;
+import io.schism.results.Incident;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** The step {@code restart}: a shutdown that must end although no peer responds, and a start. */
+final class GracefulRestart {
+
+    private static final int MAX_TICKS = 1_000;
+
+    private GracefulRestart() {}
+
+    /**
+     * Restarts a running node, and returns whether the step applied.
+     *
+     * @param handsOver whether it is a leader that must have a successor before any time passes; all messages are
+     *     delivered until then
+     */
+    static boolean run(Stepper stepper, SteppedNode node, boolean handsOver) throws IOException {
+        SteppedCluster cluster = stepper.cluster;
+        if (node.removalRequested
+                || (handsOver && !node.leads())
+                || node.holdsSyncs
+                || node.holdsStateSyncs()
+                || !cluster.supports(new Request.ShutDown())) {
+            return false;
+        }
+        if (node.process instanceof ControlledProcess.Native program) {
+            terminate(stepper, node, program.process(), handsOver);
+            return true;
+        }
+        Invocation shutdown = cluster.invoke(node, new Request.ShutDown(), Optional.empty());
+        cluster.threads.release(node);
+        if (handsOver) {
+            requireSuccessor(stepper, node);
+        }
+        for (int i = 0; i < MAX_TICKS && shutdown.response.isEmpty() && !node.impaired; i++) {
+            if (!stepper.perform(ScheduleStep.of(StepKind.TICK, node.name()))) {
+                return true;
+            }
+        }
+        if (shutdown.response.isEmpty() && !node.impaired) {
+            reportStall(cluster, node);
+        } else if (node.running() && !node.impaired && !shutdown.succeeded()) {
+            String error = CrashReport.printable(
+                    shutdown.response.orElseThrow().error().orElseThrow());
+            cluster.failures.add(cluster.log.failure(
+                    SystemFailure.FAILED_RESTART,
+                    "shutdown, " + CrashReport.withoutValues(error),
+                    node.name(),
+                    "the shutdown of " + node.name() + " failed with " + error,
+                    List.of()));
+        } else if (node.running()) {
+            startAgain(cluster, node);
+        }
+        return true;
+    }
+
+    private static void terminate(Stepper stepper, SteppedNode node, SteppedProcess process, boolean handsOver)
+            throws IOException {
+        SteppedCluster cluster = stepper.cluster;
+        // A parked goroutine would hold up the shutdown, or the successor.
+        for (SteppedNode involved : handsOver ? stepper.running() : List.of(node)) {
+            cluster.threads.release(involved);
+        }
+        cluster.prompt(node, () -> {
+            node.terminating = true;
+            process.terminate();
+        });
+        if (handsOver) {
+            requireSuccessor(stepper, node);
+        }
+        for (int i = 0; i < MAX_TICKS && node.running() && !node.impaired; i++) {
+            stepper.perform(ScheduleStep.of(stepper.time.longestTick(), node.name()));
+        }
+        NodeExits.recordFatalError(cluster, node);
+        if (stepper.ended()) {
+            return;
+        }
+        if (node.running() && !node.impaired) {
+            reportStall(cluster, node);
+        } else {
+            startAgain(cluster, node);
+        }
+    }
+
+    private static void requireSuccessor(Stepper stepper, SteppedNode leader) throws IOException {
+        stepper.drain();
+        if (!stepper.ended() && stepper.running().stream().noneMatch(peer -> peer.leads() && !peer.equals(leader))) {
+            stepper.cluster.failures.add(stepper.cluster.log.failure(
+                    SystemFailure.NO_PROGRESS,
+                    Incident.StallKind.REFUSED_TRANSFER.signature(),
+                    leader.name(),
+                    leader.name() + " did not transfer its leadership at the start of its shutdown",
+                    List.of()));
+        }
+    }
+
+    private static void startAgain(SteppedCluster cluster, SteppedNode node) throws IOException {
+        cluster.log.milestone(node.name() + " restarted");
+        cluster.kill(node);
+        var unused = cluster.start(node);
+    }
+
+    private static void reportStall(SteppedCluster cluster, SteppedNode node) {
+        cluster.failures.add(cluster.log.failure(
+                SystemFailure.NO_PROGRESS,
+                Incident.StallKind.SHUTDOWN.signature(),
+                node.name(),
+                node.name() + " did not finish its shutdown in " + Formats.count(MAX_TICKS, "heartbeat interval"),
+                List.of()));
+    }
+}

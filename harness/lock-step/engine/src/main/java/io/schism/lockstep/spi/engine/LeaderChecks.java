@@ -1,0 +1,171 @@
+package io.schism.lockstep.spi.engine;
+
+import io.schism.api.system.LockStep;
+import io.schism.api.system.LockStep.Guarantee;
+import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
+import io.schism.lockstep.spi.schedule.ScheduleStep;
+import io.schism.lockstep.spi.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import io.schism.results.Incident.StallKind;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The steps {@code check-failover} and {@code check-stability}. {@code heal} requires progress only once all
+ * faults have ended, and accepts any number of elections. Not thread-safe.
+ */
+final class LeaderChecks {
+    /** A majority must remain without the leader, or without the follower that times out. */
+    static final int MIN_VOTERS = 3;
+
+    /** For how many of the shortest election timeouts no voter may campaign. A randomized one is at most two. */
+    private static final int QUIET_TIMEOUTS = 3;
+
+    /** With a longer election timeout, the {@link FairRounds} could end before a correct cluster has passed. */
+    static final int MAX_ELECTION_TICKS = 10;
+
+    private final Stepper stepper;
+    private final SteppedCluster cluster;
+
+    /** The number of rounds in {@link #QUIET_TIMEOUTS}. */
+    private final int period;
+
+    LeaderChecks(Stepper stepper) {
+        this.stepper = stepper;
+        cluster = stepper.cluster;
+        period = QUIET_TIMEOUTS * (int) cluster.servers.electionTimeout().dividedBy(cluster.servers.tick());
+    }
+
+    /** Returns whether the election timeout is at most {@link #MAX_ELECTION_TICKS}. */
+    static boolean timesOutSoon(LockStep.Servers servers) {
+        return servers.electionTimeout().dividedBy(servers.tick()) <= MAX_ELECTION_TICKS;
+    }
+
+    /** Isolates the leader with a pending write and read, and reconnects it once the others have served a write. */
+    void checkFailover() throws IOException {
+        List<SteppedNode> voters = new Settling(stepper, cluster).awaitHealthyVoters(MIN_VOTERS);
+        if (voters.isEmpty()) {
+            return;
+        } else if (cluster.membership.mayHavePriorities() && !cluster.guarantees.contains(Guarantee.PRE_VOTES)) {
+            // A candidate awaits the preferred voter for a whole timeout, in which a rival usually raises the term.
+            cluster.log.tolerate(Tolerance.WAIVED);
+            return;
+        }
+        SteppedNode isolated = SteppedNode.leaderAmong(voters).orElseThrow();
+        List<SteppedNode> majority =
+                voters.stream().filter(voter -> !voter.equals(isolated)).toList();
+        int campaigns = isolated.campaigns;
+        FairRounds rounds = new FairRounds(stepper, cluster);
+        cluster.log.milestone(isolated.name() + " was isolated");
+        stepper.applyToLinks(StepKind.CUT, isolated.name());
+        List<Invocation> pending =
+                List.of(stepper.call(StepKind.WRITE, isolated), stepper.call(StepKind.READ, isolated));
+
+        List<Invocation> writes = new ArrayList<>();
+        while (rounds.next(StepKind.TICK)) {
+            breakTie(majority, rounds);
+            Optional<SteppedNode> successor = SteppedNode.leaderAmong(majority);
+            if (writes.stream().noneMatch(Invocation::succeeded)) {
+                if (successor.isPresent() && rounds.attempts()) {
+                    writes.add(stepper.call(StepKind.WRITE, successor.get()));
+                }
+            } else if (omissionOf(isolated, campaigns, pending).isEmpty()) {
+                break;
+            }
+        }
+        if (stepper.ended()) {
+            return;
+        }
+        Optional<String> omission = omissionOf(isolated, campaigns, pending);
+        if (writes.stream().noneMatch(Invocation::succeeded)) {
+            rounds.reportStall(
+                    StallKind.NO_FAILOVER,
+                    names(majority),
+                    "the leader " + isolated.name() + " was isolated, and the majority served no write"
+                            + OwedRequests.lastError(writes));
+        } else if (omission.isPresent()) {
+            rounds.reportStall(
+                    StallKind.ISOLATED_LEADER,
+                    List.of(isolated.name()),
+                    "the leader " + isolated.name() + " was isolated, and did not " + omission.get());
+        }
+        stepper.applyToLinks(StepKind.HEAL_LINK, isolated.name());
+    }
+
+    /** Returns what an isolated leader has yet to do. Only a new campaign proves that it has stepped down. */
+    private Optional<String> omissionOf(SteppedNode isolated, int campaigns, List<Invocation> pending) {
+        if (cluster.guarantees.contains(Guarantee.CHECKS_QUORUM) && isolated.campaigns == campaigns) {
+            return Optional.of("step down and campaign");
+        }
+        return pending.stream()
+                .filter(call -> call.response.isEmpty() && cluster.guarantees.contains(Guarantee.ANSWERS_EVERY_REQUEST))
+                .map(call -> "respond to " + call.describe())
+                .findFirst();
+    }
+
+    /** Lock-step pins the randomized timeouts of native servers, which could split the vote forever. */
+    private void breakTie(List<SteppedNode> voters, FairRounds rounds) throws IOException {
+        if (rounds.count() % period == 0
+                && voters.stream().noneMatch(voter -> voter.leads() || voter.missedOneHeartbeat)) {
+            SteppedNode first = voters.get(rounds.count() / period % voters.size());
+            stepper.perform(ScheduleStep.of(StepKind.TIMEOUT, first.name()));
+            stepper.drain();
+        }
+    }
+
+    void checkStability() throws IOException {
+        List<SteppedNode> voters = new Settling(stepper, cluster).awaitHealthyVoters(MIN_VOTERS);
+        if (!voters.isEmpty()) {
+            awaitStableLeader(voters);
+        }
+    }
+
+    /** Waits for a period without a campaign, at the end of which the leader withstands a pre-vote. */
+    void awaitStableLeader(List<SteppedNode> voters) throws IOException {
+        FairRounds rounds = new FairRounds(stepper, cluster);
+        String cause = "no leader kept its followers from campaigning for " + QUIET_TIMEOUTS + " election timeouts";
+        int campaigns = campaignsOf(voters);
+        int quietSince = 0;
+        while (rounds.next(StepKind.TICK)) {
+            breakTie(voters, rounds);
+            Optional<SteppedNode> leader = SteppedNode.leaderAmong(voters);
+            if (campaignsOf(voters) > campaigns) {
+                campaigns = campaignsOf(voters);
+                quietSince = rounds.count();
+            } else if (leader.isPresent() && rounds.count() - quietSince >= period) {
+                if (withstandsPreVote(leader.get(), voters)) {
+                    return;
+                }
+                cause = "every pre-vote of a single follower deposed a healthy leader";
+            }
+        }
+        if (!stepper.ended()) {
+            rounds.reportStall(StallKind.UNSTABLE_LEADER, names(voters), cause);
+        }
+    }
+
+    /** On a shared clock, a follower cannot time out alone. See Ongaro's dissertation, §9.6. */
+    private boolean withstandsPreVote(SteppedNode leader, List<SteppedNode> voters) throws IOException {
+        if (stepper.shape().kind().sharedClock()
+                || !cluster.guarantees.containsAll(List.of(Guarantee.PRE_VOTES, Guarantee.CHECKS_QUORUM))) {
+            return true;
+        }
+        SteppedNode follower = voters.get((voters.indexOf(leader) + 1) % voters.size());
+        long term = leader.state().term();
+        stepper.perform(ScheduleStep.of(StepKind.TICK, leader.name()));
+        stepper.drain();
+        stepper.perform(ScheduleStep.of(StepKind.TIMEOUT, follower.name()));
+        stepper.drain();
+        return follower.state().term() <= term;
+    }
+
+    private static int campaignsOf(List<SteppedNode> voters) {
+        return voters.stream().mapToInt(voter -> voter.campaigns).sum();
+    }
+
+    private static List<Node> names(List<SteppedNode> nodes) {
+        return nodes.stream().map(SteppedNode::name).toList();
+    }
+}

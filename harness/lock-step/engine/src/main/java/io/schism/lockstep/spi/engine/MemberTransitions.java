@@ -1,0 +1,201 @@
+package io.schism.lockstep.spi.engine;
+
+import io.schism.api.system.LockStep;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
+import io.schism.lockstep.spi.schedule.ScheduleStep;
+import io.schism.lockstep.spi.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Notices when a member has rebuilt a part of its state, and counts the requests that reach it before its next message
+ * does. Not thread-safe.
+ */
+public final class MemberTransitions {
+    private final SteppedCluster cluster;
+    private final Map<Node, Member> members = new HashMap<>();
+    private final Set<Invocation> endedRemovals = new HashSet<>();
+    private final Map<String, Long> firstRequests = new TreeMap<>();
+    private TransitionListener listener = (node, transition) -> {};
+    private boolean notifying;
+
+    /** What has happened to a member. */
+    public enum MemberTransition {
+        /** It has become the leader, or has committed the first entry of its term. */
+        ELECTION,
+        /** It has received a snapshot. */
+        SNAPSHOT,
+        /** It has begun, advanced or acknowledged the removal of a member, or is the member that was removed. */
+        REMOVAL,
+        /** It has started again. */
+        RESTART;
+
+        /** Returns the name in the output. */
+        public String id() {
+            return idOf(this);
+        }
+    }
+
+    /** Reacts to transitions. */
+    public interface TransitionListener {
+        /** Takes a transition right after its step, and may apply further steps. Calls are never nested. */
+        void after(SteppedNode node, MemberTransition transition) throws IOException;
+    }
+
+    private static final class Member {
+        SteppedNode.RaftState state;
+        int restarts;
+        boolean awaitsFirstCommit;
+        boolean awaitsTimeout;
+
+        /** Its transition since its last message, and the kinds of request that it has got since then. */
+        Optional<MemberTransition> transition = Optional.empty();
+
+        final Set<String> requests = new HashSet<>();
+        boolean notified;
+
+        Member(SteppedNode node) {
+            state = node.state();
+        }
+    }
+
+    MemberTransitions(SteppedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Replaces the listener. */
+    public void listen(TransitionListener newListener) {
+        listener = newListener;
+    }
+
+    /** See {@link Episode#firstRequests}. */
+    Map<String, Long> firstRequests() {
+        return firstRequests;
+    }
+
+    private Member member(SteppedNode node) {
+        return members.computeIfAbsent(node.name(), name -> new Member(node));
+    }
+
+    private void mark(SteppedNode node, MemberTransition transition) {
+        Member member = member(node);
+        member.transition = Optional.of(transition);
+        member.requests.clear();
+        member.notified = false;
+    }
+
+    /** Notes that a node is about to get a message. */
+    void delivering(LockStep.Message message) {
+        SteppedNode receiver = cluster.find(message.to()).orElseThrow();
+        member(receiver).transition = Optional.empty();
+        if (message.raft()
+                .filter(raft -> raft.type() == RaftMessage.MessageType.SNAPSHOT
+                        && raft.term() >= receiver.state().term())
+                .isPresent()) {
+            mark(receiver, MemberTransition.SNAPSHOT);
+        }
+    }
+
+    /** Returns the kind of request that a step is about to send, if it is a read, a write or a retry. */
+    Optional<String> requestOf(ScheduleStep step) {
+        return cluster.retries
+                .stateOf(step)
+                .map(state -> idOf(state) + "-retry")
+                .or(() -> switch (step.kind()) {
+                    case READ, READ_LOCAL -> Optional.of("read");
+                    case WRITE, WRITE_LARGE -> Optional.of("write");
+                    case REQUEST -> step.request().map(request -> request.readOnly() ? "read" : "write");
+                    default -> Optional.empty();
+                });
+    }
+
+    private static String idOf(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Takes a step that has applied, which may be a part of another, with the result of {@link #requestOf}. */
+    void applied(ScheduleStep step, Optional<String> request) {
+        if (request.isPresent()) {
+            Member receiver = member(cluster.find(step.nodes().get(0)).orElseThrow());
+            if (receiver.transition.isPresent() && receiver.requests.add(request.get())) {
+                firstRequests.merge(
+                        request.get() + "-after-" + receiver.transition.get().id(), 1L, Long::sum);
+            }
+        }
+        observeRemovals(step);
+        cluster.nodes().forEach(node -> observe(node, step));
+    }
+
+    private void observeRemovals(ScheduleStep step) {
+        for (Invocation call : cluster.invocations) {
+            if (call.removedMember().isEmpty() || endedRemovals.contains(call)) {
+                continue;
+            }
+            SteppedNode receiver = cluster.find(call.node).orElseThrow();
+            boolean begun = (step.kind() == StepKind.REMOVE || step.kind() == StepKind.REPLACE)
+                    && step.nodes().get(0).equals(call.node);
+            if (call.response.isPresent()) {
+                endedRemovals.add(call);
+            } else if (receiver.leads()
+                    && (begun
+                            || receiver.state().commit()
+                                    > member(receiver).state.commit())) {
+                mark(receiver, MemberTransition.REMOVAL);
+            }
+            if (call.succeeded()) {
+                mark(receiver, MemberTransition.REMOVAL);
+                mark(call.removedMember().flatMap(cluster::find).orElseThrow(), MemberTransition.REMOVAL);
+            }
+        }
+    }
+
+    private void observe(SteppedNode node, ScheduleStep step) {
+        Member member = member(node);
+        SteppedNode.RaftState before = member.state;
+        member.state = node.state();
+        boolean elected =
+                node.leads() && (before.role() != member.state.role() || before.term() != member.state.term());
+        if (node.restarts > member.restarts) {
+            member.restarts = node.restarts;
+            member.awaitsTimeout = true;
+            mark(node, MemberTransition.RESTART);
+        } else if (elected || (member.awaitsFirstCommit && member.state.commit() > before.commit())) {
+            member.awaitsFirstCommit = elected;
+            mark(node, MemberTransition.ELECTION);
+        } else if (member.awaitsTimeout && step.equals(ScheduleStep.of(StepKind.TIMEOUT, node.name()))) {
+            member.awaitsTimeout = false;
+            // No message shows the election of the only member.
+            if (cluster.membership.isAlone(node)) {
+                mark(node, MemberTransition.ELECTION);
+            }
+        }
+    }
+
+    /** Passes the new transitions to the listener, including those that its own steps cause. */
+    void notifyListener() throws IOException {
+        if (notifying) {
+            return;
+        }
+        notifying = true;
+        for (Optional<SteppedNode> next = nextChanged(); next.isPresent(); next = nextChanged()) {
+            Member member = member(next.get());
+            member.notified = true;
+            listener.after(next.get(), member.transition.orElseThrow());
+        }
+        notifying = false;
+    }
+
+    private Optional<SteppedNode> nextChanged() {
+        return cluster.nodes().stream()
+                .filter(node -> node.running() && member(node).transition.isPresent() && !member(node).notified)
+                .findFirst();
+    }
+}

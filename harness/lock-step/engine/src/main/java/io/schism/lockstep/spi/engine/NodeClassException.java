@@ -1,0 +1,25 @@
+package io.schism.lockstep.spi.engine;
+
+import java.io.IOException;
+import java.util.Arrays;
+
+/** A mistake in the class that embeds a library. It ends the run, because no other episode would fare better. */
+final class NodeClassException extends IOException {
+
+    private static final long serialVersionUID = 1;
+
+    NodeClassException(Class<?> nodeClass, String mistake) {
+        super(nodeClass.getSimpleName() + " " + mistake);
+    }
+
+    /** Describes the innermost cause of a failure in one line. */
+    static String rootCause(Throwable failure) {
+        return failure.getCause() != null
+                ? rootCause(failure.getCause())
+                : failure.toString().lines().findFirst().orElse("")
+                        + Arrays.stream(failure.getStackTrace())
+                                .findFirst()
+                                .map(frame -> " at " + frame)
+                                .orElse("");
+    }
+}

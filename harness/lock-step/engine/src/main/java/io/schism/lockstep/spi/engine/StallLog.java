@@ -1,0 +1,52 @@
+package io.schism.lockstep.spi.engine;
+
+import io.schism.api.spi.process.CrashReport;
+import io.schism.results.Incident.LoggedError;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Selects the exceptions that a node of a stalled cluster has logged, which often name the cause. */
+final class StallLog {
+    private static final int MAX_EXCEPTIONS = 5;
+    private static final Pattern EXCEPTION = Pattern.compile("\\b[A-Z]\\w*+(?<=Exception|Error): .*");
+
+    private StallLog() {}
+
+    /**
+     * Returns the last occurrence of each of the latest exceptions, marked as before or during the heal. Exceptions
+     * that differ only in numbers count as one.
+     *
+     * @param before what the node logged from its start until the heal
+     * @param during what it logged since
+     */
+    static List<LoggedError> exceptions(String before, String during) {
+        Map<String, LoggedError> latest = new LinkedHashMap<>();
+        collect(before, false, latest);
+        collect(during, true, latest);
+        List<LoggedError> errors = new ArrayList<>(latest.values());
+        return errors.subList(Math.max(0, errors.size() - MAX_EXCEPTIONS), errors.size());
+    }
+
+    /** Returns the first exception in a log, in one line. */
+    static Optional<String> firstException(String log) {
+        return EXCEPTION.matcher(log).results().findFirst().map(found -> CrashReport.printable(found.group()));
+    }
+
+    private static void collect(String log, boolean duringHeal, Map<String, LoggedError> latest) {
+        // A stalled node can log megabytes, on which the pattern alone is slow.
+        String candidates = log.lines()
+                .filter(line -> line.contains("Exception: ") || line.contains("Error: "))
+                .collect(Collectors.joining("\n"));
+        for (Matcher exception = EXCEPTION.matcher(candidates); exception.find(); ) {
+            String kind = exception.group().replaceAll("\\w*\\d\\w*", "");
+            latest.remove(kind);
+            latest.put(kind, new LoggedError(CrashReport.printable(exception.group()), duringHeal));
+        }
+    }
+}

@@ -1,0 +1,341 @@
+package io.schism.lockstep.spi.engine;
+
+import io.schism.api.spi.application.ApplicationCall;
+import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.LockStep.Response;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.checkers.spi.check.CombinedChecker;
+import io.schism.lockstep.spi.schedule.ScheduleStep;
+import io.schism.lockstep.spi.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of an episode. Writes and linearizable reads form a {@code list-append} history on one key, in which
+ * each has a process of its own. Not thread-safe.
+ */
+final class SteppedClients {
+    static final String REPLICAS = "replica-consistency";
+
+    private static final String KEY = "list";
+
+    private final EpisodeLog log;
+    private final List<Operation> operations = new ArrayList<>();
+    private final List<Invocation> open = new ArrayList<>();
+    private final Set<Node> added = new HashSet<>();
+    private int invocations;
+    private long elements;
+
+    /** The read that returned the longest list so far. */
+    private @Nullable Invocation longest;
+
+    private Optional<Evidence> divergence = Optional.empty();
+    private int comparisons;
+
+    /** A request, and its response once it has one. */
+    static final class Invocation {
+        final int process;
+        final Node node;
+        final Request request;
+
+        /** What is sent in place of a write or read of the list. {@link ApplicationClients} records it. */
+        Optional<ApplicationCall> applicationCall = Optional.empty();
+
+        Optional<Response> response = Optional.empty();
+
+        /** The term that the node led at the invocation, otherwise -1. */
+        long ledTerm = -1;
+
+        /** The nodes whose addition had succeeded before the invocation. */
+        Set<Node> addedBefore = Set.of();
+
+        /** Whether the node has asked another for a read index since the invocation. */
+        private boolean forwarded;
+
+        /** See {@link ScheduleStep#callId}. */
+        long callId;
+
+        /** All attempts at its request, in order. They share this list. */
+        final List<Invocation> attempts;
+
+        private Invocation(int process, Node node, Request request, List<Invocation> attempts) {
+            this.attempts = attempts;
+            attempts.add(this);
+            this.process = process;
+            this.node = node;
+            this.request = request;
+        }
+
+        /** Returns the process of its operation in the history, which is that of the first attempt. */
+        int operation() {
+            return attempts.get(0).process;
+        }
+
+        Optional<Node> removedMember() {
+            if (request instanceof Request.Replace replace) {
+                return Optional.of(replace.member());
+            }
+            return request instanceof Request.Remove remove ? Optional.of(remove.member()) : Optional.empty();
+        }
+
+        boolean succeeded() {
+            return response.isPresent() && response.get().error().isEmpty();
+        }
+
+        List<Long> elements() {
+            return response.map(Response::elements).orElse(List.of());
+        }
+
+        String describe() {
+            return applicationCall.map(call -> call.request().describe()).orElseGet(() -> name(request));
+        }
+
+        private boolean isLinearizableRead() {
+            return request instanceof Request.Read read && !read.local();
+        }
+    }
+
+    SteppedClients(EpisodeLog log) {
+        this.log = log;
+    }
+
+    /** Returns the append of the next number, which is used up only by {@link #invoke}. */
+    Request.Append nextAppend(boolean large) {
+        return new Request.Append(elements + 1, large);
+    }
+
+    long openAt(Node node) {
+        return open.stream().filter(call -> call.node.equals(node)).count();
+    }
+
+    Invocation invoke(Node node, Request request, Optional<ApplicationCall> applicationCall) {
+        Invocation call = new Invocation(invocations++, node, request, new ArrayList<>());
+        open.add(call);
+        call.addedBefore = Set.copyOf(added);
+        call.applicationCall = applicationCall;
+        if (applicationCall.isPresent()) {
+            return call;
+        }
+        if (request instanceof Request.Append append) {
+            elements = append.element();
+        }
+        record(call, Operation.Type.INVOKE, null);
+        if (call.isLinearizableRead()) {
+            traceOwnRead(call, MessageType.READ_INDEX);
+        }
+        return call;
+    }
+
+    /** Returns another attempt at a write, whose operation is open again unless it has succeeded. */
+    Invocation retry(Node node, Invocation first) {
+        Invocation call = new Invocation(invocations++, node, first.request, first.attempts);
+        call.applicationCall = first.applicationCall;
+        open.add(call);
+        operations.removeIf(
+                operation -> operation.process() == first.process && operation.type() == Operation.Type.INFO);
+        return call;
+    }
+
+    void askedForReadIndex(Node node) {
+        open.stream().filter(call -> call.node.equals(node)).forEach(call -> call.forwarded = true);
+    }
+
+    void complete(Invocation call, Response response) {
+        open.remove(call);
+        call.response = Optional.of(response);
+        if (call.applicationCall.isPresent()) {
+            return;
+        }
+        if (!call.succeeded()) {
+            log.reacted(name(call.request) + " returns an error");
+            record(
+                    call,
+                    call.request instanceof Request.Read ? Operation.Type.FAIL : Operation.Type.INFO,
+                    response.error().orElse(""));
+            return;
+        }
+        record(call, Operation.Type.OK, null);
+        if (call.request instanceof Request.Add add) {
+            added.add(add.member());
+        } else if (call.request instanceof Request.Replace replace) {
+            added.add(replace.replacement());
+        }
+        if (call.request instanceof Request.Read) {
+            log.reacted(name(call.request) + " returns " + call.elements());
+            compare(call);
+        } else {
+            log.reacted(name(call.request) + " succeeds");
+            log.milestone(call.node + " acknowledged " + name(call.request));
+        }
+        if (call.isLinearizableRead() && !call.forwarded) {
+            traceOwnRead(call, MessageType.READ_INDEX_RESPONSE);
+        }
+    }
+
+    /** Ends the open requests of a node that has stopped. */
+    void abandon(Node node) {
+        for (Invocation call : List.copyOf(open)) {
+            if (call.node.equals(node)) {
+                complete(call, new Response(Optional.of("connection closed"), List.of()));
+            }
+        }
+    }
+
+    static String name(Request request) {
+        if (request instanceof Request.Append append) {
+            return "write " + append.element();
+        } else if (request instanceof Request.Read read) {
+            return read.local() ? "local read" : "read";
+        } else if (request instanceof Request.Add add) {
+            return "the addition of " + add.member();
+        } else if (request instanceof Request.Promote promote) {
+            return "the promotion of " + promote.member();
+        } else if (request instanceof Request.Remove remove) {
+            return "the removal of " + remove.member();
+        } else if (request instanceof Request.Replace replace) {
+            return "the replacement of " + replace.member() + " by " + replace.replacement();
+        } else if (request instanceof Request.Compact) {
+            return "the compaction";
+        } else if (request instanceof Request.Prefer prefer) {
+            return "the change of the priority of " + prefer.member();
+        } else if (request instanceof Request.StepDown) {
+            return "the request to step down";
+        } else if (request instanceof Request.ShutDown) {
+            return "the shutdown";
+        } else if (request instanceof Request.Maintain maintain) {
+            return "the request " + maintain.operation();
+        }
+        return "the transfer to " + ((Request.Transfer) request).member();
+    }
+
+    /** A leader serves its own clients without a message, so the trace gets one from the node to itself. */
+    private void traceOwnRead(Invocation call, MessageType type) {
+        if (!log.traces(type)) {
+            return;
+        }
+        String node = call.node.name();
+        log.trace.add(new RaftEvent.Sent(
+                log.now(), RaftMessage.of(type, node, node, 0).withRequest(call.process + 1L), 0));
+    }
+
+    private void record(Invocation call, Operation.Type type, @Nullable String error) {
+        boolean firstSuccess = call.succeeded()
+                && call.attempts.stream().filter(Invocation::succeeded).count() == 1;
+        if (call.attempts.size() > 1 && !firstSuccess) {
+            return;
+        }
+        List<@Nullable Object> access;
+        if (call.request instanceof Request.Append append) {
+            access = Arrays.asList("append", KEY, append.element());
+        } else if (call.isLinearizableRead()) {
+            access = Arrays.asList("r", KEY, call.succeeded() ? call.elements() : null);
+        } else {
+            return;
+        }
+        operations.add(new Operation(
+                operations.size(),
+                log.now(),
+                call.operation(),
+                type,
+                "txn",
+                null,
+                List.of(access),
+                error,
+                call.node.name()));
+    }
+
+    /** However stale a node is, its list must be a prefix of every longer one. */
+    private void compare(Invocation read) {
+        Invocation other = longest;
+        if (other == null || read.elements().size() > other.elements().size()) {
+            longest = read;
+        }
+        if (other == null) {
+            return;
+        }
+        comparisons++;
+        int common = Math.min(read.elements().size(), other.elements().size());
+        if (divergence.isEmpty()
+                && !read.elements().subList(0, common).equals(other.elements().subList(0, common))) {
+            String message = "Replicas diverged: %s returned the writes %s, but %s had returned %s."
+                    .formatted(read.node, read.elements(), other.node, other.elements());
+            divergence =
+                    Optional.of(new Evidence(Anomaly.REPLICAS_DIVERGED, message, message, List.of(), Map.of(), null)
+                            .withNodes(List.of(read.node.name(), other.node.name()))
+                            .withTime(log.now()));
+        }
+    }
+
+    History history() {
+        return numbered(operations);
+    }
+
+    /** Returns a history of operations from which retries may have removed some. */
+    static History numbered(List<Operation> operations) {
+        return History.of(IntStream.range(0, operations.size())
+                .mapToObj(i -> operations.get(i).withIndex(i))
+                .toList());
+    }
+
+    /** Returns whether a linearizable read has succeeded, and a write is known to have taken effect. */
+    static boolean isCheckable(History history) {
+        List<Operation> succeeded = history.operations().stream()
+                .filter(operation -> operation.type() == Operation.Type.OK)
+                .toList();
+        return succeeded.stream().anyMatch(ListAccess::isRead)
+                && succeeded.stream()
+                        .anyMatch(operation -> !ListAccess.elements(operation).isEmpty());
+    }
+
+    /** Returns the result of checking the history. */
+    CheckResult consistency() {
+        if (!isCheckable(history())) {
+            return CheckResult.valid(Episode.HISTORY_CHECKER.name(), "there is no read and write to compare");
+        }
+        return CombinedChecker.checkSafely(
+                Episode.HISTORY_CHECKER, history(), Budget.ofDefaults().withThreads(1));
+    }
+
+    /** Returns the result of comparing all reads, including the local ones. */
+    CheckResult replicas() {
+        return divergence
+                .map(found -> Episode.invalid(REPLICAS, List.of(found)))
+                .orElseGet(() -> CheckResult.valid(REPLICAS, comparisons + " reads agree on the order of writes"));
+    }
+
+    /** Returns the request that a step sends. */
+    Request request(ScheduleStep step) {
+        StepKind kind = step.kind();
+        Node last = step.nodes().get(step.nodes().size() - 1);
+        return switch (kind) {
+            case WRITE, WRITE_LARGE -> nextAppend(kind == StepKind.WRITE_LARGE);
+            case READ, READ_LOCAL -> new Request.Read(kind == StepKind.READ_LOCAL);
+            case TRANSFER -> new Request.Transfer(last);
+            case ADD_VOTER, ADD_LEARNER -> new Request.Add(last, kind == StepKind.ADD_LEARNER);
+            case PROMOTE -> new Request.Promote(last);
+            case REMOVE -> new Request.Remove(last);
+            case REPLACE -> new Request.Replace(step.nodes().get(1), last);
+            case PREFER -> new Request.Prefer(last);
+            case STEP_DOWN -> new Request.StepDown();
+            case COMPACT -> new Request.Compact();
+            case MAINTAIN -> new Request.Maintain(step.argument());
+            default -> throw new IllegalArgumentException(step + " is no request");
+        };
+    }
+}

@@ -1,0 +1,465 @@
+package io.schism.lockstep.spi.engine;
+
+import io.schism.api.spi.process.CrashReport;
+import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.LockStep.Response;
+import io.schism.api.system.SteppedStore;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.history.ErrorKind;
+import io.schism.checkers.history.OperationJson;
+import io.schism.checkers.store.Entry;
+import io.schism.checkers.store.Keep;
+import io.schism.checkers.store.KeyRange;
+import io.schism.checkers.store.StoreRequest;
+import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.checkers.store.StoreRequest.Compact;
+import io.schism.checkers.store.StoreRequest.Delete;
+import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.checkers.store.StoreRequest.Grant;
+import io.schism.checkers.store.StoreRequest.KeepAlive;
+import io.schism.checkers.store.StoreRequest.Part;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreRequest.Revoke;
+import io.schism.checkers.store.StoreResponse;
+import io.schism.checkers.store.StoreResponse.GetResult;
+import io.schism.checkers.store.StoreResponse.LeaseList;
+import io.schism.checkers.store.StoreResponse.LeaseResponse;
+import io.schism.lockstep.spi.engine.RetriedWrites.WriteState;
+import io.schism.lockstep.spi.schedule.RequestText;
+import io.schism.lockstep.spi.schedule.ScheduleStep;
+import io.schism.lockstep.spi.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.Outcome;
+import io.schism.workloads.client.StoreException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The clients of a {@code store} episode. A request that the checker could not verify does not apply, so every
+ * subsequence of a schedule can be checked. Not thread-safe.
+ */
+public final class StoreClients {
+    /** The keys of the list that {@code write} and {@code read} use. */
+    private static final KeyRange LIST = KeyRange.prefix("element/");
+
+    private static final Pattern ELEMENT = Pattern.compile("\\d{1,18}");
+
+    private static final int MAX_OPEN_REQUESTS = 32;
+
+    final StoreHistory history;
+    final SteppedWatches watches;
+    final StoreHashes hashes;
+    private final SteppedCluster cluster;
+    private final SteppedStore store;
+    private final SteppedStore.Support support;
+    private final List<Call> calls = new ArrayList<>();
+    private final List<Attempt> open = new ArrayList<>();
+    private final Set<String> values = new HashSet<>(Set.of(""));
+
+    /** The acknowledged grants, by lease ID. */
+    private final Map<Long, Call> grants = new TreeMap<>();
+
+    private final Map<Node, Long> revisions = new HashMap<>();
+
+    /** The reads that have failed with an error that no fault explains, until the audit repeats them. */
+    private final List<StoreRequest> rejectedReads = new ArrayList<>();
+
+    private long compacted;
+
+    /** A request with all its attempts. */
+    final class Call {
+        final int process = history.newProcess();
+        final StoreRequest request;
+        Optional<StoreResponse> response = Optional.empty();
+
+        /** The error of a read, if neither a fault nor the state of the store explains it. */
+        Optional<StoreException> rejection = Optional.empty();
+
+        private final long sent = cluster.elapsed();
+        private final Set<Long> knownLeases = Set.copyOf(grants.keySet());
+        private final RetryWindow window = new RetryWindow(cluster);
+        private int attempts;
+
+        /** For a {@code write} or {@code read} of the list: the client that receives and records the outcome. */
+        private @Nullable Consumer<Response> listClient;
+
+        private Call(StoreRequest request) {
+            this.request = request;
+        }
+
+        private WriteState state() {
+            return WriteState.of(response.isPresent(), ended());
+        }
+
+        private boolean mayRetryAt(SteppedNode node) {
+            return !request.readOnly()
+                    && listClient == null
+                    && support.retryWindow()
+                            .filter(length -> window.isOpenAt(node, length))
+                            .isPresent();
+        }
+
+        boolean ended() {
+            return open.stream().noneMatch(attempt -> attempt.call().equals(this));
+        }
+    }
+
+    record Attempt(Call call, int number, Node node) {}
+
+    StoreClients(SteppedCluster cluster, SteppedStore store, SteppedStore.Support support) {
+        this.cluster = cluster;
+        this.store = store;
+        this.support = support;
+        history = new StoreHistory(cluster.log, cluster::elapsed);
+        hashes = new StoreHashes(history);
+        watches = new SteppedWatches(store, history, cluster.log);
+    }
+
+    /** Returns what the system supports. */
+    public SteppedStore.Support support() {
+        return support;
+    }
+
+    /** Returns a view of the requests that have succeeded, in the order of their responses. */
+    public List<StoreHistory.Exchange> exchanges() {
+        return history.exchanges();
+    }
+
+    /** Returns whether the schedule has an open watch at a node. */
+    public boolean watchesAt(Node node) {
+        return !watches.scheduledAt(node).isEmpty();
+    }
+
+    /** Returns a request that reads or compacts no revision that watches have yet to deliver. */
+    public StoreRequest fit(StoreRequest request) {
+        return RequestText.upTo(watches.delivered(), request);
+    }
+
+    /** Returns the attempts that have no response, apart from those on the list. */
+    List<Attempt> unanswered() {
+        return open.stream()
+                .filter(attempt -> attempt.call().listClient == null)
+                .toList();
+    }
+
+    /** Returns the revision of a node's last response about the list since its start, or 0. */
+    long revisionAt(Node node) {
+        return revisions.getOrDefault(node, 0L);
+    }
+
+    /** Returns the highest revision at which a compaction was requested, whatever its outcome; otherwise 0. */
+    public long compacted() {
+        return compacted;
+    }
+
+    /** Returns the revision up to which watches have delivered every event. */
+    public long delivered() {
+        return watches.delivered();
+    }
+
+    long openAt(Node node) {
+        return open.stream().filter(attempt -> attempt.node().equals(node)).count();
+    }
+
+    /**
+     * Applies a step that {@linkplain StepKind#needsStore needs the store} at a running node, and returns whether it
+     * applied.
+     */
+    boolean apply(SteppedNode node, ScheduleStep step) throws IOException {
+        Node name = node.name();
+        if (step.request().isEmpty()) {
+            if (!watchesAt(name)) {
+                return false;
+            }
+            cluster.prompt(node, () -> controlWatches(name, step));
+            return true;
+        }
+        StoreRequest request = step.request().get();
+        if (openAt(name) >= MAX_OPEN_REQUESTS) {
+            return false;
+        } else if (step.kind() == StepKind.RETRY) {
+            return retry(node, request);
+        } else if (!fit(request).equals(request) || !RequestText.parts(request).allMatch(this::isCheckable)) {
+            return false;
+        } else if (request instanceof Changes watch) {
+            cluster.prompt(node, () -> watches.create(name, watch));
+        } else {
+            var unused = execute(node, request);
+        }
+        return true;
+    }
+
+    private void controlWatches(Node node, ScheduleStep step) throws IOException {
+        if (step.kind() == StepKind.PROGRESS) {
+            watches.requestProgress(node);
+        } else if (step.argument().equals("stream")) {
+            watches.closeStream(node);
+        } else if (watchesAt(node)) {
+            // Catching up with the shared clock may have ended the last watch.
+            watches.cancel(watches.scheduledAt(node).get(0));
+        }
+    }
+
+    /** Values and lease IDs must be unique, a lease must have been granted, and the list must stay intact. */
+    private boolean isCheckable(StoreRequest part) {
+        if (part instanceof Put put) {
+            return (put.keep() == Keep.VALUE || !values.contains(put.value()))
+                    && !LIST.contains(put.key())
+                    && (put.lease() == 0 || grants.containsKey(put.lease()));
+        } else if (part instanceof Delete delete) {
+            return !LIST.contains(delete.keys().first()) && !delete.keys().contains(LIST.first());
+        } else if (part instanceof Grant grant) {
+            return grant.lease() != 0
+                    && calls.stream()
+                            .noneMatch(call -> call.request instanceof Grant other && other.lease() == grant.lease());
+        } else if (part instanceof Changes watch && watch.watched() != null) {
+            // etcd rejects a watch of an empty range.
+            return watch.watched().keys().contains(watch.watched().keys().first());
+        } else if (part instanceof Compact compact) {
+            return compact.at() > 0;
+        } else if (part instanceof Revoke revoke) {
+            return grants.containsKey(revoke.lease());
+        }
+        return !(part instanceof KeepAlive keepAlive) || grants.containsKey(keepAlive.lease());
+    }
+
+    /** See {@link RetriedWrites#retriesAt}. */
+    List<ScheduleStep> retriesAt(SteppedNode node, WriteState state) {
+        return calls.stream()
+                .filter(call -> call.mayRetryAt(node) && call.state() == state)
+                .map(call -> ScheduleStep.of(StepKind.RETRY, node.name()).with(RequestText.format(call.request)))
+                .toList();
+    }
+
+    Optional<WriteState> stateOf(StoreRequest request) {
+        return latest(request).map(Call::state);
+    }
+
+    private Optional<Call> latest(StoreRequest request) {
+        return calls.stream().filter(call -> call.request.equals(request)).reduce((first, last) -> last);
+    }
+
+    private boolean retry(SteppedNode node, StoreRequest request) throws IOException {
+        Optional<Call> earlier = latest(request).filter(call -> call.mayRetryAt(node));
+        if (earlier.isPresent()) {
+            cluster.prompt(node, () -> attempt(earlier.get(), node.name()));
+        }
+        return earlier.isPresent();
+    }
+
+    /** Sends a request, and returns when the node has reacted. */
+    Call execute(SteppedNode node, StoreRequest request) throws IOException {
+        Call call = new Call(request);
+        cluster.prompt(node, () -> attempt(call, node.name()));
+        return call;
+    }
+
+    /** Sends an append or a read of the list as a store request, with one key for each element. */
+    void sendToList(Node node, Request request, Consumer<Response> client) throws IOException {
+        Call call = new Call(
+                request instanceof Request.Append append
+                        ? new Put(LIST.first() + append.element(), LIST.first() + append.element())
+                        : new Get(LIST, 0, 0, null, Part.ENTRIES, ((Request.Read) request).local()));
+        call.listClient = client;
+        attempt(call, node);
+    }
+
+    private static List<Long> elements(StoreResponse response) {
+        return response instanceof GetResult found
+                ? found.entries().stream()
+                        .filter(entry -> LIST.contains(entry.key()))
+                        .sorted(Comparator.comparingLong(Entry::modRevision))
+                        .map(entry -> elementOf(entry.key()))
+                        .toList()
+                : List.of();
+    }
+
+    /** Returns the element that a key in the list's range stands for, or -1, which no client appends. */
+    static long elementOf(String key) {
+        String number = key.substring(LIST.first().length());
+        return ELEMENT.matcher(number).matches() ? Long.parseLong(number) : -1;
+    }
+
+    private void attempt(Call call, Node node) throws IOException {
+        if (call.attempts++ == 0) {
+            calls.add(call);
+            history.invoked(call.process, node, call.request);
+            RequestText.parts(call.request)
+                    .filter(Put.class::isInstance)
+                    .forEach(put -> values.add(((Put) put).value()));
+            compacted = Math.max(compacted, call.request instanceof Compact compact ? compact.at() : 0);
+        } else if (call.response.isEmpty()) {
+            history.reopen(call.process);
+        }
+        Attempt attempt = new Attempt(call, call.attempts, node);
+        open.add(attempt);
+        store.execute(
+                node,
+                call.process,
+                call.request,
+                history.listener(call.process, response -> succeeded(attempt, response), error -> {
+                    failed(attempt, error);
+                    if (call.listClient != null) {
+                        call.listClient.accept(
+                                new Response(Optional.of(String.valueOf(error.getMessage())), List.of()));
+                    }
+                }));
+    }
+
+    private void succeeded(Attempt attempt, StoreResponse response) {
+        open.remove(attempt);
+        Call call = attempt.call();
+        if (call.listClient != null) {
+            revisions.put(attempt.node(), response.revision());
+            call.listClient.accept(new Response(Optional.empty(), elements(response)));
+        } else {
+            cluster.log.reacted(
+                    call.request.f()
+                            + (response instanceof LeaseResponse leased
+                                    ? " returns TTL=" + leased.seconds()
+                                    : " returns revision " + response.revision()),
+                    NodeActivity.Aspect.OUTPUT,
+                    Map.of("response", OperationJson.text(response.json())));
+            if (!call.request.readOnly()) {
+                cluster.log.milestone(attempt.node() + " acknowledged " + call.request);
+            }
+        }
+        if (attempt.number() > 1) {
+            history.checked("retries");
+        }
+        if (call.response.isEmpty()) {
+            call.response = Optional.of(response);
+            history.succeeded(call.process, attempt.node(), call.request, response);
+        } else if (!call.response.get().equals(response)) {
+            history.violated(
+                    Anomaly.WRITE_APPLIED_TWICE,
+                    attempt.node(),
+                    "Write applied twice: " + call.request + " returned "
+                            + OperationJson.text(call.response.get().json()) + ", but another attempt on "
+                            + attempt.node() + " returned " + OperationJson.text(response.json()));
+        }
+        if (call.request instanceof Grant grant) {
+            grants.put(grant.lease(), call);
+        } else if (response instanceof LeaseList list) {
+            requireLiveLeases(call, attempt.node(), list);
+        }
+    }
+
+    private void failed(Attempt attempt, StoreException error) {
+        open.remove(attempt);
+        Call call = attempt.call();
+        if (call.listClient == null) {
+            cluster.log.reacted(call.request.f() + " returns an error");
+            if (call.request.readOnly() && isUnexplained(call.request, error)) {
+                call.rejection = Optional.of(error);
+                rejectedReads.add(call.request);
+            } else if (error.kind() == StoreException.Kind.INVALID_REQUEST && !mayWriteTwice(call.request)) {
+                // A write takes effect after every revision that it names, so no fault can make it invalid.
+                history.violated(
+                        Anomaly.of("valid-write-rejected"),
+                        attempt.node(),
+                        "Valid write rejected: " + call.request + " on " + attempt.node() + " failed with \""
+                                + CrashReport.printable(String.valueOf(error.getMessage())) + "\"");
+            }
+        }
+        if (call.response.isEmpty() && call.ended()) {
+            // The error of one attempt says nothing about the others.
+            history.completed(
+                    call.process,
+                    attempt.node(),
+                    call.request,
+                    call.attempts == 1
+                            ? Outcome.of(error, call.request.readOnly())
+                            : Outcome.info(ErrorKind.UNAVAILABLE, String.valueOf(error.getMessage())));
+        }
+    }
+
+    /** Returns whether a request has overlapping writes, which a store may reject even in different branches. */
+    private static boolean mayWriteTwice(StoreRequest request) {
+        List<String> puts = new ArrayList<>();
+        List<KeyRange> deletes = new ArrayList<>();
+        RequestText.parts(request).forEach(part -> {
+            if (part instanceof Put put) {
+                puts.add(put.key());
+            } else if (part instanceof Delete delete) {
+                deletes.add(delete.keys());
+            }
+        });
+        return puts.stream()
+                .anyMatch(key -> Collections.frequency(puts, key) > 1
+                        || deletes.stream().anyMatch(range -> range.contains(key)));
+    }
+
+    private static boolean isUnexplained(StoreRequest request, StoreException error) {
+        return switch (error.kind()) {
+            case OTHER, INVALID_REQUEST, REFUSED -> true;
+            // A store may decline to sort or filter a stream.
+            case UNSUPPORTED ->
+                !(request instanceof Get get && get.streamed() && (get.order() != null || get.filter() != null));
+            default -> false;
+        };
+    }
+
+    /** Returns the distinct reads that have had a {@link Call#rejection} since the last call. */
+    List<StoreRequest> takeRejectedReads() {
+        List<StoreRequest> reads = rejectedReads.stream().distinct().toList();
+        rejectedReads.clear();
+        return reads;
+    }
+
+    /** Checks that a lease list has every live lease. The store checker detects a missing lease only if it has keys. */
+    private void requireLiveLeases(Call listing, Node node, LeaseList list) {
+        grants.forEach((lease, grant) -> {
+            if (listing.knownLeases.contains(lease)
+                    && ttl(lease).compareTo(Duration.ofNanos(cluster.elapsed() - grant.sent)) > 0
+                    && calls.stream().noneMatch(call -> call.request.equals(new Revoke(lease)))) {
+                history.checked("leases-retained");
+                if (!list.leases().contains(lease)) {
+                    history.violated(
+                            Anomaly.of("lost-lease"),
+                            node,
+                            "Lost lease: " + node + " listed the leases " + list.leases() + ", although "
+                                    + grant.request
+                                    + " had been acknowledged, its TTL had not run out, and no client had revoked it");
+                }
+            }
+        });
+    }
+
+    /** Returns the TTL with which a lease was granted, or zero. */
+    Duration ttl(long lease) {
+        return Duration.ofSeconds(Optional.ofNullable(grants.get(lease))
+                .flatMap(grant -> grant.response)
+                .map(granted -> ((LeaseResponse) granted).seconds())
+                .orElse(0L));
+    }
+
+    /** See {@link SteppedWatches#observe}. */
+    boolean observe(Node node) throws IOException {
+        return watches.observe(node, compacted);
+    }
+
+    /** Ends the requests and watches of a node that has stopped. */
+    void abandon(Node node) {
+        for (Attempt attempt : List.copyOf(open)) {
+            if (attempt.node().equals(node)) {
+                failed(attempt, new StoreException(StoreException.Kind.UNAVAILABLE, "connection closed", null));
+            }
+        }
+        watches.abandon(node);
+        revisions.remove(node);
+    }
+}

@@ -1,0 +1,499 @@
+package io.schism.lockstep.spi.process;
+
+import io.schism.api.system.EmbeddedNode;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.FieldVisitor;
+import org.objectweb.asm.Handle;
+import org.objectweb.asm.Label;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+
+/**
+ * Rewrites a class so that it runs in a {@link VirtualProcess}. It redirects the calls that a method {@link Replaces}
+ * or that the node {@linkplain EmbeddedNode.Intercepts intercepts}, the monitors, the thread pools and the standard
+ * output, counts the iterations of loops, guards catch blocks, and marks the sites of {@link Preemption}. No branch
+ * changes, so the stack map frames stay valid. Thread-safe.
+ */
+final class CallRewriter {
+    private static final String THREAD = "java/lang/Thread";
+    private static final String THREAD_CALLS = Type.getInternalName(ThreadCalls.class);
+    private static final String SYSTEM_CALLS = Type.getInternalName(SystemCalls.class);
+    private static final String EXECUTOR = "Ljava/util/concurrent/Executor;";
+
+    /** The classes that are instantiated and extended in place of the JDK's. */
+    private static final Map<String, String> SUBSTITUTES = Map.of(
+            "java/util/concurrent/ThreadPoolExecutor",
+            Type.getInternalName(VirtualExecutor.class),
+            "java/util/concurrent/ScheduledThreadPoolExecutor",
+            Type.getInternalName(VirtualExecutor.class),
+            "java/util/concurrent/ForkJoinPool",
+            Type.getInternalName(VirtualForkJoinPool.class),
+            "java/io/FileOutputStream",
+            Type.getInternalName(VirtualFileOutputStream.class),
+            "java/io/RandomAccessFile",
+            Type.getInternalName(VirtualRandomAccessFile.class));
+
+    private static final Set<String> STAGES =
+            Set.of("java/util/concurrent/CompletableFuture", "java/util/concurrent/CompletionStage");
+
+    /** The types whose instances would outlive their process; see {@link SystemCalls#created}. */
+    private static final Set<String> RESOURCES = Set.of("java/util/Timer", "java/lang/ThreadGroup");
+
+    private final String nodeClass;
+    private final InstrumentedClasses instrumented;
+    private final Function<String, Optional<byte[]>> classFiles;
+
+    /** The replacements, by the name and the parameters of the method that they replace. */
+    private final Map<String, List<Replacement>> replacements = new HashMap<>();
+
+    private final Map<String, Set<String>> supertypes = new ConcurrentHashMap<>();
+    private final Map<String, Set<String>> volatileFields = new ConcurrentHashMap<>();
+
+    /** A static method that is called instead of a method of {@code owner} or of a subtype. */
+    private record Replacement(String owner, boolean isStatic, boolean takesNode, Handle method) {}
+
+    /** Creates a rewriter. {@code classFiles} finds a class by its internal name. */
+    CallRewriter(Class<?> node, InstrumentedClasses instrumented, Function<String, Optional<byte[]>> classFiles) {
+        this.instrumented = instrumented;
+        nodeClass = Type.getInternalName(node);
+        this.classFiles = classFiles;
+        for (Class<?> type : List.of(
+                ThreadCalls.class,
+                BlockingCalls.class,
+                ExecutorCalls.class,
+                ForkJoinCalls.class,
+                UncontrolledCalls.class,
+                SystemCalls.class,
+                FileCalls.class,
+                LockCalls.class,
+                node)) {
+            for (Method method : type.getMethods()) {
+                Replaces replaces = method.getAnnotation(Replaces.class);
+                if (replaces != null || method.isAnnotationPresent(EmbeddedNode.Intercepts.class)) {
+                    register(method, replaces == null ? void.class : replaces.value(), replaces == null);
+                }
+            }
+        }
+    }
+
+    private void register(Method method, Class<?> staticOwner, boolean takesNode) {
+        boolean isStatic = staticOwner != void.class;
+        Type[] all = Type.getArgumentTypes(method);
+        Type[] parameters = Arrays.copyOfRange(all, isStatic ? 0 : 1, all.length - (takesNode ? 1 : 0));
+        Handle handle = new Handle(
+                Opcodes.H_INVOKESTATIC,
+                Type.getInternalName(method.getDeclaringClass()),
+                method.getName(),
+                Type.getMethodDescriptor(method),
+                false);
+        replacements
+                .computeIfAbsent(
+                        signature(method.getName(), Type.getMethodDescriptor(Type.VOID_TYPE, parameters)),
+                        first -> new ArrayList<>())
+                .add(new Replacement(
+                        isStatic ? Type.getInternalName(staticOwner) : all[0].getInternalName(),
+                        isStatic,
+                        takesNode,
+                        handle));
+    }
+
+    private static String signature(String name, String descriptor) {
+        return name + descriptor.substring(0, descriptor.indexOf(')'));
+    }
+
+    byte[] rewrite(byte[] classFile) {
+        ClassReader reader = new ClassReader(classFile);
+        ClassWriter writer = new ClassWriter(reader, 0);
+        reader.accept(new ClassRewrite(writer), 0);
+        return writer.toByteArray();
+    }
+
+    /** Returns a type and all that it extends or implements. */
+    private Set<String> supertypes(String type) {
+        Set<String> known = supertypes.get(type);
+        if (known != null) {
+            return known;
+        }
+        Set<String> all = new HashSet<>(List.of(type));
+        directSupertypes(type).forEach(parent -> all.addAll(supertypes(parent)));
+        supertypes.put(type, all);
+        return all;
+    }
+
+    /** Inspects the JDK's types by reflection, because the running JDK may be newer than ASM. */
+    private Stream<String> directSupertypes(String type) {
+        try {
+            Class<?> platform = Class.forName(type.replace('/', '.'), false, ClassLoader.getPlatformClassLoader());
+            return Stream.concat(Stream.ofNullable(platform.getSuperclass()), Stream.of(platform.getInterfaces()))
+                    .map(Type::getInternalName);
+        } catch (ClassNotFoundException notInPlatform) {
+            return classFiles.apply(type).map(ClassReader::new).stream()
+                    .flatMap(reader ->
+                            Stream.concat(Stream.ofNullable(reader.getSuperName()), Stream.of(reader.getInterfaces())));
+        }
+    }
+
+    /** Returns a new marker for the class with an internal name, or null if its threads are never parked. */
+    @Nullable
+    SiteMarker siteMarker(String type) {
+        return instrumented.isPreempted(type)
+                ? new SiteMarker(type, instrumented::isPreempted, this::isVolatile)
+                : null;
+    }
+
+    /** Returns whether a method with these flags is rewritten to enter its monitor itself. */
+    static boolean locks(int access) {
+        return (access & Opcodes.ACC_SYNCHRONIZED) != 0 && (access & Opcodes.ACC_NATIVE) == 0;
+    }
+
+    private boolean isVolatile(String owner, String field) {
+        return supertypes(owner).stream()
+                .filter(instrumented::isPreempted)
+                .anyMatch(type -> volatileFields
+                        .computeIfAbsent(type, this::readVolatileFields)
+                        .contains(field));
+    }
+
+    private Set<String> readVolatileFields(String type) {
+        Set<String> names = new HashSet<>();
+        ClassVisitor collector = new ClassVisitor(Opcodes.ASM9) {
+            @Override
+            public @Nullable FieldVisitor visitField(
+                    int access, String name, String descriptor, String signature, Object value) {
+                if ((access & Opcodes.ACC_VOLATILE) != 0) {
+                    names.add(name);
+                }
+                return null;
+            }
+        };
+        classFiles.apply(type).ifPresent(bytes -> new ClassReader(bytes).accept(collector, ClassReader.SKIP_CODE));
+        return names;
+    }
+
+    private Optional<Replacement> find(boolean isStatic, String owner, String name, String descriptor) {
+        return replacements.getOrDefault(signature(name, descriptor), List.of()).stream()
+                .filter(candidate ->
+                        candidate.isStatic() == isStatic && supertypes(owner).contains(candidate.owner()))
+                .findFirst();
+    }
+
+    private static String substitute(String type) {
+        return SUBSTITUTES.getOrDefault(type, type);
+    }
+
+    private final class ClassRewrite extends ClassVisitor {
+        private String className = "";
+        private @Nullable SiteMarker sites;
+        private boolean counted;
+        private int version;
+
+        ClassRewrite(ClassVisitor next) {
+            super(Opcodes.ASM9, next);
+        }
+
+        @Override
+        public void visit(
+                int version, int access, String name, String signature, @Nullable String parent, String[] interfaces) {
+            className = name;
+            sites = siteMarker(name);
+            counted = instrumented.isCounted(name);
+            this.version = version & 0xFFFF;
+            super.visit(version, access, name, signature, parent == null ? null : substitute(parent), interfaces);
+        }
+
+        @Override
+        public MethodVisitor visitMethod(
+                int access, String name, String descriptor, String signature, String[] exceptions) {
+            boolean locks = locks(access);
+            MethodVisitor next = new Calls(
+                    super.visitMethod(
+                            locks ? access & ~Opcodes.ACC_SYNCHRONIZED : access,
+                            name,
+                            descriptor,
+                            signature,
+                            exceptions),
+                    className);
+            next = name.equals("<clinit>") ? new ProbeRuntime.InitializerBounds(next) : next;
+            next = new CatchBlocks(next, version);
+            if (sites != null) {
+                next = sites.mark(name, next);
+            } else if (counted) {
+                next = new CallCounter(next);
+            }
+            return locks ? new SynchronizedBody(next, className, (access & Opcodes.ACC_STATIC) != 0, version) : next;
+        }
+    }
+
+    /**
+     * Calls {@link ThreadCalls#caught} at the start of each catch block. Finally blocks are left to release their
+     * locks.
+     */
+    private static final class CatchBlocks extends MethodVisitor {
+        private final Set<Label> handlers = new HashSet<>();
+        private final boolean hasFrames;
+        private boolean atHandler;
+
+        CatchBlocks(MethodVisitor next, int version) {
+            super(Opcodes.ASM9, next);
+            hasFrames = version >= Opcodes.V1_6;
+        }
+
+        @Override
+        public void visitTryCatchBlock(Label start, Label end, Label handler, @Nullable String type) {
+            if (type != null) {
+                handlers.add(handler);
+            }
+            super.visitTryCatchBlock(start, end, handler, type);
+        }
+
+        @Override
+        public void visitLabel(Label label) {
+            super.visitLabel(label);
+            atHandler = handlers.contains(label);
+            if (!hasFrames) {
+                guard();
+            }
+        }
+
+        /** A handler's frame must precede its first instruction. */
+        @Override
+        public void visitFrame(int type, int localCount, Object[] locals, int stackCount, Object[] stack) {
+            super.visitFrame(type, localCount, locals, stackCount, stack);
+            guard();
+        }
+
+        private void guard() {
+            if (atHandler) {
+                atHandler = false;
+                super.visitInsn(Opcodes.DUP);
+                super.visitMethodInsn(Opcodes.INVOKESTATIC, THREAD_CALLS, "caught", "(Ljava/lang/Throwable;)V", false);
+            }
+        }
+    }
+
+    /** Turns a synchronized method into one that enters and exits its monitor itself. */
+    private static final class SynchronizedBody extends MethodVisitor {
+        private final String className;
+        private final boolean isStatic;
+        private final int version;
+        private final Label start = new Label();
+        private final Label entry = new Label();
+        private boolean entryHasLine;
+
+        SynchronizedBody(MethodVisitor next, String className, boolean isStatic, int version) {
+            super(Opcodes.ASM9, next);
+            this.className = className;
+            this.isStatic = isStatic;
+            this.version = version;
+        }
+
+        @Override
+        public void visitCode() {
+            super.visitCode();
+            super.visitLabel(entry);
+            if (isStatic) {
+                super.visitLdcInsn(version >= Opcodes.V1_5 ? Type.getObjectType(className) : className);
+            } else {
+                super.visitVarInsn(Opcodes.ALOAD, 0);
+            }
+            super.visitInsn(Opcodes.MONITORENTER);
+            super.visitLabel(start);
+        }
+
+        @Override
+        public void visitLineNumber(int line, Label label) {
+            if (!entryHasLine) {
+                entryHasLine = true;
+                super.visitLineNumber(line, entry);
+            }
+            super.visitLineNumber(line, label);
+        }
+
+        @Override
+        public void visitInsn(int opcode) {
+            if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN) {
+                exit();
+            }
+            super.visitInsn(opcode);
+        }
+
+        private void exit() {
+            super.visitMethodInsn(Opcodes.INVOKESTATIC, THREAD_CALLS, "exitMonitor", "()V", false);
+        }
+
+        /** Adds the handler last, so that the method's own handlers take precedence. */
+        @Override
+        public void visitMaxs(int maxStack, int maxLocals) {
+            Label handler = new Label();
+            super.visitTryCatchBlock(start, handler, handler, null);
+            super.visitLabel(handler);
+            if (version >= Opcodes.V1_6) {
+                super.visitFrame(Opcodes.F_FULL, 0, new Object[0], 1, new Object[] {"java/lang/Throwable"});
+            }
+            exit();
+            super.visitInsn(Opcodes.ATHROW);
+            super.visitMaxs(maxStack, maxLocals);
+        }
+    }
+
+    private final class Calls extends MethodVisitor {
+        private final String className;
+
+        /** The resources that are allocated but not initialized. Any other initialization is that of a subclass. */
+        private int newResources;
+
+        private final Set<Label> passed = new HashSet<>();
+
+        Calls(MethodVisitor next, String className) {
+            super(Opcodes.ASM9, next);
+            this.className = className;
+        }
+
+        private void call(String owner, String name, String descriptor) {
+            super.visitMethodInsn(Opcodes.INVOKESTATIC, owner, name, descriptor, false);
+        }
+
+        @Override
+        public void visitInsn(int opcode) {
+            if (opcode == Opcodes.MONITORENTER) {
+                call(THREAD_CALLS, "enterMonitor", "(Ljava/lang/Object;)V");
+            } else if (opcode == Opcodes.MONITOREXIT) {
+                super.visitInsn(Opcodes.POP);
+                call(THREAD_CALLS, "exitMonitor", "()V");
+            } else {
+                super.visitInsn(opcode);
+            }
+        }
+
+        @Override
+        public void visitLabel(Label label) {
+            passed.add(label);
+            super.visitLabel(label);
+        }
+
+        @Override
+        public void visitJumpInsn(int opcode, Label target) {
+            if (passed.contains(target)) {
+                call(THREAD_CALLS, "iterate", "()V");
+            }
+            super.visitJumpInsn(opcode, target);
+        }
+
+        @Override
+        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+            if (owner.equals("java/lang/System") && descriptor.equals("Ljava/io/PrintStream;")) {
+                call(SYSTEM_CALLS, "output", "()" + descriptor);
+            } else {
+                super.visitFieldInsn(opcode, owner, name, descriptor);
+            }
+        }
+
+        @Override
+        public void visitTypeInsn(int opcode, String type) {
+            newResources += opcode == Opcodes.NEW && RESOURCES.contains(type) ? 1 : 0;
+            super.visitTypeInsn(opcode, opcode == Opcodes.NEW ? substitute(type) : type);
+        }
+
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            if (name.equals("<init>")) {
+                initialize(owner, descriptor);
+                return;
+            }
+            if (opcode == Opcodes.INVOKESTATIC && owner.startsWith("org/rocksdb/") && name.startsWith("open")) {
+                call(Type.getInternalName(UncontrolledCalls.class), "beforeNativeDatabase", "()V");
+            }
+            // An interceptor may call the method that it replaces, and so may an override unless it is a thread's.
+            Optional<Replacement> replacement = find(opcode == Opcodes.INVOKESTATIC, owner, name, descriptor)
+                    .filter(found -> !(found.takesNode() && className.equals(nodeClass)))
+                    .filter(found ->
+                            opcode != Opcodes.INVOKESPECIAL || found.owner().equals(THREAD));
+            if (replacement.isPresent()) {
+                replace(replacement.get(), Type.getReturnType(descriptor));
+            } else if (STAGES.contains(owner) && name.endsWith("Async") && !descriptor.contains(EXECUTOR + ")")) {
+                call(Type.getInternalName(ExecutorCalls.class), "commonPool", "()" + EXECUTOR);
+                super.visitMethodInsn(opcode, owner, name, descriptor.replace(")", EXECUTOR + ")"), isInterface);
+            } else {
+                super.visitMethodInsn(
+                        opcode,
+                        opcode == Opcodes.INVOKESPECIAL ? substitute(owner) : owner,
+                        name,
+                        descriptor,
+                        isInterface);
+            }
+        }
+
+        private void initialize(String owner, String descriptor) {
+            boolean unseeded = owner.equals("java/util/Random") && descriptor.equals("()V");
+            if (unseeded) {
+                call(SYSTEM_CALLS, "seed", "()J");
+            }
+            super.visitMethodInsn(
+                    Opcodes.INVOKESPECIAL, substitute(owner), "<init>", unseeded ? "(J)V" : descriptor, false);
+            if (newResources > 0 && RESOURCES.contains(owner)) {
+                newResources--;
+                created();
+            }
+        }
+
+        private void created() {
+            super.visitInsn(Opcodes.DUP);
+            call(SYSTEM_CALLS, "created", "(Ljava/lang/Object;)V");
+        }
+
+        private void replace(Replacement replacement, Type expected) {
+            if (replacement.takesNode()) {
+                call(SYSTEM_CALLS, "node", "()Ljava/lang/Object;");
+                super.visitTypeInsn(Opcodes.CHECKCAST, nodeClass);
+            }
+            Handle method = replacement.method();
+            call(method.getOwner(), method.getName(), method.getDesc());
+            if (!expected.equals(Type.getReturnType(method.getDesc()))) {
+                super.visitTypeInsn(Opcodes.CHECKCAST, expected.getInternalName());
+            }
+        }
+
+        /** Redirects a method reference, such as {@code thread::start}. */
+        @Override
+        public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
+            Object[] rewritten = arguments.clone();
+            Type[] captured = Type.getArgumentTypes(descriptor);
+            if (bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory")
+                    && arguments[1] instanceof Handle target
+                    && target.getTag() != Opcodes.H_INVOKESPECIAL) {
+                find(target.getTag() == Opcodes.H_INVOKESTATIC, target.getOwner(), target.getName(), target.getDesc())
+                        .filter(found -> !found.takesNode())
+                        .ifPresent(found -> {
+                            rewritten[1] = found.method();
+                            if (captured.length > 0 && !found.isStatic()) {
+                                // The type of a captured argument must be exactly that of its parameter.
+                                captured[0] = Type.getObjectType(found.owner());
+                            }
+                        });
+            }
+            super.visitInvokeDynamicInsn(
+                    name, Type.getMethodDescriptor(Type.getReturnType(descriptor), captured), bootstrap, rewritten);
+        }
+
+        @Override
+        public void visitMaxs(int maxStack, int maxLocals) {
+            super.visitMaxs(maxStack + 2, maxLocals);
+        }
+    }
+}

@@ -1,0 +1,364 @@
+package io.schism.lockstep.spi.step;
+
+import io.schism.linux.spi.proc.ProcessMemory;
+import java.io.IOException;
+import java.lang.ref.Reference;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import jnr.ffi.LibraryLoader;
+import jnr.ffi.Memory;
+import jnr.ffi.Pointer;
+import jnr.ffi.Runtime;
+import jnr.ffi.annotations.In;
+import jnr.ffi.annotations.Out;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Traces the main thread of one process with ptrace(2), and its other threads once it has a {@link Debugger}. The
+ * kernel kills the process when the tracing thread ends, so it never outlives the harness. All calls must come from the
+ * thread that created the instance.
+ */
+public final class Tracer {
+    static final int SIGTRAP = 5;
+
+    private static final int SIGQUIT = 3;
+    private static final int SIGKILL = 9;
+    private static final int SIGTERM = 15;
+    private static final int SIGURG = 23;
+    private static final int PTRACE_CONT = 7;
+    private static final int PTRACE_SINGLESTEP = 9;
+    private static final int PTRACE_GETREGS = 12;
+    private static final int PTRACE_SETREGS = 13;
+    private static final int PTRACE_GETFPREGS = 14;
+    private static final int PTRACE_SETFPREGS = 15;
+    private static final int PTRACE_SETOPTIONS = 0x4200;
+    private static final int PTRACE_SEIZE = 0x4206;
+    private static final int PTRACE_INTERRUPT = 0x4207;
+    private static final int PTRACE_O_TRACECLONE = 0x8;
+    private static final int PTRACE_O_TRACEEXEC = 0x10;
+    private static final int PTRACE_O_TRACEEXIT = 0x40;
+    private static final int PTRACE_O_EXITKILL = 0x100000;
+    private static final int OPTIONS = PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL;
+    private static final int PTRACE_EVENT_CLONE = 3;
+    private static final int PTRACE_EVENT_EXEC = 4;
+    private static final int PTRACE_EVENT_EXIT = 6;
+    private static final int WNOHANG = 1;
+    private static final int WALL = 0x40000000;
+    private static final int PR_SET_SECCOMP = 22;
+    private static final int PR_SET_TIMERSLACK = 29;
+    private static final int PR_SET_NO_NEW_PRIVS = 38;
+    private static final int SECCOMP_MODE_FILTER = 2;
+    private static final int EOPNOTSUPP = 95;
+    private static final int EINTR = 4;
+    private static final int AFFINITY_BYTES = 128;
+
+    // The sizes of struct user_regs_struct and struct user_fpregs_struct on x86-64.
+    private static final int REGISTER_WORDS = 27;
+    private static final int VECTOR_WORDS = 64;
+
+    private static final long POLL_NANOS = 100_000;
+
+    private static final Libc LIBC = LibraryLoader.create(Libc.class).load("c");
+    private static final Runtime NATIVE = Runtime.getRuntime(LIBC);
+
+    private final int pid;
+    private int options = OPTIONS;
+    private @Nullable Debugger debugger;
+
+    /** The functions of the C library. Public only because jnr-ffi implements it. */
+    @SuppressWarnings({"IdentifierName", "MemberName"})
+    public interface Libc {
+        long ptrace(long request, long pid, long address, long data);
+
+        long ptrace(long request, long pid, long address, long[] data);
+
+        int prctl(int option, long second, long third, long fourth, long fifth);
+
+        long syscall(long number, long first, long second, long third);
+
+        int waitpid(int pid, @Out int[] status, int options);
+
+        int kill(int pid, int signal);
+
+        int sched_getaffinity(int pid, long size, @Out byte[] mask);
+
+        int sched_setaffinity(int pid, long size, @In byte[] mask);
+
+        int clock_gettime(int clock, @Out long[] time);
+    }
+
+    /** What a traced process has done since the last {@link #poll}. */
+    public sealed interface Event {
+        /** Nothing that needs the tracer. */
+        record None() implements Event {}
+
+        /** It has received a signal, and continues. */
+        record Signaled() implements Event {}
+
+        /** It has loaded a program, and is stopped before the first instruction until {@link #resume}. */
+        record Exec() implements Event {}
+
+        /** It is about to end, and keeps its memory until {@link #resume}. See {@link #stopAtExit}. */
+        record Exiting() implements Event {}
+
+        /** It has ended. After a signal, the status is 128 plus the signal's number. */
+        record Exit(int status) implements Event {}
+    }
+
+    /**
+     * The result of waitpid(2) for one thread.
+     *
+     * @param untraced whether the thread has already been reaped, or was never traced
+     * @param word the status, if it has changed
+     */
+    record Status(boolean changed, boolean untraced, int word) {
+        boolean stopped() {
+            return changed && (word & 0x7f) == 0x7f;
+        }
+
+        boolean ended() {
+            return changed && !stopped();
+        }
+
+        boolean cloned() {
+            return event() == PTRACE_EVENT_CLONE;
+        }
+
+        /** Returns the signal that a stopped thread is about to receive, or 0. */
+        int signal() {
+            return event() == 0 ? (word >> 8) & 0xff : 0;
+        }
+
+        private int event() {
+            return word >> 16;
+        }
+
+        private int exitStatus() {
+            return (word & 0x7f) == 0 ? (word >> 8) & 0xff : 128 + (word & 0x7f);
+        }
+    }
+
+    /**
+     * Attaches to a descendant of this process, without stopping it.
+     *
+     * @throws IOException if ptrace is not permitted
+     */
+    public Tracer(int pid) throws IOException {
+        this.pid = pid;
+        if (LIBC.ptrace(PTRACE_SEIZE, pid, 0, OPTIONS) != 0) {
+            throw new IOException("cannot trace a child process (errno " + NATIVE.getLastError()
+                    + "); set kernel.yama.ptrace_scope to 0 or 1, or start the container with --cap-add SYS_PTRACE");
+        }
+    }
+
+    /** Sets how late the kernel may end the sleeps of this thread and of its future children; zero is the default. */
+    public static void setTimerSlack(Duration slack) {
+        var unused = LIBC.prctl(PR_SET_TIMERSLACK, slack.toNanos(), 0, 0, 0);
+    }
+
+    /** Returns the cores on which this thread may run; empty if that is not known. */
+    public static BitSet affinity() {
+        byte[] mask = new byte[AFFINITY_BYTES];
+        return LIBC.sched_getaffinity(0, mask.length, mask) == 0 ? BitSet.valueOf(mask) : new BitSet();
+    }
+
+    /** Confines this thread and its future children to one core, if the kernel permits that. */
+    public static void setAffinity(int core) {
+        byte[] mask = new byte[AFFINITY_BYTES];
+        mask[core / Byte.SIZE] = (byte) (1 << core % Byte.SIZE);
+        var unused = LIBC.sched_setaffinity(0, mask.length, mask);
+    }
+
+    /**
+     * Makes fallocate(2) fail as unsupported in this thread and its future children, for good. Programs then create
+     * sparse files. Does nothing on a kernel without seccomp filters.
+     */
+    public static void rejectPreallocation() {
+        ByteBuffer filter = ByteBuffer.allocate(4 * Long.BYTES).order(ByteOrder.nativeOrder());
+        addInstruction(filter, 0x20, 0, 0); // load the number of the system call
+        addInstruction(filter, 0x15, 1, SystemCall.FALLOCATE.number()); // if it differs, skip one instruction
+        addInstruction(filter, 0x06, 0, 0x50000 | EOPNOTSUPP); // return SECCOMP_RET_ERRNO
+        addInstruction(filter, 0x06, 0, 0x7fff0000); // return SECCOMP_RET_ALLOW
+        int header = 2 * Long.BYTES;
+        Pointer program = Memory.allocateDirect(NATIVE, header + filter.capacity());
+        program.putLong(0, filter.capacity() / Long.BYTES);
+        program.putLong(Long.BYTES, program.address() + header);
+        program.put(header, filter.array(), 0, filter.capacity());
+        try {
+            if (LIBC.prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0) {
+                var unused = LIBC.prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, program.address(), 0, 0);
+            }
+        } finally {
+            Reference.reachabilityFence(program);
+        }
+    }
+
+    private static void addInstruction(ByteBuffer filter, int code, int skipIfFalse, int operand) {
+        filter.putShort((short) code).put((byte) 0).put((byte) skipIfFalse).putInt(operand);
+    }
+
+    /** Returns the next event, optionally waiting for one. Must not be called after an exit. */
+    public Event poll(boolean wait) throws IOException {
+        boolean othersChanged = debugger != null && debugger.pollThreads();
+        // The end of the main thread is reported only after those of the other traced threads.
+        Status status = statusOf(pid, wait && debugger == null);
+        if (status.untraced()) {
+            throw new IOException("cannot wait for process " + pid + " (errno " + NATIVE.getLastError() + ")");
+        } else if (status.ended()) {
+            return new Event.Exit(status.exitStatus());
+        } else if (!status.changed()) {
+            if (wait && !othersChanged) {
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+            return othersChanged ? new Event.Signaled() : new Event.None();
+        } else if (status.event() == PTRACE_EVENT_EXEC) {
+            return new Event.Exec();
+        } else if (status.event() == PTRACE_EVENT_EXIT) {
+            return new Event.Exiting();
+        } else if (debugger != null) {
+            debugger.handleStop(pid, status);
+        } else {
+            resume(pid, status.signal());
+        }
+        return new Event.Signaled();
+    }
+
+    /** Continues after {@link Event.Exec} or {@link Event.Exiting}. */
+    public void resume() {
+        resume(pid, 0);
+    }
+
+    /** Requests {@link Event.Exiting}, which the kernel may omit after a kill. The main thread must be stopped. */
+    void stopAtExit() {
+        enable(PTRACE_O_TRACEEXIT);
+    }
+
+    /** Also traces the threads that the main thread starts. It must be stopped. */
+    void followClones() {
+        enable(PTRACE_O_TRACECLONE);
+    }
+
+    private void enable(int option) {
+        options |= option;
+        var unused = LIBC.ptrace(PTRACE_SETOPTIONS, pid, 0, options);
+    }
+
+    /** Starts to trace all threads of an idle process. */
+    Debugger debug(Debugger.Listener listener) throws IOException {
+        Debugger created = new Debugger(this, listener);
+        debugger = created;
+        created.attach();
+        return created;
+    }
+
+    /** Returns whether its debugger holds a thread at a breakpoint. */
+    boolean holds(int thread) {
+        return debugger != null && debugger.holds(thread);
+    }
+
+    /** Frees its debugger, once the process has ended or loaded another program. */
+    void closeDebugger() throws IOException {
+        if (debugger != null) {
+            debugger.close();
+            debugger = null;
+        }
+    }
+
+    static Status statusOf(int thread, boolean wait) {
+        int[] word = new int[1];
+        int result = LIBC.waitpid(thread, word, wait ? WALL : WALL | WNOHANG);
+        return new Status(result > 0, result < 0 && NATIVE.getLastError() != EINTR, word[0]);
+    }
+
+    /** Traces a further thread, and all that it starts. */
+    static void seizeWithClones(int thread) throws IOException {
+        check(LIBC.ptrace(PTRACE_SEIZE, thread, 0, OPTIONS | PTRACE_O_TRACECLONE), thread);
+    }
+
+    /** Makes a thread stop before its next instruction, without waiting for that. */
+    static void stop(int thread) {
+        var unused = LIBC.ptrace(PTRACE_INTERRUPT, thread, 0, 0);
+    }
+
+    /** Lets a stopped thread continue with a signal, or with none if that is 0. */
+    static void resume(int thread, int signal) {
+        var unused = LIBC.ptrace(PTRACE_CONT, thread, 0, signal);
+    }
+
+    /** Lets a stopped thread execute one instruction. */
+    static void step(int thread) {
+        var unused = LIBC.ptrace(PTRACE_SINGLESTEP, thread, 0, 0);
+    }
+
+    static long[] registers(int thread) throws IOException {
+        return transfer(PTRACE_GETREGS, thread, new long[REGISTER_WORDS]);
+    }
+
+    static void setRegisters(int thread, long[] registers) throws IOException {
+        var unused = transfer(PTRACE_SETREGS, thread, registers);
+    }
+
+    static long[] vectorRegisters(int thread) throws IOException {
+        return transfer(PTRACE_GETFPREGS, thread, new long[VECTOR_WORDS]);
+    }
+
+    static void setVectorRegisters(int thread, long[] registers) throws IOException {
+        var unused = transfer(PTRACE_SETFPREGS, thread, registers);
+    }
+
+    private static long[] transfer(int request, int thread, long[] words) throws IOException {
+        check(LIBC.ptrace(request, thread, 0, words), thread);
+        return words;
+    }
+
+    private static void check(long result, int thread) throws IOException {
+        if (result != 0) {
+            throw new IOException("cannot trace thread " + thread + " (errno " + NATIVE.getLastError() + ")");
+        }
+    }
+
+    /** Sends {@code SIGKILL}. */
+    public void kill() {
+        var unused = LIBC.kill(pid, SIGKILL);
+    }
+
+    /** Sends {@code SIGTERM}. */
+    void terminate() {
+        var unused = LIBC.kill(pid, SIGTERM);
+    }
+
+    /** Sends {@code SIGQUIT}. */
+    void quit() {
+        var unused = LIBC.kill(pid, SIGQUIT);
+    }
+
+    /** Ends a thread's blocking system call with {@code SIGURG}, which programs ignore or use for that purpose. */
+    void interrupt(int thread) {
+        var unused = LIBC.syscall(SystemCall.TGKILL.number(), pid, thread, SIGURG);
+    }
+
+    /** Returns the CPU time of all threads in nanoseconds, or -1 if the process is gone. */
+    long cpuNanos() {
+        long[] time = new long[2];
+        int clock = (~pid << 3) | 2; // as clock_getcpuclockid(3) computes it
+        return LIBC.clock_gettime(clock, time) == 0 ? time[0] * 1_000_000_000L + time[1] : -1;
+    }
+
+    /** Returns a copy of a part of the process's memory; empty if it is gone, or has not mapped that part. */
+    Optional<byte[]> readMemory(long address, int length) {
+        try (ProcessMemory memory = new ProcessMemory(pid)) {
+            return Optional.of(memory.read(address, length));
+        } catch (IOException ended) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the ID of the process. */
+    public int pid() {
+        return pid;
+    }
+}

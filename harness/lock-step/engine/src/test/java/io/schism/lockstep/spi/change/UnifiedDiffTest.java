@@ -1,0 +1,94 @@
+package io.schism.lockstep.spi.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.checkers.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class UnifiedDiffTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void keepsOnlyTheCodeOfGoSources() throws IOException {
+        UnifiedDiff diff = read("""
+                +++ b/README.md
+                @@ -0,0 +1 @@
+                +text
+                +++ b/log_test.go
+                @@ -0,0 +1 @@
+                +  check()
+                +++ b/log.go
+                @@ -7 +7,4 @@ func commit() {
+                -  old()
+                \\ No newline at end of file
+                +  // A comment.
+                +  } else {
+                +
+                +  }
+                @@ -20 +22,0 @@
+                -  deleted()
+                """);
+
+        assertThat(diff.files())
+                .isEqualTo(Map.of("log.go", List.of(new UnifiedDiff.Place(8, 5), new UnifiedDiff.Place(23, 1))));
+    }
+
+    @Test
+    void namesTheFunctionsAroundItsEdits() throws IOException {
+        UnifiedDiff diff = read("""
+                +++ b/server/storage/wal/wal.go
+                @@ -7,4 +7,4 @@ func (w *WAL) cut() error {
+                -  old()
+                 }
+                 func untouched() {}
+                 func sync[T any]() {
+                +  added()
+                """);
+
+        assertThat(diff.functions())
+                .containsExactly(new SourceFunction("wal/wal", "cut"), new SourceFunction("wal/wal", "sync"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'-  s.mu.RUnlock()', true",
+        "'+  s.done <- err', true",
+        "'+  go s.sync()', true",
+        "'+  atomic.AddInt64(&s.count, 1)', true",
+        "'+  // s.mu.Lock() is held', false",
+        "'+  lg.Info(\"ready to go \")', false"
+    })
+    void recognizesAChangeOfSynchronization(String edit, boolean expected) throws IOException {
+        UnifiedDiff diff = read("+++ b/log.go\n@@ -1,3 +1,3 @@\n   s.mu.Lock()\n+  run()\n" + edit + "\n");
+
+        assertThat(diff.altersSynchronization()).isEqualTo(expected);
+    }
+
+    @Test
+    void aStatementThatLeavesACriticalSectionAltersSynchronization() throws IOException {
+        UnifiedDiff diff = read("+++ b/log.go\n@@ -1,2 +1,2 @@\n-  run()\n   s.mu.Unlock()\n+  run()\n");
+
+        assertThat(diff.altersSynchronization()).isTrue();
+    }
+
+    @Test
+    void rejectsAnotherFormat() {
+        assertThatThrownBy(() -> read("log.go | 2 +-\n"))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("not a unified diff");
+    }
+
+    private UnifiedDiff read(String text) throws IOException {
+        return UnifiedDiff.read(Files.writeString(directory.resolve("change.diff"), text));
+    }
+}

@@ -1,0 +1,19 @@
+package io.schism.lockstep.spi.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.results.Incident.LoggedError;
+import org.junit.jupiter.api.Test;
+
+class StallLogTest {
+    @Test
+    void keepsTheLastOccurrenceOfEachExceptionWithItsPhase() {
+        String before = "WARN java.io.IOException: call 1 failed\nINFO ignoring a.IllegalStateException: closed\n";
+        String during = "INFO elected\nWARN java.io.IOException: call 27 failed\n\tat a.B.c(B.java:1)\n";
+
+        assertThat(StallLog.exceptions(before, during))
+                .containsExactly(
+                        new LoggedError("IllegalStateException: closed", false),
+                        new LoggedError("IOException: call 27 failed", true));
+    }
+}

@@ -1,0 +1,248 @@
+package io.schism.explore.internal.command;
+
+import io.schism.checkers.spi.Formats;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.run.Exploration;
+import io.schism.explore.internal.run.InconclusiveEpisodes;
+import io.schism.explore.internal.run.Investigation;
+import io.schism.explore.internal.run.SavedSchedule;
+import io.schism.explore.internal.search.SearchTotals;
+import io.schism.lockstep.spi.engine.MemberTransitions.MemberTransition;
+import io.schism.lockstep.spi.engine.Tolerance;
+import io.schism.lockstep.spi.schedule.StepKind;
+import io.schism.results.Decision;
+import io.schism.results.ReferenceEvidence;
+import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.report.ChangeAnswer;
+import io.schism.results.spi.report.ChangeSummary;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Prints the result of {@code explore} for people. */
+final class ExploreOutput {
+    private static final int MAX_INCONCLUSIVE_SHOWN = 3;
+
+    private final LockStepOutput output;
+
+    ExploreOutput(PrintWriter out) {
+        output = new LockStepOutput(out);
+    }
+
+    /** Prints the result. {@code replay} returns the command that plays a schedule. */
+    void print(Exploration.Result result, boolean isApplication, Function<Path, String> replay) {
+        RunOutcome outcome = result.outcome();
+        output.headline(
+                outcome,
+                ", seed " + outcome.record().info().seed(),
+                result.found().map(found -> found.reproducer().story()));
+        result.found().ifPresent(this::printFailure);
+        if (isApplication) {
+            result.comparison().ifPresent(comparison -> printLibrary(comparison, result));
+        } else {
+            result.comparison().ifPresent(comparison -> printComparison(comparison, outcome));
+        }
+        SearchTotals totals = result.totals();
+        output.row(
+                "search",
+                String.join(
+                                ", ",
+                                Formats.count(totals.episodes(), "episode"),
+                                Formats.count(totals.steps(), "step"),
+                                Formats.count(totals.elections(), "election"),
+                                Formats.count(totals.steps(StepKind.CRASH, StepKind.POWER), "restart"),
+                                Formats.count(totals.operations(), "operation"))
+                        + " in " + Formats.duration(result.searchTime().toNanos()));
+        if (result.found().isEmpty() && result.difference().isEmpty() && totals.episodes() > 0) {
+            printThoroughness(result, isApplication);
+        }
+        if (result.unconfirmed() > 0) {
+            output.row("unknown", Formats.count(result.unconfirmed(), "failure") + " could not be confirmed");
+        }
+
+        printInconclusive(result.inconclusive());
+        printCounts("accepted", result.accepted(), "episode");
+        for (Decision decision : outcome.verdict().rejected()) {
+            output.row("id", decision.id() + "  " + decision.failure().name());
+        }
+        output.command("report", outcome.directory().resolve("report.html").toString());
+        result.found()
+                .ifPresent(found ->
+                        output.command("replay", replay.apply(found.reproducer().file())));
+    }
+
+    private void printFailure(Investigation found) {
+        SavedSchedule reproducer = found.reproducer();
+        output.row(
+                "steps",
+                Formats.count(reproducer.steps(), "step") + ", shrunk from " + found.originalSteps()
+                        + (found.replays().isEmpty()
+                                ? "; not replayed"
+                                : "; " + found.confirmed() + " of "
+                                        + found.replays().size() + " replays were the same"));
+        output.steps(reproducer.lines());
+        if (found.harm().isPresent()) {
+            SavedSchedule harm = found.harm().get();
+            output.row("harm", harm.story().violation());
+            output.command("", Formats.count(harm.steps(), "step") + " in " + harm.file());
+        } else if (reproducer.story().rule().isPresent()) {
+            output.row("harm", "no continuation was found that harms a client; a longer --shrink-limit tries more");
+        }
+    }
+
+    private void printComparison(ReferenceComparison comparison, RunOutcome outcome) {
+        ChangeSummary change =
+                ChangeSummary.of(outcome.record().info(), outcome.verdict(), outcome.directory(), comparison);
+        change.examples().stream().findFirst().ifPresent(this::printExample);
+        output.row("build", change.build());
+        output.row("against", change.reference());
+        for (ChangeAnswer answer : change.answers()) {
+            output.row(answer.label(), answer.text());
+            answer.items().forEach(output::item);
+        }
+        output.row("note", change.caveat());
+        if (comparison.reference().unchanged()) {
+            // The old failures are all that a survey of one build finds.
+            comparison.old().forEach(old -> output.row("old", describe(old)));
+        } else {
+            output.row("old", change.old());
+        }
+        output.out().println();
+    }
+
+    private void printExample(ChangeSummary.ChangeExample example) {
+        output.row("compare", example.title());
+        output.row("", example.note());
+        example.card().lines().forEach(output.out()::println);
+        output.command("", example.command());
+        output.out().println();
+    }
+
+    private void printLibrary(ReferenceComparison comparison, Exploration.Result result) {
+        result.found()
+                .map(Investigation::comparison)
+                .filter(ReferenceEvidence.Sampled.class::isInstance)
+                .ifPresent(
+                        trials -> output.row("against", comparison.reference().describe() + ": " + trials.describe()));
+        comparison
+                .undecided()
+                .forEach(undecided -> output.row(
+                        "unknown",
+                        describe(undecided) + "; " + undecided.comparison().describe()));
+        if (!comparison.old().isEmpty()) {
+            output.row("library", "These failures are the library's own, and do not fail the run:");
+            comparison.old().forEach(old -> output.row("", describe(old)));
+        }
+    }
+
+    private static String describe(ReferenceComparison.Finding finding) {
+        return finding.describeCause() + ": " + finding.describeAnomalies() + " ("
+                + Formats.count(finding.episodes(), "episode") + ", " + finding.reproducer() + ")";
+    }
+
+    /** Prints what was checked of an application, and returns what was not. */
+    private List<String> printApplicationChecks(SearchTotals totals) {
+        output.row("ok", describeCounts(totals.successes()));
+        output.row("checked", describeCounts(totals.workloadCases()));
+        output.row("", "crashes and progress, with " + Formats.count(totals.installs(), "installed snapshot"));
+        return List.of("membership changes");
+    }
+
+    private static String describeCounts(Map<String, Long> counts) {
+        return counts.entrySet().stream()
+                .map(count -> count.getKey() + " (" + Formats.count(count.getValue()) + ")")
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Prints what was checked of a system, and returns what was not. */
+    private List<String> printSystemChecks(Exploration.Result result) {
+        SearchTotals totals = result.totals();
+        List<String> unused = totals.cases().entrySet().stream()
+                .filter(rule -> rule.getValue() == 0)
+                .map(Map.Entry::getKey)
+                .toList();
+        output.row(
+                "checked",
+                "linearizability, replicas, crashes, progress, and "
+                        + (totals.cases().size() - unused.size()) + " of "
+                        + totals.cases().size() + " Raft rules");
+        List<String> missed = new ArrayList<>();
+        if (totals.storeEpisodes() == 0) {
+            missed.add("the store workload");
+        } else {
+            output.row(
+                    "store",
+                    Formats.count(totals.storeEpisodes(), "episode") + " checked "
+                            + describeCounts(totals.workloadCases()));
+            missed.add(String.join(", ", result.missingFeatures()) + ", which this system lacks in lock-step");
+        }
+        if (totals.sharedClockEpisodes() == 0) {
+            missed.add("TTLs and leader leases, since no episode had one clock");
+        }
+        if (!unused.isEmpty()) {
+            missed.add("no case of " + String.join(", ", unused));
+        }
+        return missed;
+    }
+
+    private void printFirstRequests(SearchTotals totals) {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        for (MemberTransition transition : MemberTransition.values()) {
+            counts.put(
+                    transition.id(),
+                    totals.firstRequests().entrySet().stream()
+                            .filter(count -> count.getKey().endsWith(transition.id()))
+                            .mapToLong(Map.Entry::getValue)
+                            .sum());
+        }
+        output.row(
+                "first",
+                "requests right after " + describeCounts(counts) + "; " + Formats.count(totals.served(), "request")
+                        + " served as required");
+    }
+
+    private void printThoroughness(Exploration.Result result, boolean isApplication) {
+        SearchTotals totals = result.totals();
+        List<String> missed =
+                new ArrayList<>(isApplication ? printApplicationChecks(totals) : printSystemChecks(result));
+        printFirstRequests(totals);
+        if (result.change().isPresent()) {
+            output.row("races", Formats.count(totals.parked(), "parked thread"));
+        }
+        result.disksUnsupportedReason().ifPresent(reason -> missed.add("syncs and power failures: " + reason));
+        missed.addAll(result.skipped());
+        totals.firstGap()
+                .ifPresent(gap -> missed.add("the rules in " + Formats.count(totals.partlyChecked(), "episode") + " ("
+                        + gap.replaceFirst("^after [^,]*, ", "") + ")"));
+        missed.addAll(Tolerance.describe(totals.tolerated()));
+        output.row("skipped", String.join("; ", missed));
+    }
+
+    private void printInconclusive(InconclusiveEpisodes.Summary inconclusive) {
+        if (!inconclusive.saved().isEmpty()) {
+            output.row(
+                    "partial",
+                    Formats.count(inconclusive.episodes(), "episode") + " and "
+                            + Formats.count(inconclusive.replays() + inconclusive.onReference(), "replay")
+                            + " could not be checked to the end");
+            inconclusive.saved().stream()
+                    .limit(MAX_INCONCLUSIVE_SHOWN)
+                    .forEach(saved -> output.row("", saved.describe()));
+        }
+    }
+
+    private void printCounts(String label, Map<String, Long> counts, String noun) {
+        if (!counts.isEmpty()) {
+            output.row(
+                    label,
+                    counts.entrySet().stream()
+                            .map(count -> count.getKey() + " (" + Formats.count(count.getValue(), noun) + ")")
+                            .collect(Collectors.joining(", ")));
+        }
+    }
+}

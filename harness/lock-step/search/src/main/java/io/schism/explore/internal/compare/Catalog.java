@@ -1,0 +1,165 @@
+package io.schism.explore.internal.compare;
+
+import io.schism.api.bugs.KnownBugs;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.SystemFailure;
+import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.core.spi.verdict.BugLookup;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.explore.internal.search.ScheduleShrinker;
+import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.schedule.Occurrence;
+import io.schism.lockstep.spi.schedule.ScheduleFile;
+import io.schism.nemesis.control.Node;
+import io.schism.results.Failure;
+import io.schism.results.NodeEvent;
+import io.schism.results.RunInfo;
+import io.schism.results.RunRecord;
+import io.schism.results.spec.KnownBug;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Labels violations with the known bugs of a system. A label alone never makes a failure old, because a new bug can
+ * leave the same evidence. Not thread-safe.
+ */
+public final class Catalog {
+    private static final String VERSION = "version";
+    private static final Set<SystemFailure> EXITS = Set.of(SystemFailure.CRASH, SystemFailure.FAILED_RESTART);
+
+    private final DatabaseProvider system;
+    private final EpisodePool tested;
+    private final Reference reference;
+
+    /** Creates the catalog of the bugs that are listed for the version of either build. */
+    public Catalog(DatabaseProvider system, EpisodePool tested, Reference reference) {
+        this.system = system;
+        this.tested = tested;
+        this.reference = reference;
+    }
+
+    Symptom symptomOf(Hit hit) {
+        return hit.episode()
+                .evidenceOf(hit.occurrence())
+                .map(evidence -> symptomOf(hit.episode(), evidence))
+                .orElseGet(() -> new Symptom(hit.failure().anomaly(), ""));
+    }
+
+    /** Returns the first violation of each symptom in an episode. */
+    Map<Symptom, Hit> symptomsIn(Episode episode) {
+        return symptomsIn(episode, episode.violations());
+    }
+
+    /** Returns the first of the given violations for each of their symptoms, in order. */
+    Map<Symptom, Hit> symptomsIn(Episode episode, List<Occurrence> violations) {
+        Map<Symptom, Hit> symptoms = new LinkedHashMap<>();
+        Set<Failure> labeled = new HashSet<>();
+        for (Occurrence violation : violations) {
+            Hit hit = Hit.of(episode, violation);
+            if (labeled.add(hit.failure())) {
+                symptoms.putIfAbsent(symptomOf(hit), hit);
+            }
+        }
+        return symptoms;
+    }
+
+    /** Returns the goal of shrinking a violation without turning it into another bug with the same anomaly. */
+    public ScheduleShrinker.Goal sameSymptomAs(Hit hit) {
+        Symptom symptom = symptomOf(hit);
+        return trial -> hit.in(trial).map(unused -> symptomsIn(trial).get(symptom));
+    }
+
+    private Symptom symptomOf(Episode episode, Evidence evidence) {
+        Map<String, String> settings = episode.shape().settings();
+        Map<String, String> description = new HashMap<>(reference.describe(settings));
+        if (evidence.anomaly().systemFailure().filter(EXITS::contains).isPresent()) {
+            // An exit names its error, which identifies a bug in a merge base as well as in a release.
+            description.put(KnownBugs.BUILD, KnownBugs.RELEASE);
+        }
+        String bug = Stream.of(description, tested.servers(settings).description())
+                .map(build -> build.getOrDefault(VERSION, ""))
+                .distinct()
+                .map(version -> recordOf(system, episode, description, version))
+                .flatMap(run -> BugLookup.explaining(system, run, evidence).stream())
+                .map(KnownBug::id)
+                .findFirst()
+                .orElse("");
+        return new Symptom(evidence.anomaly(), bug);
+    }
+
+    /** Returns the known bug of a build that matches a violation, given the description of that build. */
+    public static Optional<KnownBug> bugBehind(DatabaseProvider system, Hit hit, Map<String, String> description) {
+        RunRecord run = recordOf(system, hit.episode(), description, description.getOrDefault(VERSION, ""));
+        return hit.episode()
+                .evidenceOf(hit.occurrence())
+                .flatMap(evidence -> BugLookup.explaining(system, run, evidence));
+    }
+
+    private static RunRecord recordOf(
+            DatabaseProvider system, Episode episode, Map<String, String> description, String version) {
+        Map<String, String> versions = new HashMap<>(description);
+        versions.put(VERSION, version);
+        RunInfo info = new RunInfo(
+                episode.shape().kind().workload().id(),
+                system.name(),
+                RunInfo.LOCK_STEP,
+                episode.output().keySet().stream().map(Node::name).toList(),
+                0,
+                0,
+                Instant.EPOCH,
+                null,
+                null,
+                List.of(),
+                Map.of(),
+                versions);
+        return new RunRecord(
+                        info, episode.history(), episode.powerFailures(), episode.result(), List.of(), episode.roles())
+                .withEvents(snapshotsIn(episode));
+    }
+
+    /** Takes the installed snapshots from the trace, because the logs of an episode have no usable times. */
+    private static List<NodeEvent> snapshotsIn(Episode episode) {
+        List<NodeEvent> installed = new ArrayList<>();
+        for (RaftEvent event : episode.trace()) {
+            if (event instanceof RaftEvent.Sent sent
+                    && sent.message().type() == RaftMessage.MessageType.SNAPSHOT_RESPONSE
+                    && !sent.message().rejected()) {
+                installed.add(new NodeEvent(
+                        sent.message().from(), NodeEvent.Kind.SNAPSHOT_INSTALLED, sent.time(), 1, "the Raft trace"));
+            }
+        }
+        return installed;
+    }
+
+    /** Returns the ids of the bugs that are listed for the version of the reference. */
+    Set<String> listedForReference() {
+        return KnownBugs.listedBy(system).stream()
+                .filter(bug -> bug.affects(reference.version()))
+                .map(KnownBug::id)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the schedules that ship with the system, by the ids of their bugs. */
+    Map<String, ScheduleFile> schedules() {
+        Map<String, ScheduleFile> schedules = new LinkedHashMap<>();
+        for (KnownBug bug : KnownBugs.listedBy(system)) {
+            bug.reproducerFile()
+                    .filter(file -> file.endsWith(".schedule"))
+                    .flatMap(file -> KnownBugs.resource(system, file))
+                    .ifPresent(text -> schedules.put(bug.id(), ScheduleFile.parse(text)));
+        }
+        return schedules;
+    }
+}

@@ -1,0 +1,45 @@
+package io.schism.explore.internal.compare;
+
+import io.schism.explore.internal.search.EpisodeSource;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.lockstep.spi.schedule.ScheduleStep;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * An episode near a failing one: it starts with most of its steps, and continues at random. Immutable.
+ *
+ * @param nodeSeed varies the nodes' random numbers
+ * @param continuationSeed determines the steps after the prefix
+ */
+record Mutation(List<ScheduleStep> prefix, int nodeSeed, long continuationSeed) {
+    /** How many attempts keep all steps, and vary only the nodes' timeouts. They are the most likely to fail. */
+    static final int UNCHANGED = 2;
+
+    /**
+     * Draws a prefix, more often a long one. Half of the mutations move a step, and half vary the nodes' timeouts.
+     *
+     * @param attempt the number of earlier mutations of this failure
+     */
+    static Mutation of(Hit hit, int attempt, RandomGenerator random) {
+        List<ScheduleStep> steps =
+                Variants.withExplicitElections(hit.steps(), hit.episode().causes());
+        if (attempt < UNCHANGED) {
+            return new Mutation(steps, attempt, random.nextLong());
+        }
+        int dropped = random.nextInt(1 + random.nextInt(steps.size() + 1));
+        List<ScheduleStep> prefix = new ArrayList<>(steps.subList(0, steps.size() - dropped));
+        if (!prefix.isEmpty() && random.nextBoolean()) {
+            ScheduleStep moved = prefix.remove(random.nextInt(prefix.size()));
+            prefix.add(random.nextInt(prefix.size() + 1), moved);
+        }
+        return new Mutation(
+                List.copyOf(prefix), random.nextBoolean() ? 0 : random.nextInt(1, Short.MAX_VALUE), random.nextLong());
+    }
+
+    /** Returns a new script of this episode. */
+    ReplayScript script(EpisodeSource source) {
+        return ReplayScript.continued(prefix, nodeSeed, source.continuation(continuationSeed));
+    }
+}

@@ -1,0 +1,274 @@
+package io.schism.explore.internal.run;
+
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
+import io.schism.explore.internal.compare.Differences;
+import io.schism.explore.internal.compare.EpisodeComparison;
+import io.schism.explore.internal.compare.Fixes;
+import io.schism.explore.internal.compare.Reference;
+import io.schism.explore.internal.search.ChangeGuide;
+import io.schism.explore.internal.search.RandomSearch;
+import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.explore.internal.search.SearchGuide;
+import io.schism.lockstep.spi.change.CodeChange;
+import io.schism.lockstep.spi.change.SourceFunction;
+import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.results.spi.comparison.ChangeReport;
+import io.schism.results.spi.comparison.SideBySide;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Gathers the {@link ChangeReport} of a search whose builds differ. Not thread-safe. */
+final class ChangeAnalysis {
+    /** How many episodes a change needs to pass. A busy machine may complete only one or two within the time limit. */
+    private static final int MIN_EPISODES = 10;
+
+    /** How many of those must follow the opening tours. */
+    private static final int MIN_AFTER_OPENING = 8;
+
+    /** How many episodes are all compared. Most differences show in them, and a replay costs about one episode. */
+    private static final int FIRST_EPISODES = 100;
+
+    /** One in this many is compared of the later episodes, and of those that run no changed line. */
+    private static final int SAMPLED = 4;
+
+    private final LockStepTarget target;
+    private final EpisodePool pool;
+    private final Reference reference;
+    private final LockStepRun run;
+    private final SearchProgress progress;
+    private final boolean expectsSame;
+    private final Deadline running;
+    private final Differences differences;
+    private final Fixes fixes;
+    private final CodeChange code;
+    private final Set<String> editedFunctions;
+    private final ChangeGuide guide;
+    private volatile int minEpisodes = MIN_EPISODES;
+    private Optional<SideBySide> failure = Optional.empty();
+    private Optional<RejectedDifference> rejected = Optional.empty();
+
+    ChangeAnalysis(
+            LockStepTarget target,
+            EpisodePool pool,
+            Reference reference,
+            Fixes fixes,
+            LockStepRun run,
+            SearchProgress progress,
+            ReferenceOptions options) {
+        this.target = target;
+        this.pool = pool;
+        this.reference = reference;
+        this.fixes = fixes;
+        this.run = run;
+        this.progress = progress;
+        expectsSame = options.expectsSame();
+        Map<String, String> usual = pool.settingSpace().usual();
+        code = CodeChange.between(reference.pool().servers(usual), pool.servers(usual), options.diff());
+        editedFunctions = options.diff().stream()
+                .flatMap(diff -> diff.functions().stream())
+                .map(SourceFunction::name)
+                .collect(Collectors.toSet());
+        guide = new ChangeGuide(code.size());
+        running = new Deadline(() -> !progress.stopped());
+        differences = new Differences(pool, reference);
+        if (!expectsSame) {
+            differences.deferConfirmation();
+        }
+    }
+
+    /** Steers a search to differences and changed lines, and lets the reference replay its episodes as they end. */
+    void attachTo(RandomSearch search) {
+        boolean altersSynchronization = code.altersSynchronization();
+        search.aimAt(Set.copyOf(code.functions()), altersSynchronization);
+        // The lines of a diff do not show whether a statement has left a critical section.
+        if (altersSynchronization
+                || !pool.servers(pool.settingSpace().usual())
+                        .preemptedPackages()
+                        .isEmpty()) {
+            reference.expectOtherSynchronization(editedFunctions);
+        }
+        minEpisodes = Math.max(MIN_EPISODES, search.openingLength() + MIN_AFTER_OPENING);
+        pool.measure(code);
+        search.guideBy(differences);
+        search.guideBy(guide);
+        search.onCompletion((episode, origin, searching) -> {
+            if (isCompared(episode, origin)) {
+                reference.prefetch(episode, searching);
+            }
+        });
+    }
+
+    private boolean isCompared(Episode episode, RandomSearch.Origin origin) {
+        if (expectsSame || episode.result().verdict() == Verdict.INVALID) {
+            return true;
+        } else if (origin.proposal().flatMap(SearchGuide.Proposal::tour).isPresent()) {
+            // Each step of a tour stands for hundreds of messages, whose order a harmless change can alter.
+            return false;
+        }
+        boolean missedChange = code.size() > 0 && episode.reached().firstSteps().isEmpty();
+        return (origin.index() < FIRST_EPISODES && !missedChange) || origin.index() % SAMPLED == 0;
+    }
+
+    /** Takes the next episode of the search. */
+    void add(Episode episode, RandomSearch.Origin origin) throws IOException {
+        fixes.addOfBuild(episode);
+        boolean continued =
+                origin.proposal().filter(differences::countContinuation).isPresent();
+        if (!isCompared(episode, origin)) {
+            return;
+        }
+        if (continued) {
+            // Its difference is known, but the reference may fail after it.
+            fixes.replayOnReference(episode);
+        } else {
+            differences
+                    .add(episode, running)
+                    .ifPresent(kind -> progress.log("confirmed a difference after "
+                            + Formats.count(origin.index() + 1, "episode") + ": " + kind));
+        }
+    }
+
+    /** Looks for fixes. This takes its time limit only if the reference has shown a symptom that the build has not. */
+    void findFixes(Deadline budget, Duration limit) throws IOException {
+        progress.enter("looking for fixes");
+        fixes.playKnownSchedules(budget);
+        fixes.verify(budget.within(limit), limit.dividedBy(3));
+    }
+
+    void shrinkDifferences(Deadline budget, Duration limit) throws IOException {
+        progress.enter("shrinking differences");
+        Deadline deadline = budget.within(limit);
+        List<Differences.Group> groups = differences.candidates();
+        for (Differences.Group group : groups) {
+            if (deadline.getAsBoolean()) {
+                differences.shrink(group, deadline.within(limit.dividedBy(Math.min(3, groups.size()))), running);
+            }
+        }
+    }
+
+    /** Plays the failure of the run on the reference, to show both builds. */
+    void show(Hit hit) throws IOException {
+        failure = Optional.of(
+                EpisodeComparison.of(hit.episode(), reference).sideBySide(hit.step(), unusualSettings(hit.episode())));
+    }
+
+    private Map<String, String> unusualSettings(Episode episode) {
+        Map<String, String> settings = new HashMap<>(episode.shape().settings());
+        settings.entrySet().removeAll(pool.settingSpace().usual().entrySet());
+        return target.over(settings);
+    }
+
+    /** Returns the confirmed difference that ends the search because the user expects none. */
+    Optional<Hit> unexpectedDifference() {
+        return differences.groups().stream()
+                .filter(group -> expectsSame)
+                .findFirst()
+                .map(group -> group.example().hit());
+    }
+
+    /** Makes the {@link #unexpectedDifference} the failure of the run, and shrinks it. */
+    void rejectDifference(Deadline deadline) throws IOException {
+        Differences.Group group = differences.groups().get(0);
+        // Saved first, so that the schedule survives whatever happens while it is shrunk.
+        reject(group.example());
+        progress.enter("shrinking");
+        differences.shrink(group, deadline, running);
+        reject(group.example());
+    }
+
+    private void reject(Differences.Example example) throws IOException {
+        Hit hit = example.hit();
+        Path file = run.save("reproducer", hit.episode(), hit.failure().message(), List.of(), Optional.empty());
+        rejected = Optional.of(new RejectedDifference(hit, file));
+        failure = Optional.of(example.builds().sideBySide(example.step(), unusualSettings(example.episode())));
+    }
+
+    /** Returns the difference that fails the run. */
+    Optional<RejectedDifference> rejectedDifference() {
+        return rejected;
+    }
+
+    /** Returns whether the search has too few episodes for the change to pass. Thread-safe. */
+    boolean needsEpisodes() {
+        return progress.totals().episodes() < minEpisodes;
+    }
+
+    /** Returns why the change cannot pass, although it has no new failure. */
+    Optional<String> doubt() {
+        if (unexpectedDifference().isPresent()) {
+            return Optional.of("the search ended at its first difference");
+        }
+        if (needsEpisodes() && !progress.stopped()) {
+            return Optional.of("the search completed "
+                    + Formats.count(progress.totals().episodes(), "episode") + ", and a change needs " + minEpisodes
+                    + " to pass; allow more time, or use a less busy machine");
+        }
+        if (!expectsSame) {
+            return Optional.empty();
+        }
+        String hint = "; search for longer, or remove --expect-same";
+        if (differences.unconfirmed() > 0 && 2 * differences.unconfirmed() >= differences.compared()) {
+            return Optional.of(Formats.count(differences.unconfirmed()) + " of "
+                    + Formats.count(differences.compared(), "episode")
+                    + " differed from the reference, but not in every replay" + hint);
+        }
+        return differences.cutShort() + differences.unconfirmed() == differences.compared()
+                ? Optional.of("no episode could be compared with the reference to its end" + hint)
+                : Optional.empty();
+    }
+
+    /** Writes {@value ChangeReport#FILE} and its schedules. Plays nothing. */
+    ChangeReport store() throws IOException {
+        List<ChangeReport.Difference> listed = new ArrayList<>();
+        for (Differences.Group group : differences.groups()) {
+            Differences.Example example = group.example();
+            Path file = run.save(
+                    "difference-" + (listed.size() + 1),
+                    example.episode(),
+                    example.hit().failure().message(),
+                    List.of(),
+                    Optional.empty());
+            listed.add(new ChangeReport.Difference(
+                    example.kind(),
+                    group.episodes(),
+                    file.getFileName().toString(),
+                    example.episode().lines().size(),
+                    group.continuations(),
+                    example.builds().sideBySide(example.step(), unusualSettings(example.episode()))));
+        }
+        List<ChangeReport.Fix> fixed = new ArrayList<>();
+        for (Fixes.Verified fix : fixes.verified()) {
+            String message = FailureStory.of(fix.hit()).violation();
+            Path file = run.saveOfReference("fixed-" + (fixed.size() + 1), fix.hit(), reference);
+            fixed.add(new ChangeReport.Fix(
+                    fix.hit().failure().anomaly().id(),
+                    fix.bug(),
+                    message,
+                    file.getFileName().toString(),
+                    fix.reference(),
+                    fix.build()));
+        }
+        ChangeReport report = new ChangeReport(
+                code.coverage(guide.reached()),
+                differences.compared(),
+                differences.cutShort(),
+                differences.unconfirmed(),
+                listed,
+                fixed,
+                fixes.unplayed(),
+                failure.orElse(null));
+        run.store(ChangeReport.FILE, report);
+        return report;
+    }
+}

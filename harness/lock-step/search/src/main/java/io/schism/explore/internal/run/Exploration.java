@@ -1,0 +1,375 @@
+package io.schism.explore.internal.run;
+
+import io.schism.api.spi.process.CrashReport;
+import io.schism.api.system.Binaries;
+import io.schism.api.system.SettingSpace;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.UsageException;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
+import io.schism.core.spi.jvm.Heap;
+import io.schism.core.spi.options.Jobs;
+import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.compare.Reference;
+import io.schism.explore.internal.search.RandomSearch;
+import io.schism.explore.internal.search.SearchFocus;
+import io.schism.explore.internal.search.SearchTotals;
+import io.schism.explore.internal.search.TourGuide;
+import io.schism.explore.internal.search.TourIndex;
+import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.StoreLimits;
+import io.schism.lockstep.spi.engine.Tolerance;
+import io.schism.lockstep.spi.schedule.ExtraSteps;
+import io.schism.lockstep.spi.schedule.StepKind;
+import io.schism.results.Failure;
+import io.schism.results.spi.comparison.ChangeReport;
+import io.schism.results.spi.comparison.ReferenceComparison;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of {@code explore}: selects the builds, runs a {@link FailureSearch}, and concludes. {@link #stop} and
+ * {@link #status} are thread-safe.
+ */
+public final class Exploration {
+    private final LockStepTarget target;
+    private final Options options;
+
+    private final SearchProgress progress;
+    private final List<String> skipped = new ArrayList<>();
+
+    /** Why a search that was to accept old failures had no reference, without which it cannot check logs. */
+    private Optional<String> missingReference = Optional.empty();
+
+    private Optional<String> sought = Optional.empty();
+    private boolean seeksOld;
+    private Jobs jobs = Jobs.of(Optional.empty());
+
+    /**
+     * The limits of a search.
+     *
+     * @param voters the number of voters, or empty to draw the shape of each cluster
+     * @param timeLimit the time for the search
+     * @param shrinkLimit the further time for comparing and shrinking failures, and for extending one to harm
+     * @param extraSteps the groups of steps that the user asked for; empty for all that are supported
+     */
+    public record Options(
+            OptionalInt voters,
+            Duration timeLimit,
+            Duration shrinkLimit,
+            long seed,
+            SearchFocus focus,
+            ReferenceOptions reference,
+            Optional<Set<ExtraSteps>> extraSteps) {
+        private Options acceptingOld() {
+            return new Options(voters, timeLimit, shrinkLimit, seed, focus, reference.acceptingOld(), extraSteps);
+        }
+    }
+
+    /**
+     * The result of a search.
+     *
+     * @param serialTime the work within {@code searchTime} that more jobs do not speed up
+     * @param difference the difference in behavior that fails the run, if any
+     * @param comparison the old and the undecided failures; empty without a reference
+     * @param change empty unless there is a reference that differs from the tested build
+     * @param accepted in how many episodes the baseline accepted a failure, by its id
+     * @param unconfirmed how many failures did not recur with fresh classes
+     * @param missingFeatures what the system lacks of the {@code store} workload in lock-step
+     * @param disksUnsupportedReason why no episode had disks, if none could
+     * @param skipped what else the search left out, each with its reason
+     */
+    public record Result(
+            RunOutcome outcome,
+            SearchTotals totals,
+            int jobs,
+            Duration searchTime,
+            Duration serialTime,
+            Optional<Investigation> found,
+            Optional<RejectedDifference> difference,
+            Optional<ReferenceComparison> comparison,
+            Optional<ChangeReport> change,
+            Map<String, Long> accepted,
+            int unconfirmed,
+            InconclusiveEpisodes.Summary inconclusive,
+            List<String> missingFeatures,
+            Optional<String> disksUnsupportedReason,
+            List<String> skipped) {}
+
+    /** Creates a search. {@code progress} receives one-line messages. */
+    public Exploration(LockStepTarget target, Options options, Consumer<String> progress) {
+        this.target = target;
+        // The old failures of an application are those of its library.
+        this.options = target.application().isPresent() ? options.acceptingOld() : options;
+        this.progress = new SearchProgress(progress);
+    }
+
+    /**
+     * Ignores all failures but those of one guarantee. Call this before {@link #execute}.
+     *
+     * @param old whether one counts even if the reference has it too, as it does anyway if the reference is the tested
+     *     build
+     */
+    void seek(String guarantee, boolean old) {
+        sought = Optional.of(guarantee);
+        seeksOld = old;
+    }
+
+    /** Sets how many episodes run at once, which does not change them. Call this before {@link #execute}. */
+    public void useJobs(Jobs newJobs) {
+        jobs = newJobs;
+    }
+
+    /** Ends the current phase soon, and skips the remaining ones. */
+    public void stop() {
+        progress.stop();
+    }
+
+    /** Returns a line that says what is going on. */
+    public String status() {
+        return progress.describe();
+    }
+
+    /**
+     * Runs the search. A failure of the harness makes it unknown, unless it has found a violation.
+     *
+     * @throws UsageException if the system rejects the options; nothing has been created then. Also if a generator of
+     *     an application throws.
+     */
+    public Result execute() throws IOException {
+        EpisodePool pool = new EpisodePool(target.lockStep(), target.program(), target.settings(), jobs.lockStep());
+
+        SettingSpace variants = pool.settingSpace();
+        options.focus().requireSupport(pool.servers(variants.usual()));
+        Reference reference = selectReference(pool, variants.usual());
+        requireExtraSteps(pool, variants.usual());
+        LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.usual());
+        run.storeTest(options);
+        Optional<Reference> compared = Optional.ofNullable(reference)
+                .filter(other ->
+                        !seeksOld && !(sought.isPresent() && other.build().unchanged()));
+        InconclusiveEpisodes inconclusive = new InconclusiveEpisodes(
+                pool, compared, run, progress, options.timeLimit().plus(options.shrinkLimit()));
+        FailureSearch failures = new FailureSearch(target, options, pool, run, progress, inconclusive, sought);
+        Optional<String> problem = Optional.empty();
+        // Closing the pool frees the nodes' memory, which concluding may need.
+        try (pool;
+                reference) {
+            pool.open(Optional.of(pool.servers(variants.usual())));
+            RandomSearch search = new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual()));
+            search.focusOn(options.focus());
+            if (options.extraSteps().isEmpty() && options.focus().equals(SearchFocus.NONE)) {
+                search.guideBy(new TourGuide(pool, options.voters(), TourIndex.of(target.system())));
+            }
+            if (compared.isEmpty()) {
+                failures.searchAlone(search, variants);
+            } else {
+                failures.searchAgainst(compared.get(), search, variants);
+            }
+            inconclusive.finish(failures.found().isEmpty());
+            pool.unmodeledFile()
+                    .ifPresent(file -> skipped.add("power failures for files that bypass the disk model, such as "
+                            + CrashReport.printable(file)));
+        } catch (IOException | UsageException | OutOfMemoryError e) {
+            // A rejected drawn setting makes the run unknown. After a usage error, a campaign would skip lock-step.
+            problem = Optional.of(Heap.exhaustion(e).orElse(String.valueOf(e.getMessage())));
+            if (e instanceof UsageException mistake
+                    && target.application().isPresent()
+                    && failures.found().isEmpty()) {
+                var unused = conclude(run, failures, problem);
+                throw mistake;
+            }
+        }
+        Optional<ChangeReport> change = failures.change().isPresent()
+                ? Optional.of(failures.change().get().store())
+                : Optional.empty();
+        return new Result(
+                conclude(run, failures, problem),
+                progress.totals(),
+                pool.size(),
+                failures.searchTime(),
+                failures.serialTime(),
+                failures.found(),
+                failures.change().flatMap(ChangeAnalysis::rejectedDifference),
+                failures.listing().map(FailureListing::comparison),
+                change,
+                failures.accepted(),
+                failures.unconfirmed().size(),
+                inconclusive.summary(),
+                StoreLimits.missing(pool.servers(variants.usual())),
+                pool.disksUnsupportedReason(),
+                skipped);
+    }
+
+    /** Rejects steps that were asked for but are unsupported, which shows only once the disks exist. */
+    private void requireExtraSteps(EpisodePool pool, Map<String, String> settings) throws IOException {
+        for (ExtraSteps extra : options.extraSteps().orElse(Set.of())) {
+            pool.open(Optional.of(pool.servers(settings)));
+            String reason = pool.unsupportedSteps(settings).get(extra);
+            if (reason != null) {
+                pool.close();
+                throw new UsageException(target.system().name() + " does not support " + extra.id() + " (" + reason
+                        + "); remove it from --extra-steps");
+            }
+        }
+    }
+
+    private Set<ExtraSteps> selectExtraSteps(EpisodePool pool, Map<String, String> settings) {
+        Map<ExtraSteps, String> unsupported = pool.unsupportedSteps(settings);
+        Set<ExtraSteps> selected = EnumSet.allOf(ExtraSteps.class);
+        options.extraSteps().ifPresent(selected::retainAll);
+        selected.removeAll(unsupported.keySet());
+        for (ExtraSteps extra : ExtraSteps.values()) {
+            if (!selected.contains(extra)) {
+                skipped.add(extra.id() + ": " + unsupported.getOrDefault(extra, "not in --extra-steps"));
+            }
+        }
+        return selected;
+    }
+
+    /**
+     * Returns the reference that the user named, or else the release that the build derives from; null if there is
+     * none.
+     */
+    private @Nullable Reference selectReference(EpisodePool pool, Map<String, String> settings) {
+        if (target.application().isPresent()) {
+            if (options.reference().against().isPresent()) {
+                throw new UsageException(
+                        "an application is compared with a minimal state machine, not with another build; remove --against, and accept known failures with --baseline");
+            }
+            return Reference.controlOf(pool);
+        }
+        Map<String, String> tested = pool.describe(settings);
+        Function<Optional<String>, Reference> select = program -> new Reference(
+                pool.sibling(target.lockStep(), program, options.reference().sharedSettings()),
+                program,
+                settings,
+                options.reference().unshared(target.settings()).isEmpty() ? tested : Map.of());
+        if (options.reference().against().isPresent()) {
+            return select.apply(options.reference().against());
+        }
+        try {
+            return Binaries.of(target.system())
+                    .releaseOf(target.program())
+                    .map(release -> select.apply(Optional.of(release)))
+                    .orElse(null);
+        } catch (UsageException missing) {
+            progress.log("every failure counts as new, because " + missing.getMessage());
+            if (options.reference().acceptsOld()) {
+                missingReference = Optional.ofNullable(missing.getMessage());
+            }
+            return null;
+        }
+    }
+
+    private RunOutcome conclude(LockStepRun run, FailureSearch failures, Optional<String> problem) throws IOException {
+        List<String> notes = new ArrayList<>(List.of(ScheduleReplay.TIME_NOTE));
+        notes.addAll(target.deviations());
+        target.deviations().forEach(progress::log);
+        Optional<Investigation> found = failures.found();
+        if (found.isPresent()) {
+            problem.ifPresent(reason -> notes.add("the failure was not examined to the end: " + reason));
+            return found.get().conclude(notes);
+        }
+        Optional<FailureListing> withOld = failures.listing()
+                .filter(listing ->
+                        options.reference().acceptsOld() && listing.firstOld().isPresent());
+        CheckResult search = resultOfAllEpisodes(failures, problem, withOld.isPresent());
+        Optional<RejectedDifference> unexpected = failures.change().flatMap(ChangeAnalysis::rejectedDifference);
+        if (unexpected.isPresent()) {
+            return concludeWithDifference(run, unexpected.get().hit(), search, notes);
+        }
+        if (withOld.isPresent()) {
+            notes.add("The files show only the first old failure; " + ReferenceComparison.FILE + " lists all.");
+            return withOld.get().concludeWithOld(run, search, notes);
+        }
+        notes.add("The files show only the last episode without a failure.");
+        return run.conclude(
+                failures.lastPassed(),
+                CheckResult.compose("explore", List.of(search)).withReason(search.reason()),
+                notes,
+                Failure::comparison);
+    }
+
+    private static RunOutcome concludeWithDifference(
+            LockStepRun run, RandomSearch.Hit hit, CheckResult search, List<String> notes) throws IOException {
+        Failure failure = hit.failure();
+        Evidence evidence = new Evidence(
+                failure.anomaly(),
+                failure.message(),
+                "With --expect-same, both builds must send the same messages and responses, and reach the same state."
+                        + " A replay shows the difference only with --against.",
+                List.of(),
+                Map.of(),
+                null);
+        CheckResult difference = CheckResult.invalid(failure.checker(), failure.message(), Map.of(), List.of(evidence));
+        return run.conclude(
+                Optional.of(hit.episode()),
+                CheckResult.compose("explore", List.of(search, difference)),
+                notes,
+                Failure::comparison);
+    }
+
+    private CheckResult resultOfAllEpisodes(FailureSearch failures, Optional<String> problem, boolean hasOld) {
+        SearchTotals totals = progress.totals();
+        Map<String, Long> accepted = failures.accepted();
+        Optional<String> doubt = problem.or(() -> missingReference)
+                .or(() -> failures.unconfirmed().stream().findFirst())
+                .or(() -> failures.listing().flatMap(FailureListing::doubt))
+                .or(failures.inconclusive()::doubt)
+                .or(() -> failures.change().flatMap(ChangeAnalysis::doubt))
+                .or(failures::untestedRequests)
+                .or(() -> sought.map(
+                        guarantee -> "the search looked only for violations of " + guarantee + ", and found none"))
+                .or(() -> progress.stopped()
+                        ? Optional.of("the search was stopped before its time limit")
+                        : Optional.empty());
+        InconclusiveEpisodes.Summary inconclusive = failures.inconclusive().summary();
+        boolean isApplication = target.application().isPresent();
+        String summary = "no " + (accepted.isEmpty() && (!hasOld || isApplication) ? "" : "new ") + "violation "
+                + (isApplication ? "by the application " : "") + "in "
+                + Formats.count(totals.episodes(), "episode") + ", " + Formats.count(totals.steps(), "step") + " and "
+                + Formats.count(totals.elections(), "election")
+                + (inconclusive.episodes() == 0
+                        ? ""
+                        : "; " + Formats.count(inconclusive.episodes(), "episode")
+                                + " could not be checked to the end");
+        return CheckResult.of(
+                "search",
+                doubt.isPresent() ? Verdict.UNKNOWN : Verdict.VALID,
+                doubt.orElse(summary),
+                new Details(
+                        totals.episodes(),
+                        totals.steps(),
+                        totals.elections(),
+                        totals.operations(),
+                        totals.steps(StepKind.CRASH, StepKind.POWER),
+                        Tolerance.byId(totals.tolerated()),
+                        inconclusive,
+                        totals.cases(),
+                        accepted));
+    }
+
+    /** The details of the result {@code search}. */
+    private record Details(
+            long episodes,
+            long steps,
+            long elections,
+            long operations,
+            long restarts,
+            Map<String, Long> tolerated,
+            InconclusiveEpisodes.Summary inconclusive,
+            Map<String, Long> cases,
+            Map<String, Long> accepted) {}
+}

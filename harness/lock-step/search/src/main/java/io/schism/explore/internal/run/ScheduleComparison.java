@@ -1,0 +1,83 @@
+package io.schism.explore.internal.run;
+
+import io.schism.api.system.LockStep;
+import io.schism.explore.internal.compare.EpisodeComparison;
+import io.schism.explore.internal.compare.Reference;
+import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.lockstep.spi.schedule.ScheduleFile;
+import io.schism.results.spi.comparison.SideBySide;
+import io.schism.results.spi.comparison.SideBySide.StepRow;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Plays one schedule on two builds, for {@code replay --against}. Immutable. */
+public final class ScheduleComparison {
+    private final LockStep system;
+    private final ScheduleFile schedule;
+    private final ClusterShape shape;
+
+    /**
+     * Prepares the comparison.
+     *
+     * @param settings the user's settings, which override those of the schedule on both builds
+     * @throws io.schism.checkers.UsageException if the schedule has a setting of free text that is not among them
+     */
+    public ScheduleComparison(LockStep system, ScheduleFile schedule, Map<String, String> settings) {
+        ScheduleReplay.requirePlainSettings(schedule, settings);
+        this.system = system;
+        this.schedule = schedule;
+        Map<String, String> all = new LinkedHashMap<>(schedule.shape().settings());
+        all.putAll(settings);
+        shape = schedule.shape().withSettings(all);
+    }
+
+    /**
+     * Returns the reactions of both builds. An episode omits the steps that did not apply, so it must come from a build
+     * that takes all of them. After a fix, that is often only the reference.
+     *
+     * @throws IOException if neither build takes all steps, or one does not start
+     */
+    public SideBySide play(Optional<String> build, Optional<String> reference) throws IOException {
+        Optional<SideBySide> forward = playInOrder(build, reference);
+        if (forward.isPresent()) {
+            return forward.get();
+        }
+        return playInOrder(reference, build)
+                .map(ScheduleComparison::swap)
+                .orElseThrow(() -> new IOException("neither build takes every step of the schedule"));
+    }
+
+    private Optional<SideBySide> playInOrder(Optional<String> first, Optional<String> second) throws IOException {
+        try (EpisodePool pool = new EpisodePool(system, first, 1);
+                Reference other = new Reference(system, second, shape.settings(), Map.of())) {
+            open(pool);
+            Episode episode = pool.runFresh(shape, Stepper.Script.of(schedule.steps()));
+            if (episode.lines().size() < schedule.lines().size()) {
+                return Optional.empty();
+            }
+            open(other.pool());
+            other.compareWith(pool);
+            Map<String, String> unusual = new LinkedHashMap<>(shape.settings());
+            unusual.entrySet().removeAll(pool.settingSpace().usual().entrySet());
+            return Optional.of(EpisodeComparison.of(episode, other)
+                    .sideBySide(episode.lines().size(), unusual));
+        }
+    }
+
+    private void open(EpisodePool pool) throws IOException {
+        pool.open(shape.disks() ? Optional.of(pool.servers(shape.settings())) : Optional.empty());
+    }
+
+    private static SideBySide swap(SideBySide builds) {
+        List<StepRow> rows = builds.rows().stream()
+                .map(row -> new StepRow(row.number(), row.step(), row.reference(), row.build()))
+                .toList();
+        return new SideBySide(builds.cluster(), builds.settings(), builds.injected(), rows);
+    }
+}

@@ -1,0 +1,50 @@
+package io.schism.explore.internal.search;
+
+import io.schism.lockstep.spi.change.SourceFunction;
+import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.lockstep.spi.schedule.ScheduleStep;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Proposes episodes in place of random ones, based on the earlier episodes of a search. The search calls it on one
+ * thread, and in an order that depends only on the seed.
+ */
+public interface SearchGuide {
+    /**
+     * The start of an episode, which continues at random. Immutable.
+     *
+     * @param prefix its first steps; if there are none, the episode has the usual length
+     * @param tour what it continues with instead, if anything
+     * @param detours whether random disruptions come between the stages of that tour
+     */
+    record Proposal(ClusterShape shape, List<ScheduleStep> prefix, Optional<Tour> tour, boolean detours) {
+        /** Creates a proposal that continues with random steps. */
+        public Proposal(ClusterShape shape, List<ScheduleStep> prefix) {
+            this(shape, prefix, Optional.empty(), false);
+        }
+    }
+
+    /** Returns how many episodes it proposes at the start of a search, before any random one. */
+    default int openingLength() {
+        return 0;
+    }
+
+    /** Receives the changed functions, before the first episode of a comparison. */
+    default void aimAt(Set<SourceFunction> changed, boolean altersSynchronization) {}
+
+    /** Receives the next episode of the search, with the proposal of any guide that it came from. */
+    void observe(Episode episode, Optional<Proposal> origin);
+
+    /**
+     * Returns an episode to run instead of a random one, if any.
+     *
+     * @param drawn the cluster of the random episode
+     * @param others draws further clusters
+     */
+    Optional<Proposal> propose(ClusterShape drawn, Supplier<ClusterShape> others, RandomGenerator random);
+}

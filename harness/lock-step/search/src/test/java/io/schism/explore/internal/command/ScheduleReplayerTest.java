@@ -1,0 +1,78 @@
+package io.schism.explore.internal.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.lockstep.toy.ToyStore;
+import io.schism.results.spec.KnownBug;
+import io.schism.results.spec.TestKey;
+import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.store.RunStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ScheduleReplayerTest {
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"'', FAILED", "old 2 G-single-item-realtime, PASSED"})
+    void aBaselineHidesOnlyTheAnomaliesThatTheScheduleListsAsOld(String old, Replayer.Finding finding)
+            throws IOException {
+        Path schedule = Files.writeString(
+                directory.resolve("lost.schedule"),
+                "system toy-store\ncluster voters=1\nset flaw=amnesia\n" + old + "\nwrite n1\ncrash n1\nread n1\n");
+        Path rejected = play(schedule, Baseline.EMPTY).directory().orElseThrow();
+        Baseline baseline = new Baseline(RunStore.open(rejected).readFailures().stream()
+                .map(failure -> KnownBug.of(Fingerprint.of("toy", failure), "reported"))
+                .toList());
+
+        Replayer.Trial accepted = play(schedule, baseline);
+
+        assertThat(accepted.verdict()).isEqualTo(Verdict.VALID);
+        assertThat(accepted.finding()).isEqualTo(finding);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "none, read n1, VALID, PASSED",
+        "amnesia, read n1, INVALID, FAILED",
+        "none, start n1, UNKNOWN, INCONCLUSIVE"
+    })
+    void aReplayWithOtherReactionsPassesOnlyIfEveryStepAppliesWithoutAViolation(
+            String flaw, String lastStep, Verdict verdict, Replayer.Finding finding) throws IOException {
+        Path schedule = Files.writeString(directory.resolve("regression.schedule"), """
+                system toy-store
+                cluster voters=1
+                set flaw=%s
+                write n1 -> another reaction
+                crash n1
+                %s
+                """.formatted(flaw, lastStep));
+
+        Replayer.Trial trial = play(schedule, Baseline.EMPTY);
+
+        assertThat(trial.verdict()).as(trial.reason()).isEqualTo(verdict);
+        assertThat(trial.finding()).isEqualTo(finding);
+        assertThat(trial.summary()).anyMatch(line -> line.matches("differs +step 1 .*"));
+    }
+
+    private Replayer.Trial play(Path schedule, Baseline baseline) {
+        Plugins plugins = Plugins.load(getClass().getClassLoader(), List.of(new ToyStore()));
+        TestSpec overrides = TestSpec.EMPTY.with(TestKey.TARGET_NAME, "toy");
+        return Replayer.open(
+                        schedule,
+                        new Replayer.Options(plugins, List.of(), overrides, baseline, List.of(), directory, List.of()))
+                .play(Optional.empty());
+    }
+}

@@ -1,0 +1,174 @@
+package io.schism.explore.internal.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.options.Jobs;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.explore.internal.search.RandomSearch;
+import io.schism.explore.internal.search.SearchFocus;
+import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.lockstep.spi.schedule.ScheduleStep;
+import io.schism.lockstep.toy.ToyStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("ci")
+class ChangeAnalysisTest {
+    @TempDir
+    Path runs;
+
+    private LockStepTarget target(String flaw) {
+        return new LockStepTarget(
+                new ToyStore(),
+                Optional.empty(),
+                Map.of("flaw", flaw),
+                Optional.empty(),
+                Baseline.EMPTY,
+                runs,
+                List.of());
+    }
+
+    @Test
+    void equalBuildsPassIfEqualBehaviorIsExpected() throws IOException {
+        aDifferenceFailsTheRunOnlyIfEqualBehaviorIsExpected(true, true, 0, Verdict.VALID);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false, 1, VALID", "false, true, 1, INVALID"})
+    @Tag("slow")
+    void aDifferenceFailsTheRunOnlyIfEqualBehaviorIsExpected(
+            boolean onBoth, boolean expectsSame, int differences, Verdict verdict) throws IOException {
+        LockStepTarget target = target("miscount");
+        ReferenceOptions reference = new ReferenceOptions(
+                Optional.of("target/test-classes"),
+                true,
+                onBoth ? target.settings() : Map.of(),
+                expectsSame,
+                Optional.empty());
+        Exploration.Options shortest = new Exploration.Options(
+                OptionalInt.of(1),
+                Duration.ZERO,
+                Duration.ofMinutes(5),
+                1,
+                SearchFocus.NONE,
+                reference,
+                Optional.empty());
+
+        Exploration.Result result = new Exploration(target, shortest, line -> {}).execute();
+
+        assertThat(result.outcome().verdict().verdict()).isEqualTo(verdict);
+        assertThat(result.change().orElseThrow().differences())
+                .hasSize(differences)
+                .allMatch(
+                        difference -> Files.exists(result.outcome().directory().resolve(difference.reproducer())));
+    }
+
+    @Test
+    void aChangeIsUnknownIfBothLimitsEndBeforeItHasEnoughEpisodes() throws IOException {
+        ReferenceOptions reference =
+                new ReferenceOptions(Optional.of("target/test-classes"), true, Map.of(), false, Optional.empty());
+        Exploration.Options oneEpisode = new Exploration.Options(
+                OptionalInt.of(1), Duration.ZERO, Duration.ZERO, 1, SearchFocus.NONE, reference, Optional.empty());
+
+        Exploration.Result result = new Exploration(target("miscount"), oneEpisode, line -> {}).execute();
+
+        assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.outcome().verdict().reason()).contains("completed 1 episode, and a change needs 10");
+    }
+
+    @Test
+    void anUnexpectedDifferenceEndsTheSearchAndBecomesItsReproducer() throws IOException {
+        ReferenceOptions reference =
+                new ReferenceOptions(Optional.of("target/test-classes"), true, Map.of(), true, Optional.empty());
+        Duration limit = Duration.ofMinutes(1);
+        Exploration.Options options = new Exploration.Options(
+                OptionalInt.of(1), limit, limit, 1, SearchFocus.NONE, reference, Optional.empty());
+
+        Exploration.Result result = new Exploration(target("miscount"), options, line -> {}).execute();
+
+        assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.outcome().verdict().reason()).contains("Behavior differs");
+        assertThat(result.totals().episodes()).isOne();
+        assertThat(result.difference().orElseThrow().file()).exists().hasFileName("reproducer.schedule");
+    }
+
+    @Test
+    @Tag("slow")
+    void aSeedGivesTheSameGuidedEpisodesAndDifferencesForAnyNumberOfJobs() throws IOException {
+        Exploration.Result alone = compareWithJobs(1);
+        Exploration.Result together = compareWithJobs(3);
+
+        assertThat(together.jobs()).isEqualTo(3);
+        assertThat(together.outcome().verdict().reason())
+                .isEqualTo(alone.outcome().verdict().reason())
+                .contains("10 episodes");
+        assertThat(together.totals().cases()).isEqualTo(alone.totals().cases());
+        assertThat(together.change().orElseThrow().differences())
+                .isNotEmpty()
+                .isEqualTo(alone.change().orElseThrow().differences());
+        assertThat(together.outcome().directory().resolve("history.jsonl"))
+                .hasSameTextualContentAs(alone.outcome().directory().resolve("history.jsonl"));
+    }
+
+    private Exploration.Result compareWithJobs(int jobs) throws IOException {
+        ReferenceOptions reference = ReferenceOptions.of(Optional.of("target/test-classes"), true);
+        Exploration.Options shortest = new Exploration.Options(
+                OptionalInt.of(1),
+                Duration.ZERO,
+                Duration.ofMinutes(5),
+                1,
+                SearchFocus.NONE,
+                reference,
+                Optional.empty());
+        Exploration exploration = new Exploration(target("miscount"), shortest, line -> {});
+        exploration.useJobs(Jobs.of(Optional.of(jobs)));
+        return exploration.execute();
+    }
+
+    @Test
+    void shrinksAnOldFailureOnce() throws IOException {
+        LockStepTarget target = target("amnesia");
+        try (EpisodePool pool = new EpisodePool(target.lockStep(), Optional.empty(), target.settings(), 1)) {
+            pool.open(Optional.empty());
+            List<ScheduleStep> steps = Stream.of("tick n1", "write n1", "crash n1", "read n1")
+                    .map(ScheduleStep::parse)
+                    .toList();
+            Episode episode = pool.runFresh(new ClusterShape(1, 0, false, Map.of()), Stepper.Script.of(steps));
+            RandomSearch.Hit hit =
+                    new RandomSearch.Hit(episode, episode.failures().get(0));
+            Deadline never = new Deadline(() -> true);
+            var unused = new ShrunkFailures(target, pool).shrink(hit, hit::in, never);
+            AtomicInteger trials = new AtomicInteger();
+
+            RandomSearch.Hit again = new ShrunkFailures(target, pool)
+                    .shrink(
+                            hit,
+                            trial -> {
+                                trials.incrementAndGet();
+                                return hit.in(trial);
+                            },
+                            never);
+
+            assertThat(again.step()).isEqualTo(3);
+            assertThat(trials).hasValue(1);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.schism.explore.internal.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.explore.internal.search.ChangedSites.Relation;
+import io.schism.lockstep.spi.change.SourceFunction;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ChangedSitesTest {
+    @ParameterizedTest
+    @CsvSource({
+        "Server.vote:synchronized#2, INSIDE",
+        "Server$Ballot.vote:term, INSIDE",
+        "Server.lambda$vote:complete, INSIDE",
+        "Election.run:vote#3, CALL",
+        "Server.append:synchronized, NONE",
+        "ProxyServer.vote:term, NONE"
+    })
+    void recognizesTheSitesInAChangedMethodAndItsCalls(String site, Relation expected) {
+        assertThat(new ChangedSites(Set.of(new SourceFunction("raft/Server", "vote"))).relationOf(site))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "lease.lessor.Renew:RLock#2, INSIDE",
+        "lease.Renew:return, INSIDE",
+        "etcdserver.EtcdServer.Renew:Renew, CALL",
+        "etcdserver.EtcdServer.Renew:select, NONE"
+    })
+    void recognizesTheSitesOfAGoFunctionByItsPackage(String site, Relation expected) {
+        assertThat(new ChangedSites(Set.of(new SourceFunction("lease/lessor", "Renew"))).relationOf(site))
+                .isEqualTo(expected);
+    }
+}

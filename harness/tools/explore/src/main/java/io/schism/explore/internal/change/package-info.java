@@ -1,5 +1,0 @@
-/** The lines that differ between two builds, and how to tell which of them a node has executed. */
-@NullMarked
-package io.schism.explore.internal.change;
-
-import org.jspecify.annotations.NullMarked;

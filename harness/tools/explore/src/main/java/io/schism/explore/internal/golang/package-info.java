@@ -1,5 +1,0 @@
-/** What the executable of a Go program shows without debug information, and the parking of its goroutines. */
-@NullMarked
-package io.schism.explore.internal.golang;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The processes of nodes in lock-step: native ones, and virtual ones that share this JVM. */
-@NullMarked
-package io.schism.explore.internal.process;
-
-import org.jspecify.annotations.NullMarked;
