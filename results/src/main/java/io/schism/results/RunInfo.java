@@ -1,6 +1,7 @@
 package io.schism.results;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.schism.checkers.history.Operation;
 import io.schism.results.spec.FaultPlan;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
@@ -242,5 +243,10 @@ public record RunInfo(
             return "";
         }
         return nodes.get(process % concurrency % nodes.size());
+    }
+
+    /** Returns the node that got a request, or an empty string if unknown. In lock-step, each request names its node. */
+    public String nodeOf(Operation invocation) {
+        return inLockStep() ? Objects.requireNonNullElse(invocation.node(), "") : nodeOf(invocation.process());
     }
 }

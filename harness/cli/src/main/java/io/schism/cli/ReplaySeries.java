@@ -9,9 +9,7 @@ import io.schism.core.spi.run.Replayer.Trial;
 import io.schism.core.spi.run.Tally;
 import io.schism.core.spi.run.TrialRunner;
 import io.schism.core.spi.run.TrialSeries;
-import io.schism.core.spi.verdict.StatusRule;
 import io.schism.results.Assessment;
-import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import io.schism.results.spi.report.SideBySideCard;
 import java.io.IOException;
@@ -153,7 +151,7 @@ final class ReplaySeries {
         if (doubt.isEmpty() && before.tally().failed() == 0) {
             doubt = Optional.of(
                     "the old build did not fail either, so no fix is proven; to prove one, pass a build that has the bug to --against");
-        } else if (doubt.isEmpty() && !recording.lockStep() && statusIfReverted(before) != Status.NEW) {
+        } else if (doubt.isEmpty() && statusIfReverted(before) != Status.NEW) {
             doubt = Optional.of(
                     "the old build failed so rarely that the new one may have passed by chance; increase --repeat");
         }
@@ -163,8 +161,7 @@ final class ReplaySeries {
 
     /** Returns the status that the failure would have if the change were reverted. A fix is proven if that is new. */
     private Status statusIfReverted(TrialSeries<Trial> before) {
-        return StatusRule.of(new ReferenceEvidence.Sampled(
-                before.tally().trials(), tested.tally().trials(), false, 1));
+        return recording.status(before.tally(), tested.tally());
     }
 
     /** Plays further rounds while only the old build has failed, but too rarely to prove the fix. */
@@ -176,8 +173,7 @@ final class ReplaySeries {
     }
 
     private boolean mayProveFix(TrialSeries<Trial> before, int rounds) {
-        return !recording.lockStep()
-                && before.tally().conclusive() == rounds
+        return before.tally().conclusive() == rounds
                 && before.tally().failed() > 0
                 && tested.tally().passed() == rounds
                 && tested.trials().stream().noneMatch(trial -> trial.verdict() == Verdict.INVALID)

@@ -98,11 +98,6 @@ class ReplaySeriesTest {
         }
 
         @Override
-        public boolean lockStep() {
-            return false;
-        }
-
-        @Override
         public Trial play(Optional<String> binary) {
             char outcome = binary.orElseThrow().charAt(Collections.frequency(played, binary.orElseThrow()));
             played.add(binary.orElseThrow());

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -43,11 +42,7 @@ public record CauseContext(RunRecord run, Roles roles, ViolationCalls violation)
     }
 
     public String nodeOf(RecordedCall call) {
-        String pinned = run.info().nodeOf(call.invocation().process());
-        // In lock-step, no client is pinned to a node, but each request names the one that it went to.
-        return run.info().inLockStep()
-                ? Objects.requireNonNullElse(call.invocation().node(), pinned)
-                : pinned;
+        return run.info().nodeOf(call.invocation());
     }
 
     public static String formatTime(long nanos) {

@@ -1,32 +1,26 @@
 package io.schism.results.spi.report;
 
-import io.schism.checkers.Verdict;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.BugLabel;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.spec.TestFile;
-import io.schism.results.spi.cluster.FaultStep;
 import io.schism.results.spi.cluster.RunDiagram;
 import io.schism.results.spi.logs.MergedLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Formats a run as a bug report in GitHub-flavored Markdown, for readers who do not have the run. Single-use. */
 final class IssueText {
-    private static final int MAX_FAULTS = 40;
-
     /** Matches what would start markup, a mention or a reference to another issue. */
     private static final Pattern MARKUP = Pattern.compile("[\\\\`*_\\[\\]<>|@#&~]");
 
     private final RunRecord run;
     private final RunInfo info;
+    private final Presentation presentation;
     private final LeaseIds leaseIds;
     private final LocalPaths paths;
     private final StringBuilder text = new StringBuilder();
@@ -34,6 +28,7 @@ final class IssueText {
     private IssueText(RunRecord run, LeaseIds leaseIds, LocalPaths paths) {
         this.run = run;
         this.info = run.info();
+        this.presentation = Presentation.of(run);
         this.leaseIds = leaseIds;
         this.paths = paths;
     }
@@ -46,11 +41,7 @@ final class IssueText {
         issue.outcome(bug, diagram);
         issue.logs(logs);
         issue.setup();
-        if (run.info().inLockStep()) {
-            issue.lockStepCommand();
-        } else {
-            issue.steps();
-        }
+        issue.steps();
         issue.testFile(directory.resolve(TestFile.NAME));
         bug.filter(BugLabel::confirmed)
                 .map(BugLabel::standalone)
@@ -69,9 +60,7 @@ final class IssueText {
         bug.ifPresent(label -> paragraph(escape(label.summary())));
         if (!diagram.table().isEmpty()) {
             paragraph("## Evidence");
-            paragraph((info.inLockStep()
-                            ? "A time in whole seconds is the number of a step"
-                            : "Times are in seconds since the cluster became ready")
+            paragraph(presentation.timeLegend()
                     + (info.origin() == null ? "" : ", at " + info.origin())
                     + ". ✗ marks the response that no correct system could have returned.");
             code("text", leaseIds.printedIn(String.join("\n", diagram.fullTable())));
@@ -118,48 +107,23 @@ final class IssueText {
     }
 
     private void steps() {
-        List<String> steps = new ArrayList<>();
-        steps.add("Start " + Formats.count(info.nodes().size(), "node") + " of " + info.software()
-                + (info.settings().isEmpty() ? "" : " with " + info.describeSettings()) + ".");
-        steps.add(info.testName()
-                .map(name -> "Run the test " + name + ".")
-                .orElse("Run the " + info.workload() + " workload with " + Formats.count(info.concurrency(), "client")
-                        + "."));
-        boolean invalid = run.result() != null && run.result().verdict() == Verdict.INVALID;
-        long until = invalid ? RunDiagram.violationTime(run).orElse(Long.MAX_VALUE) : Long.MAX_VALUE;
-        List<FaultPeriod> faults = run.faults().stream()
-                .filter(fault -> fault.verified() && fault.start() <= until)
-                .sorted(Comparator.comparingLong(FaultPeriod::start))
-                .toList();
-        int omitted = Math.max(0, faults.size() - MAX_FAULTS);
-        if (omitted > 0) {
-            steps.add("Inject " + Formats.count(omitted, "earlier fault") + ", as the command below does.");
-        }
-        for (FaultPeriod fault : faults.subList(omitted, faults.size())) {
-            Long healed = fault.healed();
-            steps.add("At " + Formats.timestamp(fault.start())
-                    + (healed == null ? "" : ", for " + Formats.duration(healed - fault.start())) + ": "
-                    + FaultStep.describe(fault, info.nodes(), run.roles()) + ".");
-        }
         paragraph("## Steps to reproduce");
+        List<String> steps = presentation.stepsToReproduce();
         for (int i = 0; i < steps.size(); i++) {
             text.append(i + 1).append(". ").append(escape(steps.get(i))).append('\n');
         }
-        text.append('\n');
+        text.append(steps.isEmpty() ? "" : "\n");
         if (!info.commandLine().isEmpty()) {
-            paragraph("This Schism command repeats the requests and faults. Thread and network timing will differ.");
+            if (!steps.isEmpty()) {
+                paragraph(
+                        "This Schism command repeats the requests and faults. Thread and network timing will differ.");
+            }
             code("sh", CommandLine.of(paths.portableCommand()));
         }
-    }
-
-    private void lockStepCommand() {
-        paragraph("## Steps to reproduce");
-        if (!info.commandLine().isEmpty()) {
-            code("sh", CommandLine.of(paths.portableCommand()));
-        }
-        if (RunDescription.hasReproducer(run)) {
-            paragraph("The search wrote the steps to `reproducer.schedule`, which `schism replay` plays again.");
-        }
+        presentation
+                .reproducer()
+                .ifPresent(file ->
+                        paragraph("The search wrote the steps to `" + file + "`, which `schism replay` plays again."));
     }
 
     /** Adds the stored test if it lists faults, which no command line can spell out. */

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Renders the {@code summary.md} of a run in lock-step, for the summary of a CI job or a review. Thread-safe. */
-public final class MarkdownSummary {
+final class MarkdownSummary {
     private MarkdownSummary() {}
 
     /** Returns the verdict and, if the run had a reference, the answers about the change. */
-    public static String of(RunRecord run, RunVerdict verdict, Path directory) {
+    static String of(RunRecord run, RunVerdict verdict, Path directory) {
         RunInfo info = run.info();
         List<String> blocks = new ArrayList<>();
         blocks.add("## " + Page.glyph(verdict.verdict()) + " " + escape(info.workload() + " on " + info.software())

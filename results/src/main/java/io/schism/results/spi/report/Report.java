@@ -176,11 +176,9 @@ public final class Report {
                 new EvidenceSection.Context(run.history(), focus.faults(), info, MAX_SURROUNDING_CALLS),
                 maxSections);
         RunDiagram cluster = RunDiagram.of(run, end(run));
-        boolean lockStep = info.inLockStep();
+        Presentation presentation = Presentation.of(run);
         Headline plain = stored.verdict().map(Headline::ofVerdict).orElseGet(() -> Headline.of(run.result()));
-        Headline headline = lockStep || info.workload().equals(RunInfo.NO_WORKLOAD)
-                ? plain
-                : plain.withWeaknessWarning(metrics, availability.longestGapMs());
+        Headline headline = presentation.qualify(plain, metrics, availability);
         // What is stored does not apply if the history was checked again with another result.
         boolean invalid = run.result() != null && run.result().verdict() == Verdict.INVALID;
         Optional<BugLabel> bug = stored.bug().filter(unused -> invalid);
@@ -206,7 +204,7 @@ public final class Report {
                 Tables.Outage.of(availability));
         var repeatSection = new ReportModel.RepeatSection(
                 CommandLine.of(info.commandLine()),
-                RunDescription.hasReproducer(run) ? CommandLine.replay(info, directory) : null,
+                presentation.reproducer().isPresent() ? CommandLine.replay(info, directory) : null,
                 CommandLine.schism(List.of("check", directory)) + budgetOption(run.result()),
                 IssueText.of(run, heading, bug, cluster, logs, Path.of(directory)),
                 Tables.Setting.of(info.configuration()),
@@ -218,7 +216,7 @@ public final class Report {
                 new ReportModel.Banner(
                         headline,
                         heading,
-                        subheading(info),
+                        presentation.subject() + ", " + setup(info),
                         bug.filter(label ->
                                         label.confirmed() || headline.verdict().equals(Verdict.INVALID.id()))
                                 .orElse(null)),
@@ -233,9 +231,10 @@ public final class Report {
                 evidence,
                 cluster,
                 !info.nodes().isEmpty(),
-                lockStep,
+                recording.lockStep(),
+                presentation,
                 new ReportModel.LogSection(logs, leaseIds, info.origin() == null),
-                RunDescription.of(run, metrics),
+                presentation.summary(metrics),
                 new ReportModel.Measurements(
                         chartSection, ResourceSection.of(run.resources()), points, faultSection, operationSection),
                 new ReportModel.CheckSections(
@@ -294,7 +293,7 @@ public final class Report {
                         ? " and " + Formats.count(others.size() - MAX_CONSEQUENCES, "more kind")
                         : "");
         boolean replayable =
-                !run.info().commandLine().isEmpty() && (!run.info().inLockStep() || RunDescription.hasReproducer(run));
+                !run.info().commandLine().isEmpty() && Presentation.of(run).replayable();
         return new Failure.Card(
                 id,
                 failures.get(0).message(),
@@ -312,6 +311,11 @@ public final class Report {
                 : RunDiagram.of(run, end(run)).picture();
     }
 
+    /** Returns the content of {@code summary.md}; empty if the run has no such file. */
+    public static Optional<String> markdown(RunRecord run, RunVerdict verdict, Path directory) {
+        return Presentation.of(run).markdown(verdict, directory);
+    }
+
     /** Returns the time of the run's last event, in nanoseconds since its start. */
     static long end(RunRecord run) {
         long end = Stream.concat(
@@ -319,8 +323,7 @@ public final class Report {
                         ApplicationEvents.of(run).events().stream().map(ApplicationEvents.Event::end))
                 .filter(Objects::nonNull)
                 .reduce(run.activity().end(), Math::max);
-        // Steps and the test's own code go on after the last request, if there is one at all.
-        return run.result() != null && (run.info().inLockStep() || ApplicationEvents.onlyTestFailed(run.result()))
+        return run.result() != null && Presentation.of(run).outlastsRequests()
                 ? Math.max(end, run.result().firstViolationTime().orElse(0))
                 : end;
     }
@@ -341,12 +344,8 @@ public final class Report {
                 : info.subject() + " on " + info.software();
     }
 
-    private static String subheading(RunInfo info) {
-        String label = info.testName()
-                .map(name -> "Test " + name + " on " + info.software() + ", workload ")
-                .orElse("Workload ");
-        return (info.inLockStep() ? "Command " : label) + info.workload() + ", "
-                + Formats.count(info.nodes().size(), "node")
+    private static String setup(RunInfo info) {
+        return Formats.count(info.nodes().size(), "node")
                 + (info.settings().isEmpty() ? "" : " with " + info.describeSettings())
                 + ", environment " + info.environment() + ", seed " + info.seed() + ", "
                 + WALL_CLOCK.format(info.started()) + (info.ended() == null ? ", unfinished" : "");

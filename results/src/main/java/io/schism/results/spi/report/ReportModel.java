@@ -21,6 +21,7 @@ record ReportModel(
         RunDiagram cluster,
         boolean viewer,
         boolean lockStep,
+        Presentation presentation,
         LogSection logSection,
         List<String> summary,
         Measurements measurements,
@@ -28,9 +29,9 @@ record ReportModel(
         RepeatSection repeatSection) {
     private static final int MAX_OPEN_STEPS = 30;
 
-    /** Renders a part of the page, with steps in place of times if the run was in lock-step. */
+    /** Renders a part of the page, with its times in the run's unit. */
     Mustache.Lambda timed() {
-        return (part, out) -> out.write(lockStep ? StepTimes.inHtml(part.execute()) : part.execute());
+        return (part, out) -> out.write(presentation.convertTimes(part.execute()));
     }
 
     record Banner(
@@ -105,12 +106,14 @@ record ReportModel(
     }
 
     record CheckSections(GuaranteeSummary guarantees, List<ProtocolSection> protocol, List<CheckerSection> checkers) {
-        @Nullable String notTested() {
+        @Nullable
+        String notTested() {
             return guarantees.notTested().orElse(null);
         }
 
         /** Counts the broken rules of Raft that leave the verdict alone; null if there are none. */
-        @Nullable String brokenRules() {
+        @Nullable
+        String brokenRules() {
             return protocol.isEmpty() ? null : Formats.count(protocol.size(), "rule");
         }
     }

@@ -32,18 +32,7 @@ final class RunDescription {
 
     private RunDescription() {}
 
-    /** Returns whether the run is a search that failed, and so has a {@code reproducer.schedule}. */
-    static boolean hasReproducer(RunRecord run) {
-        return run.info().inLockStep()
-                && run.info().workload().equals("explore")
-                && run.result() != null
-                && run.result().verdict() == Verdict.INVALID;
-    }
-
     static List<String> of(RunRecord run, RunMetrics metrics) {
-        if (run.info().inLockStep()) {
-            return caveats(run);
-        }
         List<String> sentences = new ArrayList<>();
         sentences.add(load(run.info(), metrics));
         sentences.add(faults(run.faults()));

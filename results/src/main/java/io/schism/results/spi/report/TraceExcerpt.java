@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,14 +67,9 @@ final class TraceExcerpt implements Consumer<RaftEvent> {
         ViewerRecording.Trace trace = excerpt.recorder.trace();
         return ViewerRecording.of(
                 run,
-                run.info().inLockStep() ? endOfSteps(run, excerpt.recorder.time()) : Report.end(run),
+                Presentation.of(run).endOfAxis(excerpt.recorder.time()),
                 new ViewerRecording.Trace(trace.members(), trace.steps(), trace.cut() || excerpt.cut),
                 notes);
-    }
-
-    /** Returns the end of the last step, which lasts a second. */
-    private static long endOfSteps(RunRecord run, long lastEvent) {
-        return TimeUnit.SECONDS.toNanos(TimeUnit.NANOSECONDS.toSeconds(Math.max(Report.end(run), lastEvent)) + 1);
     }
 
     private static long election(RunRecord run) {

@@ -5,7 +5,10 @@ import io.schism.checkers.Verdict;
 import io.schism.core.internal.faults.PlanFile;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nemesis.input.InputValue;
+import io.schism.results.ReferenceEvidence;
+import io.schism.results.Status;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -133,8 +136,15 @@ public interface Replayer {
         /** Returns the name of the system, as for {@code --system}. */
         String system();
 
-        /** Returns whether it is played in lock-step, so that its outcome on one build does not depend on chance. */
-        boolean lockStep();
+        /** Returns whether it is a schedule, which starts local nodes of its own and so takes no {@code --env}. */
+        default boolean lockStep() {
+            return false;
+        }
+
+        /** Returns the status of a failure that it has had on a build, given the trials there and those on a reference. */
+        default Status status(Tally build, Tally reference) {
+            return StatusRule.of(new ReferenceEvidence.Sampled(build.trials(), reference.trials(), false, 1));
+        }
 
         /** Returns the values of {@code --set} that it has recorded. */
         default Map<String, String> settings() {

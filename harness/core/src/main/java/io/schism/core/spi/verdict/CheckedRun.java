@@ -22,7 +22,6 @@ import io.schism.results.RunRecord;
 import io.schism.results.RunVerdict;
 import io.schism.results.logs.LogFormat;
 import io.schism.results.spec.KnownBug;
-import io.schism.results.spi.report.MarkdownSummary;
 import io.schism.results.spi.report.Report;
 import io.schism.results.spi.store.RunDirectory;
 import java.time.LocalDate;
@@ -41,7 +40,8 @@ import java.util.function.Function;
  *
  * @param record what was recorded, with the result
  * @param archive the whole history, of which the record may have only an excerpt
- * @param system the system under test; empty if it is not installed, in which case no bug is known
+ * @param system the system under test; empty if it is not installed
+ * @param suspect the system whose known bugs, and whose library, may explain the violations; empty if none may
  * @param checkers the checkers of the history, which run again to tell known bugs from new ones
  * @param budget limits that search
  * @param failedFast whether {@code --fail-fast} ended the run
@@ -51,6 +51,7 @@ public record CheckedRun(
         RunRecord record,
         HistoryArchive archive,
         Optional<DatabaseProvider> system,
+        Optional<DatabaseProvider> suspect,
         List<Checker> checkers,
         Budget budget,
         boolean failedFast,
@@ -63,7 +64,15 @@ public record CheckedRun(
             List<Checker> checkers,
             Budget budget,
             boolean failedFast) {
-        this(record, archive, system, checkers, budget, failedFast, failure -> new ReferenceEvidence.NoReference());
+        this(
+                record,
+                archive,
+                system,
+                system,
+                checkers,
+                budget,
+                failedFast,
+                failure -> new ReferenceEvidence.NoReference());
     }
 
     /**
@@ -75,11 +84,8 @@ public record CheckedRun(
         ApplicableBugs bugs = ApplicableBugs.NONE;
         RunVerdict recognized;
         try {
-            // In lock-step, failures are compared with a reference build instead of the known bugs.
-            if (system.isPresent()
-                    && result().verdict() == Verdict.INVALID
-                    && !record.info().inLockStep()) {
-                bugs = ApplicableBugs.of(system.get(), record.info(), baseline.entries());
+            if (suspect.isPresent() && result().verdict() == Verdict.INVALID) {
+                bugs = ApplicableBugs.of(suspect.get(), record.info(), baseline.entries());
             }
             recognized = Recognition.classify(record, archive, bugs, checkers, budget);
         } catch (RuntimeException | OutOfMemoryError e) {
@@ -100,14 +106,13 @@ public record CheckedRun(
                 withHidden(bugs, failures), failures, decisions, recognized.label(), recognized.cause(), failedFast);
     }
 
-    /** Returns what speaks for blaming an application's library. Lock-step has a control run instead. */
+    /** Returns what speaks for blaming an application's library. */
     private Optional<ReferenceEvidence> attributionToLibrary(Failure failure) {
-        if (system.filter(ApplicationProvider.class::isInstance).isEmpty()
-                || record.info().inLockStep()
+        if (suspect.filter(ApplicationProvider.class::isInstance).isEmpty()
                 || ApplicationChecker.blamesApplication(failure.anomaly())) {
             return Optional.empty();
         }
-        boolean known = KnownBugs.listedBy(system.orElseThrow()).stream()
+        boolean known = KnownBugs.listedBy(suspect.orElseThrow()).stream()
                 .anyMatch(bug -> bug.id().equals(failure.bug()));
         // A known crash or stall is recognized by its circumstances, which the application's own can share.
         if ((known && failure.systemFailure().isEmpty()) || failure.anomaly().equals(Anomaly.STALE_READ)) {
@@ -197,9 +202,7 @@ public record CheckedRun(
             directory.writeReport(Report.html(
                     run, verdict, directory, system.map(LogFormat::of).orElse(LogFormat.TEXT)));
             Report.picture(run).ifPresent(directory::writePicture);
-            if (run.info().inLockStep()) {
-                directory.writeSummary(MarkdownSummary.of(run, verdict, directory.path()));
-            }
+            Report.markdown(run, verdict, directory.path()).ifPresent(directory::writeSummary);
             return Optional.empty();
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             // The report contains arbitrary responses of the system; a rendering error must not lose the verdict.

@@ -86,8 +86,13 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
                 .orElse(original);
     }
 
+    /** In lock-step, a reference build or a control run explains a failure, and the known bugs do not. */
+    private Optional<DatabaseProvider> suspect() {
+        return system.filter(provider -> !info.inLockStep());
+    }
+
     private Optional<ProtocolReport> checkTrace() {
-        ApplicableBugs excusable = system.filter(provider -> !info.inLockStep())
+        ApplicableBugs excusable = suspect()
                 .map(provider -> ApplicableBugs.excusable(provider, info.versions()))
                 .orElse(ApplicableBugs.NONE);
         return Stream.of(RaftTraceReader.COMPRESSED_FILE, RaftTraceReader.FILE)
@@ -153,6 +158,7 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
                 record,
                 archive,
                 system,
+                suspect(),
                 checkers,
                 budget,
                 directory.failedFast(),

@@ -9,6 +9,7 @@ import io.schism.checkers.UsageException;
 import io.schism.core.spi.options.TestNames;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.run.Tally;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.FailureStory;
@@ -23,6 +24,7 @@ import io.schism.nemesis.input.InputValue;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
 import io.schism.results.RunVerdict;
+import io.schism.results.Status;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -108,6 +110,12 @@ public final class ScheduleReplayer implements Replayer {
         @Override
         public boolean lockStep() {
             return true;
+        }
+
+        /** A schedule replays exactly, so chance does not explain a difference between builds. */
+        @Override
+        public Status status(Tally build, Tally reference) {
+            return reference.failed() > 0 ? Status.OLD : Status.NEW;
         }
 
         @Override

@@ -281,6 +281,7 @@ final class LockStepRun {
                 record,
                 HistoryArchive.of(history),
                 Optional.of(target.system()),
+                Optional.empty(), // the reference or a control run explains a failure, not the known bugs
                 List.of(episode.map(Episode::checker).orElse(Episode.HISTORY_CHECKER)),
                 Budget.ofDefaults(),
                 false,

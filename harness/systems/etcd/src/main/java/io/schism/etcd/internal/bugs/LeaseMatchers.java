@@ -52,10 +52,7 @@ final class LeaseMatchers {
                                 .filter(call -> call.start() > revoke.end() && call.end() < renewal.start()))
                 .anyMatch(call -> call.outcome() == Operation.Type.OK
                         && APPLIED_LOCALLY.contains(call.invocation().f())
-                        && leader.equals(
-                                run.info().inLockStep()
-                                        ? call.invocation().node()
-                                        : run.info().nodeOf(call.invocation().process())));
+                        && leader.equals(run.info().nodeOf(call.invocation())));
         // In lock-step, the leader can lag for any number of steps.
         boolean mayLag = run.info().inLockStep() || renewal.start() <= appliedBy(run, leader, revoke.end());
         return !leader.isEmpty() && !applied && mayLag;

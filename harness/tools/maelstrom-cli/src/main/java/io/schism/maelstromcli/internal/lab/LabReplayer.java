@@ -54,11 +54,6 @@ public final class LabReplayer implements Replayer {
         }
 
         @Override
-        public boolean lockStep() {
-            return false;
-        }
-
-        @Override
         public Trial play(Optional<String> binary) {
             String program =
                     binary.orElseThrow(() -> new UsageException("the case needs your node; add --binary FILE"));

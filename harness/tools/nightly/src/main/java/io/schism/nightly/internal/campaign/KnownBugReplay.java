@@ -43,11 +43,6 @@ final class KnownBugReplay implements Replayer.Recording {
     }
 
     @Override
-    public boolean lockStep() {
-        return false;
-    }
-
-    @Override
     public int attempts() {
         return bug.attempts();
     }

@@ -67,11 +67,6 @@ final class RunReplay implements Replayer.Recording {
     }
 
     @Override
-    public boolean lockStep() {
-        return false;
-    }
-
-    @Override
     public Duration duration() {
         return reproducer.timeLimit();
     }
