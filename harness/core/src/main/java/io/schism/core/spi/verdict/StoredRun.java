@@ -167,13 +167,13 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
 
     /**
      * Writes the verdict and the report again, after the failures have been compared with a reference. Checks nothing
-     * again, and does nothing if the run has no verdict.
+     * again, and does nothing if the run has no verdict or was in lock-step, which compares its own failures.
      *
      * @throws IOException if the history cannot be read
      */
     public void revise(List<Failure> failures, List<Decision> decisions) throws IOException {
         Optional<CheckResult> result = directory.readVerdict();
-        if (result.isPresent()) {
+        if (result.isPresent() && !info.inLockStep()) {
             CheckedRun run = with(result.get(), List.of(), Budget.ofDefaults());
             Optional<Cause> cause = system.flatMap(provider -> Causes.ofFirst(run.record(), KnownBugs.of(provider)));
             RunVerdict verdict = new RunVerdict(

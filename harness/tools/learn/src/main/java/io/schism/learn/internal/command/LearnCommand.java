@@ -7,7 +7,6 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.learn.internal.lessons.Experiment;
 import io.schism.learn.internal.lessons.Lesson;
 import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.lessons.LessonSite;
@@ -126,11 +125,7 @@ public final class LearnCommand extends Subcommand {
             return ExitCode.VALID.number();
         }
         Lesson lesson = lesson(catalog, number);
-        // A schedule is told from its recording, which a new one gets first.
-        Recordings recordings = recordings(catalog, phrases, out);
-        lesson.experiments().stream()
-                .filter(Experiment.Stepped.class::isInstance)
-                .forEach(schedule -> recordings.of(schedule));
+        recordings(catalog, phrases, out).prepare(lesson);
         return play(lesson, phrases, scores, out);
     }
 

@@ -8,6 +8,7 @@ import io.schism.results.spec.TestSpec;
 import io.schism.results.spi.report.CommandLine;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -19,6 +20,21 @@ public sealed interface Experiment {
      * learner.
      */
     ExperimentOutcome expected();
+
+    /** Returns the command with which a learner runs it; empty if there is none. */
+    default String command() {
+        return "";
+    }
+
+    /** Returns the text of each file that its command needs, by name. */
+    default Map<String, String> files() {
+        return Map.of();
+    }
+
+    /** Returns what to draw of its recording; empty if the viewer shows that as it is. */
+    default Optional<Storyboard> story(Recordings.Recorded recorded, String language) {
+        return Optional.empty();
+    }
 
     /** The outcome of an experiment. */
     enum ExperimentOutcome {
@@ -55,7 +71,7 @@ public sealed interface Experiment {
         /** The keys that {@code schism play} also takes. */
         private static final Set<TestKey<?>> PLAYABLE = Set.of(TestKey.SYSTEM, TestKey.NODES, TestKey.SET);
 
-        /** Returns the command that runs it. */
+        @Override
         public String command() {
             return "./schism test " + CommandLine.of(arguments);
         }
@@ -103,8 +119,19 @@ public sealed interface Experiment {
      */
     record Stepped(String name, String schedule, ExperimentOutcome expected) implements Experiment {
         /** Returns the command that plays it, and lets the learner choose other steps. */
+        @Override
         public String command() {
             return "./schism play --lock-step " + name;
+        }
+
+        @Override
+        public Map<String, String> files() {
+            return Map.of(name, schedule);
+        }
+
+        @Override
+        public Optional<Storyboard> story(Recordings.Recorded recorded, String language) {
+            return Optional.of(storyboard(recorded, language));
         }
 
         /** Returns what to draw, or throws a {@link UsageException} that names the file and the line. */

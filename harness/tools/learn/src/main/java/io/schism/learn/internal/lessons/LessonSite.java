@@ -4,7 +4,6 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.LockStepService.Moment;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
-import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Lesson.Prediction;
 import io.schism.learn.internal.lessons.Lesson.Remedy;
 import io.schism.learn.internal.lessons.Lesson.Scene;
@@ -111,9 +110,7 @@ public final class LessonSite {
             }
         }
         for (Experiment experiment : recorded.keySet()) {
-            if (experiment instanceof Stepped stepped) {
-                files.put(stepped.name(), stepped::schedule);
-            }
+            experiment.files().forEach((name, text) -> files.put(name, () -> text));
         }
         return files;
     }
@@ -181,14 +178,12 @@ public final class LessonSite {
                                 : experiment.expected().key()),
                 experiment.expected() == ExperimentOutcome.INVALID,
                 recorded.software(),
-                experiment instanceof Stepped stepped
-                        ? stepped.command()
-                        : experiment instanceof ClusterRun run ? run.command() : "",
+                experiment.command(),
                 experiment instanceof ClusterRun run ? run.playCommand() : "",
                 recorded.lines().stream()
                         .map(line -> new Sentence(line.time(), line.text(phrases)))
                         .toList(),
-                experiment instanceof Stepped stepped ? stepped.storyboard(recorded, phrases.language()) : null,
+                experiment.story(recorded, phrases.language()).orElse(null),
                 recorded.run(),
                 recorded.moments());
     }

@@ -115,6 +115,11 @@ public final class Recordings {
         return recorded;
     }
 
+    /** Records the new schedules of a lesson, because the terminal tells a schedule from its recording. */
+    public void prepare(Lesson lesson) {
+        lesson.experiments().stream().filter(Stepped.class::isInstance).forEach(this::of);
+    }
+
     private Recorded load(Experiment experiment) {
         if (experiment instanceof HandWritten written) {
             return of(WrittenHistory.of(written), experiment).orElseThrow(() -> unexpected(experiment));

@@ -330,9 +330,9 @@ public final class Campaign {
             if (!planOptions.includes(plan.number()) || completed.contains(purpose)) {
                 continue;
             }
-            if (!plan.isRerun() || planned.exploration()) {
-                planned = steering.adjust(planned, campaignDirectory.runs());
-            }
+            planned = plan.isRerun()
+                    ? steering.replaceIfImpossible(planned)
+                    : steering.adjust(planned, campaignDirectory.runs());
             boolean shares = scheduler.awaitTurn(purpose, planned);
             Optional<PlannedRun> sized = nextAttempt(purpose, planned);
             if (sized.isEmpty()) {
@@ -380,10 +380,7 @@ public final class Campaign {
 
     /** Executes a run, or its replacement if it cannot be explored. Returns whether it counts. */
     private boolean execute(Purpose purpose, PlannedRun planned, Steering steering) {
-        if (planned.exploration()) {
-            progress.accept("searching " + planned.target() + " for "
-                    + planned.timeLimit().toSeconds() + " s");
-        }
+        planned.announcement().ifPresent(progress);
         boolean counts = executor.executeWithRetry(purpose, planned, gate);
         Optional<String> reason = executor.unexplorableReason(planned.target());
         if (reason.isEmpty()) {
@@ -394,7 +391,7 @@ public final class Campaign {
                 .toList();
         disk.retryIfFull(time, () -> CampaignTarget.write(targets, campaignDirectory));
         List<CampaignRun> runs = campaignDirectory.runs();
-        Optional<PlannedRun> replacement = sizer.fit(steering.adjust(planned, runs), runs);
+        Optional<PlannedRun> replacement = sizer.fit(steering.replaceIfImpossible(planned), runs);
         return replacement.isPresent() && executor.executeWithRetry(purpose, replacement.get(), gate);
     }
 

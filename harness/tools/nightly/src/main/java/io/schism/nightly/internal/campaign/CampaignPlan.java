@@ -2,14 +2,10 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.plan.FaultLabel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * The sequence of runs in a campaign: unresolved failures of earlier campaigns, then the choices of {@link RunChooser}.
@@ -49,15 +45,7 @@ final class CampaignPlan {
     /** Describes the targets and the first planned runs. Advances the plan past the listed runs. */
     List<String> lines(long runs) {
         List<String> lines = new ArrayList<>();
-        for (CampaignTarget target : targets) {
-            lines.add(target.name() + ": " + String.join(" ", target.options().arguments()));
-            lines.add("  workloads  " + String.join(", ", target.workloads()));
-            lines.add("  faults     " + faults(target));
-            if (target.explores()) {
-                lines.add(
-                        "  explore    the first and then every fifth run, if the machine and the settings allow lock-step");
-            }
-        }
+        targets.forEach(target -> lines.addAll(target.describe()));
         lines.add("");
         lines.add("The budget allows about " + Formats.count(runs, "run")
                 + (runs > MAX_LISTED ? "; the first " + MAX_LISTED + " of them:" : runs > 0 ? ":" : "."));
@@ -69,19 +57,5 @@ final class CampaignPlan {
                     .stripTrailing());
         }
         return lines;
-    }
-
-    /** Formats a target's faults, such as {@code kill (all, one), pause (all)}. */
-    private static String faults(CampaignTarget target) {
-        return target.faults().stream()
-                .map(FaultLabel::parse)
-                .collect(Collectors.groupingBy(
-                        FaultLabel::fault,
-                        TreeMap::new,
-                        Collectors.mapping(FaultLabel::variant, Collectors.toCollection(TreeSet::new))))
-                .entrySet()
-                .stream()
-                .map(family -> family.getKey() + " (" + String.join(", ", family.getValue()) + ")")
-                .collect(Collectors.joining(", "));
     }
 }

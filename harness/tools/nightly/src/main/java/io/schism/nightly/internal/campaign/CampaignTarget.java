@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -93,6 +95,52 @@ record CampaignTarget(
     /** Returns whether this is its own reference, so that none of its failures can be a regression. */
     boolean unchanged() {
         return builds.identical() && !options.has(TestKey.SET);
+    }
+
+    /** Returns a target that has what either this one or the same one on another shard has. */
+    CampaignTarget mergedWith(CampaignTarget other) {
+        Map<String, String> byBoth = new LinkedHashMap<>(leftOut);
+        byBoth.keySet().retainAll(other.leftOut.keySet());
+        return new CampaignTarget(
+                name,
+                options,
+                union(workloads, other.workloads),
+                union(faults, other.faults),
+                weight,
+                byBoth,
+                explores() ? exploredAs : other.exploredAs,
+                builds);
+    }
+
+    private static List<String> union(Collection<String> some, Collection<String> others) {
+        return Stream.concat(some.stream(), others.stream()).distinct().toList();
+    }
+
+    /** Describes its options, workloads and faults, a line for each. */
+    List<String> describe() {
+        List<String> lines = new ArrayList<>();
+        lines.add(name + ": " + String.join(" ", options.arguments()));
+        lines.add("  workloads  " + String.join(", ", workloads));
+        lines.add("  faults     " + describeFaults());
+        if (explores()) {
+            lines.add(
+                    "  explore    the first and then every fifth run, if the machine and the settings allow lock-step");
+        }
+        return lines;
+    }
+
+    /** Formats the faults, such as {@code kill (all, one), pause (all)}. */
+    private String describeFaults() {
+        return faults.stream()
+                .map(FaultLabel::parse)
+                .collect(Collectors.groupingBy(
+                        FaultLabel::fault,
+                        TreeMap::new,
+                        Collectors.mapping(FaultLabel::variant, Collectors.toCollection(TreeSet::new))))
+                .entrySet()
+                .stream()
+                .map(family -> family.getKey() + " (" + String.join(", ", family.getValue()) + ")")
+                .collect(Collectors.joining(", "));
     }
 
     /** Says what the failures of this target are compared with. */
@@ -193,6 +241,13 @@ record CampaignTarget(
         return !row.reason().equals(NOT_SELECTED)
                 && !row.reason().startsWith(ONLY_ON_DEMAND)
                 && !row.faults().contains(Scenarios.ID);
+    }
+
+    /** Returns whether this target, under one of its names, offers a run with a workload and these faults. */
+    boolean offers(String target, String workload, List<String> labels) {
+        return CampaignRun.isExploration(workload, labels)
+                ? explores() && exploredAs.equals(target)
+                : name.equals(target) && workloads.contains(workload) && offers(labels);
     }
 
     /** Returns whether a run can use this value of {@code --faults}. */

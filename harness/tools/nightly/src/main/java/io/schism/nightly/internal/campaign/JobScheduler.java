@@ -112,16 +112,9 @@ final class JobScheduler {
         return shares;
     }
 
-    /** The first search of a target gets all cores. */
     private boolean allowsNeighbors(Purpose purpose, PlannedRun planned) {
         List<CampaignRun> runs = campaignDirectory.runs();
-        if (runs.stream().anyMatch(run -> run.purpose().equals(purpose))) {
-            return false;
-        }
-        return planned.exploration()
-                ? runs.stream()
-                        .anyMatch(run -> run.exploration() && run.target().equals(planned.target()))
-                : SharingRules.allowsNeighbors(plugins, planned.test());
+        return runs.stream().noneMatch(run -> run.purpose().equals(purpose)) && planned.allowsNeighbors(plugins, runs);
     }
 
     /** Starts a run in the background. A search gets the cores of one job. */

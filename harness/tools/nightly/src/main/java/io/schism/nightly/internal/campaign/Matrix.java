@@ -159,7 +159,7 @@ record Matrix(
             return "listed in the matrix but not tested: " + String.join("; ", parts);
         }
         if (isShort) {
-            return runs.stream().anyMatch(run -> !run.canary() && !run.regression() && !run.exploration())
+            return runs.stream().anyMatch(CampaignRun::plannedTest)
                     ? ""
                     : "nothing was tested in real time; increase --budget";
         }

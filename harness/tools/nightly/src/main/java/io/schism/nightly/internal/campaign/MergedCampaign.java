@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,7 +53,7 @@ public final class MergedCampaign {
         for (int i = 0; i < shardDirectories.size(); i++) {
             Path part = shardDirectories.get(i);
             CampaignTarget.read(part)
-                    .forEach(target -> targets.merge(target.name(), target, MergedCampaign::mergeTargets));
+                    .forEach(target -> targets.merge(target.name(), target, CampaignTarget::mergedWith));
             for (CampaignRun run : CampaignDirectory.at(part).runs()) {
                 if (!seen.add(identity(run))) {
                     throw new UsageException(
@@ -192,24 +191,6 @@ public final class MergedCampaign {
         } catch (IOException e) {
             throw new EnvironmentException("cannot replace " + campaign.path() + ": " + e.getMessage(), e);
         }
-    }
-
-    private static CampaignTarget mergeTargets(CampaignTarget one, CampaignTarget other) {
-        Map<String, String> leftOut = new LinkedHashMap<>(one.leftOut());
-        leftOut.keySet().retainAll(other.leftOut().keySet());
-        return new CampaignTarget(
-                one.name(),
-                one.options(),
-                union(one.workloads(), other.workloads()),
-                union(one.faults(), other.faults()),
-                one.weight(),
-                leftOut,
-                one.explores() ? one.exploredAs() : other.exploredAs(),
-                one.builds());
-    }
-
-    private static List<String> union(Collection<String> some, Collection<String> others) {
-        return Stream.concat(some.stream(), others.stream()).distinct().toList();
     }
 
     /**

@@ -34,9 +34,7 @@ record Overloads(List<Instant> samples) {
         }
         try {
             RunDirectory run = RunStore.open(directory);
-            Optional<Instant> origin = run.readInfo()
-                    .filter(info -> !info.inLockStep())
-                    .flatMap(info -> Optional.ofNullable(info.origin()));
+            Optional<Instant> origin = run.readInfo().flatMap(info -> Optional.ofNullable(info.origin()));
             List<Evidence> violations = run.readVerdict().map(Failure::invalidParts).orElse(List.of()).stream()
                     .filter(part -> part.checker().equals(failure.checker()))
                     .flatMap(CheckResult::allEvidence)

@@ -90,6 +90,9 @@ record PlannedRun(
     }
 
     static PlannedRun of(Plugins plugins, CampaignTarget target, String workload, List<String> faults, long seed) {
+        if (CampaignRun.isExploration(workload, faults)) {
+            return exploring(target, seed);
+        }
         TestSpec test = target.options()
                 .without(TestKey.AGAINST)
                 .with(TestKey.WORKLOAD, workload)
@@ -200,6 +203,26 @@ record PlannedRun(
 
     boolean exploration() {
         return command.get(0).equals(CampaignRun.EXPLORE);
+    }
+
+    /** Returns the subcommand with its options, given how many episodes a search may run at once. */
+    List<String> command(int episodes) {
+        return exploration() ? List.of(CampaignRun.EXPLORE, "--jobs=" + episodes) : command;
+    }
+
+    /** Returns whether it may share the machine, given the runs so far. The first search of a target gets all cores. */
+    boolean allowsNeighbors(Plugins plugins, List<CampaignRun> runs) {
+        return exploration()
+                ? runs.stream()
+                        .anyMatch(run -> run.exploration() && run.target().equals(target))
+                : SharingRules.allowsNeighbors(plugins, test);
+    }
+
+    /** Returns the progress line that precedes a search, which can be silent for minutes. */
+    Optional<String> announcement() {
+        return exploration()
+                ? Optional.of("searching " + target + " for " + timeLimit().toSeconds() + " s")
+                : Optional.empty();
     }
 
     long seed() {

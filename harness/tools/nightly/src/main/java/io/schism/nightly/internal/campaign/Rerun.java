@@ -24,23 +24,12 @@ record Rerun(String target, String workload, List<String> faults, long seed) {
     /** Returns the target of this run; empty unless it offers the workload and all of the faults. */
     Optional<CampaignTarget> targetAmong(List<CampaignTarget> targets) {
         return targets.stream()
-                .filter(offered -> exploration()
-                        ? offered.explores() && offered.exploredAs().equals(target)
-                        : offered.name().equals(target)
-                                && offered.workloads().contains(workload)
-                                && offered.offers(faults))
+                .filter(offered -> offered.offers(target, workload, faults))
                 .findFirst();
     }
 
     /** Builds the run from the options of its target; empty if the targets do not offer it. */
     Optional<PlannedRun> plan(Plugins plugins, List<CampaignTarget> targets) {
-        return targetAmong(targets)
-                .map(offered -> exploration()
-                        ? PlannedRun.exploring(offered, seed)
-                        : PlannedRun.of(plugins, offered, workload, faults, seed));
-    }
-
-    private boolean exploration() {
-        return workload.equals(CampaignRun.EXPLORE) && faults.isEmpty();
+        return targetAmong(targets).map(offered -> PlannedRun.of(plugins, offered, workload, faults, seed));
     }
 }

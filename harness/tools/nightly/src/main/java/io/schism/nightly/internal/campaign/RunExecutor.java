@@ -330,10 +330,7 @@ final class RunExecutor {
             if (purpose instanceof Purpose.Planned) {
                 job.assign(assignment);
             }
-            List<String> command = new ArrayList<>(planned.command());
-            if (planned.exploration()) {
-                command.add("--jobs=" + episodes);
-            }
+            List<String> command = new ArrayList<>(planned.command(episodes));
             TestSpec inCampaign = planned.test()
                     .withOptional(TestKey.CRASH_POINTS, planned.crashPointsFile(campaignDirectory.path()));
             if (!(purpose instanceof Purpose.Canary)) {

@@ -3,7 +3,6 @@ package io.schism.nightly.internal.campaign;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
-import io.schism.nightly.internal.report.Purpose;
 import io.schism.results.Decision;
 import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
@@ -68,7 +67,7 @@ record SharedFindings(CampaignDirectory shard, Gate gate) {
 
     private Optional<CampaignRun> firstWith(String id, List<CampaignRun> runs) {
         return runs.stream()
-                .filter(run -> run.purpose() instanceof Purpose.Planned && !run.exploration())
+                .filter(CampaignRun::plannedTest)
                 .filter(run -> newIn(run, id).findAny().isPresent())
                 .min(Comparator.comparing(CampaignRun::started));
     }

@@ -34,23 +34,30 @@ final class Steering {
         this.unexplorableReason = unexplorableReason;
     }
 
+    /** Returns a run with a random fault if a planned run has turned out to be impossible, and otherwise that run. */
+    PlannedRun replaceIfImpossible(PlannedRun planned) {
+        if (unexplorableReason.apply(planned.target()).isEmpty()) {
+            return planned;
+        }
+        CampaignTarget target = CampaignTarget.named(planned.target(), targets).orElseThrow();
+        Random random = new Random(planned.seed());
+        return PlannedRun.of(
+                matrix.plugins(),
+                target,
+                draw(target.workloads(), random),
+                List.of(draw(target.faults(), random)),
+                planned.seed());
+    }
+
     /** Returns the run to execute in place of a planned one, which is usually that run itself. */
     PlannedRun adjust(PlannedRun planned, List<CampaignRun> runs) {
         CampaignTarget target = CampaignTarget.named(planned.target(), targets).orElseThrow();
         Random random = new Random(planned.seed());
-        if (unexplorableReason.apply(planned.target()).isPresent()) {
-            return PlannedRun.of(
-                    matrix.plugins(),
-                    target,
-                    draw(target.workloads(), random),
-                    List.of(draw(target.faults(), random)),
-                    planned.seed());
-        }
-        boolean randomFaults = !planned.exploration() && target.faults().containsAll(planned.faults());
+        boolean randomFaults = !planned.faults().isEmpty() && target.faults().containsAll(planned.faults());
         List<CampaignRun> own =
                 runs.stream().filter(run -> run.target().equals(target.name())).toList();
         if (!randomFaults || own.size() < UNSTEERED_RUNS) {
-            return planned;
+            return replaceIfImpossible(planned);
         }
         List<String> faults =
                 needsSnapshotRun(target, own) ? PlannedRun.SNAPSHOT_FAULTS : provokingFaults(target, own, random);

@@ -4,6 +4,7 @@ import io.schism.api.spi.process.Sha256;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.results.spi.store.Json;
@@ -43,7 +44,7 @@ record StoredPlan(
                 seed.isPresent() ? new EarlierCampaigns(List.of()) : EarlierCampaigns.before(campaign);
         RunChooser chooser = new RunChooser(plugins, targets, 0);
         earlier.runs().stream()
-                .filter(run -> !run.exploration() && !run.regression())
+                .filter(CampaignRun::plannedTest)
                 .forEach(run -> chooser.remember(
                         run.target(), run.workload(), run.request().faults()));
         List<Rerun> reruns = earlier.unresolvedFailures(gate).stream()

@@ -14,7 +14,6 @@ import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
-import io.schism.nightly.internal.report.Purpose;
 import io.schism.results.Decision;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceEvidence;
@@ -233,8 +232,7 @@ final class Triage {
     /** Returns whether a run is a real-time test that another build can repeat. */
     boolean isComparable(CampaignRun run) {
         return run.trustedDirectory().isPresent()
-                && !run.exploration()
-                && !run.regression()
+                && run.plannedTest()
                 && CampaignTarget.named(run.target(), targets)
                         .filter(target -> target.builds().hasReference() && !target.unchanged())
                         .isPresent();
@@ -284,13 +282,12 @@ final class Triage {
         Optional<Path> directory = run.trustedDirectory().map(campaignDirectory.path()::resolve);
         if (directory.isEmpty()
                 || run.canary()
-                || run.exploration()
                 || run.failures().stream().allMatch(failure -> wasDecidedByRun(failure, gate))) {
             return;
         }
         try {
             RunDirectory stored = RunStore.open(directory.get());
-            Optional<RunInfo> info = stored.readInfo().filter(found -> !found.inLockStep());
+            Optional<RunInfo> info = stored.readInfo();
             if (info.isPresent()) {
                 new StoredRun(stored, info.get(), plugins.findSystem(info.get().system()))
                         .revise(run.failures(), gate.decide(run));
@@ -331,7 +328,7 @@ final class Triage {
     /** Returns the evidence against an accepted failure whose entry has a reproducer that passes. */
     private Optional<ReferenceEvidence> lapse(CampaignRun run, String id, Baseline baseline) {
         CampaignTarget target = CampaignTarget.named(run.target(), targets).orElse(null);
-        if (target == null || !(run.purpose() instanceof Purpose.Planned) || run.exploration() || time.stopped()) {
+        if (target == null || !run.plannedTest() || time.stopped()) {
             return Optional.empty();
         }
         Optional<KnownBug> own = baseline.find(id)

@@ -125,12 +125,9 @@ public final class CampaignReport {
             if (kind.isNew()
                     && kind.bug().isEmpty()
                     && kind.reproducer().isEmpty()
-                    && !kind.representative().exploration()
                     && !kind.failure().exceedsLimit()) {
                 Stream.concat(Stream.of(kind.representative()), runs.stream())
-                        .filter(run -> !run.canary()
-                                && !run.regression()
-                                && run.fingerprints().contains(kind.id()))
+                        .filter(run -> run.plannedTest() && run.fingerprints().contains(kind.id()))
                         .findFirst()
                         .ifPresent(run -> selected.put(kind.id(), run));
             }

@@ -64,7 +64,8 @@ public record CampaignRun(
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure.Card> cards,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> obstacles,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReferenceComparison search,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            ReferenceComparison search,
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean referenceInconclusive) {
         public static final Explanation NONE = new Explanation("", "", "", "", "", List.of());
@@ -256,7 +257,32 @@ public record CampaignRun(
 
     /** Returns whether this is a run of {@code schism explore}. */
     public boolean exploration() {
-        return workload().equals(EXPLORE) && request.faults().isEmpty();
+        return isExploration(workload(), request.faults());
+    }
+
+    /** Returns whether a workload and its faults stand for a run of {@code schism explore}. */
+    public static boolean isExploration(String workload, List<String> faults) {
+        return workload.equals(EXPLORE) && faults.isEmpty();
+    }
+
+    /** Returns whether this is a test of the plan, whose failures the campaign itself compares and shrinks. */
+    public boolean plannedTest() {
+        return purpose instanceof Purpose.Planned && !exploration();
+    }
+
+    /** Returns false for a search that has stored no comparison with the reference. */
+    boolean wasCompared() {
+        return !exploration() || explanation.search != null;
+    }
+
+    /** Returns how many chances a failure had to occur, counted in {@link #unit}s. */
+    long opportunities() {
+        return exploration() ? CampaignMetrics.episodes(List.of(this)) : 1;
+    }
+
+    /** Returns what the rate of its failures refers to. */
+    String unit() {
+        return exploration() ? "episode" : "run";
     }
 
     /** Returns whether this is the replay of a regression file. */

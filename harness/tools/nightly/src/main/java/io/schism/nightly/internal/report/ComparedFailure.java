@@ -167,9 +167,7 @@ record ComparedFailure(
 
     private static Set<String> testedTargets(List<CampaignRun> runs) {
         return runs.stream()
-                .filter(run -> !run.inconclusive()
-                        && !run.regression()
-                        && (!run.exploration() || run.explanation().search() != null))
+                .filter(run -> !run.inconclusive() && !run.regression() && run.wasCompared())
                 .map(run -> Fingerprint.series(run.target()))
                 .collect(Collectors.toCollection(HashSet::new));
     }
@@ -210,11 +208,7 @@ record ComparedFailure(
             long occurrences = onTarget.stream()
                     .mapToLong(each -> each.finding.map(Finding::episodes).orElse(1L))
                     .sum();
-            rates.add(new Rate(
-                    run.target(),
-                    occurrences,
-                    opportunities(run.target(), runs),
-                    run.exploration() ? "episode" : "run"));
+            rates.add(new Rate(run.target(), occurrences, opportunities(run.target(), runs), run.unit()));
         }
         return rates;
     }
@@ -223,12 +217,7 @@ record ComparedFailure(
         return runs.stream()
                 .filter(run -> Fingerprint.series(run.target()).equals(Fingerprint.series(target)))
                 .filter(run -> !run.regression() || run.hasFailure())
-                .mapToLong(run -> run.exploration()
-                        ? run.execution()
-                                .metrics()
-                                .getOrDefault(CampaignMetrics.EPISODES, 0.0)
-                                .longValue()
-                        : 1)
+                .mapToLong(CampaignRun::opportunities)
                 .sum();
     }
 

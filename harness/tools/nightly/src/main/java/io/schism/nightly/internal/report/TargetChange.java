@@ -41,7 +41,7 @@ record TargetChange(String target, long episodes, List<String> newFailures, bool
     /** Returns the change of each target on which a search has compared two builds. */
     static List<TargetChange> of(Path directory, List<CampaignRun> runs, Gate gate) {
         Map<String, List<CampaignRun>> byTarget = runs.stream()
-                .filter(CampaignRun::exploration)
+                .filter(run -> run.purpose() instanceof Purpose.Planned)
                 .collect(Collectors.groupingBy(CampaignRun::target, TreeMap::new, Collectors.toList()));
         List<TargetChange> changes = new ArrayList<>();
         byTarget.forEach((target, own) -> {
@@ -60,9 +60,9 @@ record TargetChange(String target, long episodes, List<String> newFailures, bool
         return changes;
     }
 
-    /** Returns the report of a search in a campaign's directory; empty if it has no readable one. */
+    /** Returns the report of a run in a campaign's directory; empty unless it is a search with a readable one. */
     static Optional<ChangeReport> storedBy(CampaignRun run, Path directory) {
-        if (!run.exploration() || run.directory().isEmpty()) {
+        if (run.directory().isEmpty()) {
             return Optional.empty();
         }
         try {
