@@ -9,6 +9,7 @@ import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.LockStepService;
 import io.schism.nemesis.plan.Durations;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.OutputStream;
@@ -222,6 +223,9 @@ public final class Main implements Runnable, Subcommand.Root {
             return HelpRequests.misplacedVersion(e.getCommandLine());
         }
         boolean command = !e.getCommandLine().getSubcommands().isEmpty();
+        if (command && argument.equals("explore") && LockStepService.installed().isEmpty()) {
+            return "there is no command explore, because " + LockStepService.MISSING;
+        }
         if (!command && argument.matches("--plugin(=.*)?")) {
             return "--plugin goes before the command, as in schism --plugin PATH "
                     + e.getCommandLine().getCommandName();

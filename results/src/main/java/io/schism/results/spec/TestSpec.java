@@ -199,6 +199,11 @@ public final class TestSpec {
         return has(TestKey.STEPS) || has(TestKey.CASE);
     }
 
+    /** Returns whether it lists steps for lock-step. Those of a case belong to the Raft lab, which runs in real time. */
+    public boolean isSchedule() {
+        return has(TestKey.STEPS) && !has(TestKey.CASE);
+    }
+
     /**
      * Rejects the keys that a command would ignore.
      *

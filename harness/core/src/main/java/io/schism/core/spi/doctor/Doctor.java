@@ -16,6 +16,7 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.options.Version;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.LockStepService;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.spec.TestKey;
@@ -63,6 +64,9 @@ public final class Doctor {
         plugins.environments().stream()
                 .filter(provider -> provider.placement().onThisMachine())
                 .forEach(provider -> checks.add(() -> provider.check(List.of())));
+        if (LockStepService.installed().isEmpty()) {
+            checks.add(() -> List.of(new DoctorCheck("explore", false, LockStepService.MISSING)));
+        }
         // The checks wait for processes or for a container engine, so they run in parallel.
         ExecutorService executor = Executors.newFixedThreadPool(checks.size());
         try {

@@ -61,6 +61,9 @@ public interface Replayer {
                         return recording.get();
                     }
                 }
+                if (LockStepService.installed().isEmpty()) {
+                    throw new UsageException("it cannot be replayed in real time, and " + LockStepService.MISSING);
+                }
             }
         } catch (IOException e) {
             throw new UsageException(path + " cannot be read (" + e + "); check its permissions", e);

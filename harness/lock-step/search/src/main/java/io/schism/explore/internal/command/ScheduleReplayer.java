@@ -47,7 +47,8 @@ import java.util.stream.Stream;
 public final class ScheduleReplayer implements Replayer {
     @Override
     public Optional<Recording> read(Path path, Options options) throws IOException {
-        Optional<InputValue> stepped = Replayer.testAt(path).filter(input -> isSchedule(TestFile.read(input)));
+        Optional<InputValue> stepped =
+                Replayer.testAt(path).filter(input -> TestFile.read(input).isSchedule());
         if (stepped.isPresent()) {
             TestSpec test = TestNames.read(stepped.get(), TestSpec.EMPTY, options.plugins())
                     .untrusted();
@@ -221,10 +222,5 @@ public final class ScheduleReplayer implements Replayer {
                     result.outcome().directory().resolve("report.html").toString());
             return text.toString().lines().toList();
         }
-    }
-
-    /** The steps of a case belong to the Raft lab, which plays them in real time. */
-    private static boolean isSchedule(TestSpec test) {
-        return test.has(TestKey.STEPS) && !test.has(TestKey.CASE);
     }
 }

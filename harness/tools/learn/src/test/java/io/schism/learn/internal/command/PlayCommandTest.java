@@ -18,6 +18,7 @@ class PlayCommandTest {
         "play --set read=quickly, read=quickly",
         "play --faults flood,     flood",
         "play --lock-step --faults kill, --faults has no effect in lock-step",
+        "play --lock-step,        lock-step is not installed; add the module schism-explore",
         "play nowhere.schedule,   neither a readable schedule nor that of a lesson",
         "learn --export x --web,  remove --web",
         "learn --port 8080,       add --web",

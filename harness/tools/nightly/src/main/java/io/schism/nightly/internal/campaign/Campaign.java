@@ -67,6 +67,9 @@ public final class Campaign {
 
     private Map<Purpose, PlannedRun> regressions = Map.of();
 
+    /** Why some regression files cannot be played, which prevents a valid verdict. */
+    private Optional<String> unplayable = Optional.empty();
+
     /** The number of runs that this process has completed, excluding canaries. */
     private int completedRuns;
     /** The planned runs that were skipped because their target kept failing without a verdict. */
@@ -405,7 +408,8 @@ public final class Campaign {
         if (time.stopped()) {
             return "the campaign was stopped after " + time.describeElapsed();
         }
-        Optional<String> unproven = Regressions.unproven(regressions, campaignDirectory.runs(), gate);
+        Optional<String> unproven =
+                unplayable.or(() -> Regressions.unproven(regressions, campaignDirectory.runs(), gate));
         if (unproven.isPresent()) {
             return unproven.get();
         }
@@ -459,6 +463,8 @@ public final class Campaign {
         // They are not part of the plan that shards divide.
         if (planOptions.shard() == 1) {
             regressions = Regressions.plan(directory, matrix.plugins(), targets, progress);
+            unplayable = Regressions.unplayable(directory);
+            unplayable.ifPresent(progress);
         }
     }
 

@@ -5,6 +5,7 @@ import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.process.Sha256;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.LockStepService;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.report.CampaignRun;
@@ -12,6 +13,7 @@ import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.Purpose;
 import io.schism.results.Failure;
 import io.schism.results.ReferenceEvidence;
+import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
 import java.io.IOException;
@@ -35,6 +37,7 @@ public final class Regressions {
 
     /**
      * Returns a replay of each file in a directory on each target of its system, by the purpose of its run.
+     * Leaves out the {@link #unplayable} ones.
      *
      * @param progress receives a line for each file that no target can play
      * @throws UsageException if the directory is unreadable, or a file is not an intact reproducer
@@ -48,6 +51,9 @@ public final class Regressions {
                 new Replayer.Options(plugins, List.of(), TestSpec.EMPTY.withSettings(settings), directory);
         Map<Purpose, PlannedRun> runs = new LinkedHashMap<>();
         for (Path file : files(directory)) {
+            if (lacksLockStep(file)) {
+                continue;
+            }
             Replayer.Recording recording = Replayer.open(file, options);
             List<CampaignTarget> ofSystem = targets.stream()
                     .filter(target -> target.usable()
@@ -71,6 +77,31 @@ public final class Regressions {
             able.forEach(target -> runs.put(purpose(file, target), PlannedRun.replaying(target, file, recording)));
         }
         return runs;
+    }
+
+    /** Names the schedules in a directory if lock-step is not installed; empty if every file can be played. */
+    static Optional<String> unplayable(Path directory) {
+        List<String> names = files(directory).stream()
+                .filter(Regressions::lacksLockStep)
+                .map(file -> String.valueOf(file.getFileName()))
+                .toList();
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of("regression schedules were not run (" + String.join(", ", names) + "), because "
+                        + LockStepService.MISSING);
+    }
+
+    private static boolean lacksLockStep(Path file) {
+        try {
+            return LockStepService.installed().isEmpty()
+                    && (file.toString().endsWith(".schedule")
+                            || Replayer.testAt(file)
+                                    .map(TestFile::read)
+                                    .filter(TestSpec::isSchedule)
+                                    .isPresent());
+        } catch (IOException | UsageException damaged) {
+            return false; // opening it reports that
+        }
     }
 
     private static Purpose purpose(Path file, CampaignTarget target) {

@@ -22,6 +22,7 @@ import io.schism.nemesis.control.Control;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nightly.internal.campaign.Matrix.Entry;
+import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.RunInfo;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
@@ -271,11 +272,14 @@ final class TargetResolver {
                         .ifPresent(reason -> leftOut.put(fault.name(), reason));
             }
         }
-        boolean explores = matrix.explores()
-                && LockStepService.installed()
-                        .filter(lockStep -> lockStep.supports(type))
-                        .isPresent()
+        boolean wanted = matrix.explores()
                 && matrix.plugins().environment(entry.environment()).placement() == Placement.PROCESSES;
+        Optional<LockStepService> lockStep = LockStepService.installed();
+        if (wanted && lockStep.isEmpty()) {
+            leftOut.put(CampaignRun.EXPLORE, LockStepService.MISSING);
+        }
+        boolean explores =
+                wanted && lockStep.filter(service -> service.supports(type)).isPresent();
         return new CampaignTarget(
                 name,
                 options,

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.LockStepService;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
@@ -325,6 +326,36 @@ class CampaignIT {
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report.reason()).containsPattern("no conclusive run on etcd .*, lock-step");
+    }
+
+    @Test
+    void withoutLockStepRunsInRealTimeAndSaysThatItDidNotSearch() throws Exception {
+        CampaignReport report = StandInLockStep.without(() -> campaignWhoseExplorationsExitWith(70));
+
+        assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
+        assertThat(directory().runs()).hasSize(9).noneMatch(CampaignRun::exploration);
+        assertThat(lines).anyMatch(line -> line.endsWith(": explore: " + LockStepService.MISSING));
+        assertThat(report.consoleLines()).anyMatch(line -> line.matches("Not available on etcd.*explore.*"));
+        assertThat(directory().page()).content(StandardCharsets.UTF_8).contains("lock-step is not installed");
+    }
+
+    @Test
+    void withoutLockStepPlaysTheOtherRegressionFilesAndIsUnknown() throws Exception {
+        Path files = Files.createDirectories(runs.resolve("regressions"));
+        Files.writeString(files.resolve("a.schedule"), "system ratis\n");
+        Files.writeString(files.resolve("b.yaml"), "system: ratis\nsteps: [tick n1]\n");
+        Files.writeString(files.resolve("c.yaml"), "system: ratis\n");
+        regressions = Optional.of(files);
+
+        CampaignReport report = StandInLockStep.without(
+                () -> fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(2)));
+
+        String notRun = "regression schedules were not run (a.schedule, b.yaml), because lock-step is not installed";
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).startsWith(notRun);
+        assertThat(lines).anyMatch(line -> line.startsWith(notRun));
+        assertThat(directory().runs()).filteredOn(CampaignRun::regression).hasSize(1);
+        assertThat(directory().runs()).anyMatch(CampaignRun::plannedTest);
     }
 
     /** Runs the first eight runs of a plan for etcd, two of which are explorations. */
