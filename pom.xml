@@ -72,6 +72,7 @@
     <commons-compress.version>1.28.0</commons-compress.version>
     <!-- Brings Maven Resolver 1.9, that of Maven 3.9. MIMA 3 has no stable release yet. -->
     <mima.version>2.4.48</mima.version>
+    <commons-statistics.version>1.3</commons-statistics.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.23.0</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -88,7 +89,6 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
-    <commons-statistics.version>1.3</commons-statistics.version>
     <!-- Version 3 needs Jackson 3. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jmh.version>1.37</jmh.version>

@@ -40,6 +40,10 @@
       <artifactId>schism-state-machine</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-statistics-distribution</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-local</artifactId>
       <scope>test</scope>

@@ -3,6 +3,7 @@ package io.schism.core.spi.verdict;
 import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import io.schism.results.Trials;
+import org.apache.commons.statistics.distribution.HypergeometricDistribution;
 
 /**
  * Decides whether a failure is accepted, old, new or undecided. Every command uses this one pure function.
@@ -75,18 +76,14 @@ public final class StatusRule {
 
     /** Returns the one-sided p-value of Fisher's exact test, for the alternative that the build fails more often. */
     private static double fisher(Trials build, Trials reference) {
-        long failures = build.failed() + reference.failed();
-        double logTerm = logChoose(build.played(), build.failed())
-                + logChoose(reference.played(), reference.failed())
-                - logChoose(build.played() + reference.played(), failures);
-        double sum = Math.exp(logTerm);
-        // Moves one failure at a time from the reference to the build.
-        for (long moved = 0; moved < Math.min(build.passed(), reference.failed()); moved++) {
-            logTerm += Math.log((build.passed() - moved) / (build.failed() + moved + 1.0))
-                    + Math.log((reference.failed() - moved) / (reference.passed() + moved + 1.0));
-            sum += Math.exp(logTerm);
+        if (build.failed() == 0) {
+            return 1;
         }
-        return sum;
+        return HypergeometricDistribution.of(
+                        Math.toIntExact(build.played() + reference.played()),
+                        Math.toIntExact(build.failed() + reference.failed()),
+                        Math.toIntExact(build.played()))
+                .survivalProbability(Math.toIntExact(build.failed() - 1));
     }
 
     /**
@@ -104,10 +101,6 @@ public final class StatusRule {
 
     private static double logLikelihood(Trials trials, double rate) {
         return trials.failed() * Math.log(rate) + trials.passed() * Math.log(1 - rate);
-    }
-
-    private static double logChoose(long n, long k) {
-        return logRisingFactorial(n - k + 1.0, k) - logRisingFactorial(1, k);
     }
 
     private static double logRisingFactorial(double first, long factors) {
