@@ -9,7 +9,6 @@ import io.schism.lockstep.spi.engine.BusyLoops;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
-import io.schism.lockstep.spi.schedule.Abridgment;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import java.io.IOException;

@@ -5,8 +5,6 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.lockstep.spi.process.ControlledProcess;
 import io.schism.lockstep.spi.process.VirtualProcess;
-import io.schism.lockstep.spi.schedule.Abridgment;
-import io.schism.lockstep.spi.schedule.Abridgment.Limit;
 import io.schism.lockstep.spi.step.BusyLoopException;
 import io.schism.lockstep.spi.step.SteppedProcess;
 import java.io.IOException;

@@ -14,7 +14,6 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftChecker;
 import io.schism.checkers.txn.ListAppend;
 import io.schism.lockstep.spi.process.Preemption;
-import io.schism.lockstep.spi.schedule.Abridgment;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleFile.Line;

@@ -10,8 +10,6 @@ import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.lockstep.spi.change.CodeChange;
-import io.schism.lockstep.spi.schedule.Abridgment;
-import io.schism.lockstep.spi.schedule.Abridgment.Limit;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ExtraSteps;
 import io.schism.lockstep.spi.schedule.ScheduleFile;

@@ -2,8 +2,6 @@ package io.schism.lockstep.spi.engine;
 
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.lockstep.spi.engine.HeldMessages.Held;
-import io.schism.lockstep.spi.schedule.Abridgment;
-import io.schism.lockstep.spi.schedule.Abridgment.Limit;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;

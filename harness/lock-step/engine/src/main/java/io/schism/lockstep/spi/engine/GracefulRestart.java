@@ -6,7 +6,6 @@ import io.schism.checkers.SystemFailure;
 import io.schism.checkers.spi.Formats;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.lockstep.spi.process.ControlledProcess;
-import io.schism.lockstep.spi.schedule.Abridgment.Limit;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.lockstep.spi.step.SteppedProcess;

@@ -3,7 +3,6 @@ package io.schism.lockstep.spi.engine;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.spi.Formats;
-import io.schism.lockstep.spi.schedule.Abridgment.Limit;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -7,8 +7,6 @@ import io.schism.api.system.LockStep.Task.Option;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
-import io.schism.lockstep.spi.schedule.Abridgment;
-import io.schism.lockstep.spi.schedule.Abridgment.Limit;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;

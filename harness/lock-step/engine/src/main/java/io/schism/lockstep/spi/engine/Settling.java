@@ -5,7 +5,6 @@ import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
-import io.schism.lockstep.spi.schedule.Abridgment.Limit;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;

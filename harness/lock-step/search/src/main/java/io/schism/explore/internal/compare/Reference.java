@@ -18,7 +18,6 @@ import io.schism.lockstep.spi.engine.SetupOptions;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.engine.StoreLimits;
 import io.schism.lockstep.spi.process.SiteMapping;
-import io.schism.lockstep.spi.schedule.Abridgment;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleStep;

@@ -8,7 +8,6 @@ import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.NodeActivity;
 import io.schism.lockstep.spi.engine.Stepper;
-import io.schism.lockstep.spi.schedule.Abridgment;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
