@@ -121,6 +121,10 @@
       <dependencies>
         <dependency>
           <groupId>io.schism</groupId>
+          <artifactId>schism-etcd-driver</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.schism</groupId>
           <artifactId>schism-explore</artifactId>
         </dependency>
       </dependencies>

@@ -14,5 +14,6 @@
   <modules>
     <module>engine</module>
     <module>search</module>
+    <module>drivers/etcd</module>
   </modules>
 </project>

@@ -50,7 +50,10 @@ class ModuleBoundariesTest {
             }
         }
 
-        assertThat(dependents).contains("distribution").isSubsetOf("distribution", "bom", "it", plugin + "-cli");
+        // The directory of a lock-step driver has the name of its system.
+        assertThat(dependents)
+                .contains("distribution")
+                .isSubsetOf("distribution", "bom", "it", plugin + "-cli", plugin);
     }
 
     @ParameterizedTest

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.cli.CommandRun;
 import io.schism.cli.Main;
 import io.schism.etcd.internal.NeedsEtcd;
-import io.schism.etcd.internal.raft.EtcdDriver;
+import io.schism.etcddriver.internal.EtcdDriver;
 import io.schism.linux.Requires;
 import io.schism.nemesis.Polling;
 import java.io.IOException;

@@ -179,7 +179,7 @@ abstract class SeededEtcd implements SteppedStore {
     private static LockStep withDriver(Interceptor drive) {
         return intercept(
                 LockStep.class,
-                new EtcdProvider(),
+                LockStep.require(new EtcdProvider()),
                 "lockStep",
                 (options, call) -> intercept(Servers.class, (Servers) call.call(), "drive", drive));
     }

@@ -97,7 +97,7 @@ class StoreToursIT {
     }
 
     private static Episode play(String tour, Map<String, String> settings) throws IOException {
-        return play(new EtcdProvider(), tour, settings);
+        return play(LockStep.require(new EtcdProvider()), tour, settings);
     }
 
     private static Episode play(LockStep etcd, String tour, Map<String, String> settings) throws IOException {

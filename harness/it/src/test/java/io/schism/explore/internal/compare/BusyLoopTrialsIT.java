@@ -2,6 +2,7 @@ package io.schism.explore.internal.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.system.LockStep;
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.linux.Requires;
@@ -68,9 +69,10 @@ class BusyLoopTrialsIT {
                 """.formatted(restart));
         assertThat(wrapper.toFile().setExecutable(true)).isTrue();
         EtcdProvider etcd = new EtcdProvider();
+        LockStep stepped = LockStep.require(etcd);
         Map<String, String> settings = Map.of("election-timeout", "500ms");
-        try (EpisodePool tested = new EpisodePool(etcd, Optional.of(wrapper.toString()), 1);
-                Reference reference = new Reference(etcd, Optional.empty(), settings, Map.of())) {
+        try (EpisodePool tested = new EpisodePool(stepped, Optional.of(wrapper.toString()), 1);
+                Reference reference = new Reference(stepped, Optional.empty(), settings, Map.of())) {
             tested.open(Optional.empty());
             reference.open(1);
             Episode episode = tested.runFresh(

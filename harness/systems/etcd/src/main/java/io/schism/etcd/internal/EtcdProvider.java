@@ -12,7 +12,6 @@ import io.schism.api.system.BuildFiles;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Documented;
-import io.schism.api.system.LockStep;
 import io.schism.api.system.Packaging;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
@@ -29,9 +28,11 @@ import io.schism.etcd.internal.bugs.SerializableReads;
 import io.schism.etcd.internal.external.ExternalEtcd;
 import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.release.EtcdReleases;
-import io.schism.etcd.internal.release.EtcdVersion;
-import io.schism.etcd.internal.settings.EtcdFlags;
-import io.schism.etcd.internal.settings.EtcdSettings;
+import io.schism.etcd.spi.server.EtcdBuild;
+import io.schism.etcd.spi.server.EtcdBuilds;
+import io.schism.etcd.spi.server.EtcdVersion;
+import io.schism.etcd.spi.settings.EtcdFlags;
+import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.results.Cause;
 import io.schism.results.NodeEvent;
@@ -70,7 +71,7 @@ public final class EtcdProvider
                 Binaries,
                 KnownBugs,
                 VariedSettings,
-                LockStep,
+                EtcdBuilds,
                 LogFormat {
     /** The port that IANA has assigned to etcd's clients. */
     public static final int CLIENT_PORT = 2379;
@@ -210,13 +211,10 @@ public final class EtcdProvider
     }
 
     @Override
-    public SettingSpace lockStepSettings(Map<String, String> explicit) {
-        return SteppedEtcd.variants();
-    }
-
-    @Override
-    public Servers lockStep(SystemOptions options) {
-        return new SteppedEtcd(EtcdRelease.of(options), options.settings());
+    public EtcdBuild build(SystemOptions options) {
+        EtcdRelease release = EtcdRelease.of(options);
+        EtcdSystem system = new EtcdSystem(release, EtcdSettings.of(options.settings()), false);
+        return new EtcdBuild(release.program(), release.version(), system.description(), system.storeFeatures());
     }
 
     @Override

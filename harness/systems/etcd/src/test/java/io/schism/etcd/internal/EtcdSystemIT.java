@@ -18,7 +18,7 @@ import io.schism.checkers.store.StoreResponse.TxnResult;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.checkers.store.WatchOptions;
 import io.schism.etcd.internal.jetcd.ReleasedJetcd;
-import io.schism.etcd.internal.settings.EtcdSettings;
+import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.local.SystemContract;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.AdminControl.Action;

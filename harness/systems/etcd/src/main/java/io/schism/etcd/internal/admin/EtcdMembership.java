@@ -8,7 +8,7 @@ import io.etcd.jetcd.api.MemberRemoveRequest;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.MemberData;
 import io.schism.api.spi.admin.OperatorClient;
-import io.schism.etcd.internal.client.EtcdMembers;
+import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Learners;

@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.HashKVResponse;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.StatusResponse;
-import io.schism.etcd.internal.client.EtcdMembers;
+import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.StoreException;

@@ -2,9 +2,9 @@ package io.schism.etcd.internal.admin;
 
 import io.schism.api.system.Settings;
 import io.schism.checkers.UsageException;
-import io.schism.etcd.internal.release.EtcdVersion;
-import io.schism.etcd.internal.settings.EtcdFeature;
-import io.schism.etcd.internal.settings.EtcdSettings;
+import io.schism.etcd.spi.server.EtcdVersion;
+import io.schism.etcd.spi.settings.EtcdFeature;
+import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.SettingsControl;

@@ -4,7 +4,7 @@ import io.schism.api.bugs.Violation;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
-import io.schism.etcd.internal.settings.EtcdSettings;
+import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange;
 import io.schism.results.RunRecord;

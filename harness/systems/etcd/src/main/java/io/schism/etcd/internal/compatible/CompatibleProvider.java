@@ -8,7 +8,7 @@ import io.schism.api.system.Documented;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
 import io.schism.etcd.internal.EtcdProvider;
-import io.schism.etcd.internal.settings.EtcdSettings;
+import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.workloads.Workload;
 import java.util.LinkedHashMap;
 import java.util.List;

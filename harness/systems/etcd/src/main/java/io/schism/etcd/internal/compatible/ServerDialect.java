@@ -19,7 +19,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.schism.checkers.store.Entry;
-import io.schism.etcd.internal.client.Bytes;
+import io.schism.etcd.spi.client.Bytes;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.StoreException;
 import java.util.Comparator;

@@ -6,7 +6,7 @@ import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.ReleaseFetcher;
 import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.release.Staging;
-import io.schism.etcd.internal.settings.EtcdSettings;
+import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.maven.spi.MavenRepositories;
 import io.schism.results.spi.file.ResourceText;
 import io.schism.results.spi.report.CommandLine;

@@ -6,7 +6,7 @@ import io.schism.api.system.ClientContext;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.checkers.store.StoreRequest.Txn;
-import io.schism.etcd.internal.settings.EtcdSettings.Client;
+import io.schism.etcd.spi.settings.EtcdSettings.Client;
 import io.schism.workloads.client.ClientLibrary;
 import io.schism.workloads.client.ClientLibrary.Subscription;
 import io.schism.workloads.client.ClientLibrary.WatchRequest;

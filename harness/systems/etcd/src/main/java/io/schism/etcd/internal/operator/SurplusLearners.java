@@ -3,7 +3,7 @@ package io.schism.etcd.internal.operator;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.MemberAddRequest;
 import io.schism.etcd.internal.admin.EtcdMembership;
-import io.schism.etcd.internal.client.EtcdMembers;
+import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;

@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.MemberAddRequest;
 import io.etcd.jetcd.api.MemberRemoveRequest;
 import io.schism.api.spi.admin.MemberData;
 import io.schism.checkers.spi.Formats;
-import io.schism.etcd.internal.client.EtcdMembers;
+import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;

@@ -3,6 +3,7 @@ package io.schism.etcd.internal.release;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.ReleaseFetcher;
 import io.schism.checkers.UsageException;
+import io.schism.etcd.spi.server.EtcdVersion;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

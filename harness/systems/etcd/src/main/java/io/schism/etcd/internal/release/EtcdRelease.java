@@ -4,6 +4,7 @@ import io.schism.api.environment.ContainerImages;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
+import io.schism.etcd.spi.server.EtcdVersion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

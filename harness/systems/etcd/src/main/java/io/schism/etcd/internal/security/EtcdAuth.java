@@ -23,7 +23,7 @@ import io.grpc.stub.MetadataUtils;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.admin.OperatorClient;
-import io.schism.etcd.internal.client.EtcdMembers;
+import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.etcd.internal.release.EtcdRelease;
-import io.schism.etcd.internal.release.EtcdVersion;
-import io.schism.etcd.internal.settings.EtcdFlags;
-import io.schism.etcd.internal.settings.EtcdSettings;
+import io.schism.etcd.spi.server.EtcdVersion;
+import io.schism.etcd.spi.settings.EtcdFlags;
+import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import java.util.HashMap;

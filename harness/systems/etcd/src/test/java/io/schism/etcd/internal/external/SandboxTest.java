@@ -25,7 +25,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.schism.etcd.internal.client.Bytes;
+import io.schism.etcd.spi.client.Bytes;
 import io.schism.workloads.client.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.api.system.Database;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.etcd.internal.TestEtcd;
-import io.schism.etcd.internal.settings.EtcdSettings;
+import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.Transactions;
 import java.util.Map;

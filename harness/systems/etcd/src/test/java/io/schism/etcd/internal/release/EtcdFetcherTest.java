@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.ReleaseFetcher;
+import io.schism.etcd.spi.server.EtcdVersion;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;

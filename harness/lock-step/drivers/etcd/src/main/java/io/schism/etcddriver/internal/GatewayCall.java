@@ -1,0 +1,116 @@
+package io.schism.etcddriver.internal;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.netty.handler.codec.http.HttpMethod;
+import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.LockStep.Response;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A request to etcd's JSON gateway, which lock-step uses because a gRPC client has threads and timers. Each element of
+ * the list is a key, and the order of the list is that of their revisions.
+ */
+record GatewayCall(String path, String body) {
+    static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Exceeds the 1 MiB that etcd puts into one append, but not the 1.5 MiB that it accepts in a request. */
+    private static final int LARGE_VALUE_BYTES = 1_050_000;
+
+    private static final String PREFIX = "element/";
+    private static final String END_OF_PREFIX = "element0";
+    private static final Pattern ELEMENT_KEY = Pattern.compile(PREFIX + "(\\d{1,18})");
+
+    /** No client appends a negative number, so the checker rejects a read that returns this one. */
+    private static final long NEVER_APPENDED = -1;
+
+    /** The requests of the maintenance, cluster and auth APIs that leave the keys and the members as they are. */
+    static final Map<String, GatewayCall> MAINTENANCE = Map.of(
+            "add-role", new GatewayCall("auth/role/add", "{\"name\":\"spare\"}"),
+            "delete-role", new GatewayCall("auth/role/delete", "{\"role\":\"spare\"}"),
+            "list-roles", new GatewayCall("auth/role/list", "{}"),
+            "list-alarms", new GatewayCall("maintenance/alarm", "{}"),
+            "disarm", new GatewayCall("maintenance/alarm", "{\"action\":\"DEACTIVATE\",\"alarm\":\"NOSPACE\"}"),
+            "defragment", new GatewayCall("maintenance/defragment", "{}"),
+            "hash", new GatewayCall("maintenance/hash", "{}"),
+            "list-members", new GatewayCall("cluster/member/list", "{\"linearizable\":true}"));
+
+    /** Encodes a request. {@code ids} returns the member ID of a node, or 0 if it has none. */
+    static GatewayCall of(Request request, boolean serializable, ToLongFunction<Node> ids) {
+        if (request instanceof Request.Append append) {
+            return new GatewayCall(
+                    "kv/put",
+                    "{\"key\":\"%s\",\"value\":\"%s\"}"
+                            .formatted(
+                                    base64(PREFIX + append.element()),
+                                    append.large() ? base64("x".repeat(LARGE_VALUE_BYTES)) : ""));
+        } else if (request instanceof Request.Read read) {
+            return new GatewayCall(
+                    "kv/range",
+                    "{\"key\":\"%s\",\"range_end\":\"%s\",\"keys_only\":true,\"serializable\":%s}"
+                            .formatted(base64(PREFIX), base64(END_OF_PREFIX), serializable || read.local()));
+        } else if (request instanceof Request.Add add) {
+            return new GatewayCall(
+                    "cluster/member/add",
+                    "{\"peerURLs\":[\"%s\"],\"isLearner\":%s}"
+                            .formatted(EtcdDriver.peerUrl(add.member()), add.learner()));
+        } else if (request instanceof Request.Promote promote) {
+            return withId("cluster/member/promote", "ID", ids.applyAsLong(promote.member()));
+        } else if (request instanceof Request.Remove remove) {
+            return withId("cluster/member/remove", "ID", ids.applyAsLong(remove.member()));
+        } else if (request instanceof Request.Maintain maintain) {
+            return Objects.requireNonNull(MAINTENANCE.get(maintain.operation()));
+        }
+        Node transferee = ((Request.Transfer) request).member();
+        return withId("maintenance/transfer-leadership", "targetID", ids.applyAsLong(transferee));
+    }
+
+    /** Returns the HTTP request. */
+    byte[] encode() {
+        return HttpCodecs.request(HttpMethod.POST, "/v3/" + path, Map.of(), body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static GatewayCall withId(String path, String field, long id) {
+        return new GatewayCall(path, "{\"%s\":\"%s\"}".formatted(field, Long.toUnsignedString(id)));
+    }
+
+    static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /**
+     * Decodes a response. A key that was put more than once appears as often in the list, and one that does not belong
+     * to the list appears as {@value #NEVER_APPENDED}.
+     */
+    static Response response(boolean ok, String body) throws IOException {
+        if (!ok) {
+            String message =
+                    body.startsWith("{") ? JSON.readTree(body).path("message").asText() : body;
+            return new Response(Optional.of(message.strip()), List.of());
+        }
+        List<JsonNode> keys = new ArrayList<>();
+        JSON.readTree(body).path("kvs").forEach(keys::add);
+        keys.sort(Comparator.comparingLong(key -> key.path("mod_revision").asLong()));
+        List<Long> elements = new ArrayList<>();
+        for (JsonNode key : keys) {
+            String name = new String(key.path("key").binaryValue(), StandardCharsets.US_ASCII);
+            Matcher listed = ELEMENT_KEY.matcher(name);
+            long element = listed.matches() ? Long.parseLong(listed.group(1)) : NEVER_APPENDED;
+            elements.addAll(Collections.nCopies(key.path("version").asInt(1), element));
+        }
+        return new Response(Optional.empty(), elements);
+    }
+}

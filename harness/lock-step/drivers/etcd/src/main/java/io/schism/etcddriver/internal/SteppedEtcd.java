@@ -1,0 +1,209 @@
+package io.schism.etcddriver.internal;
+
+import io.schism.api.environment.LaunchSpec;
+import io.schism.api.system.LockStep;
+import io.schism.api.system.SettingSpace;
+import io.schism.api.system.Settings;
+import io.schism.api.system.SteppedStore;
+import io.schism.api.system.SystemOptions;
+import io.schism.checkers.UsageException;
+import io.schism.etcd.spi.client.EtcdStore;
+import io.schism.etcd.spi.raft.EtcdDecoder;
+import io.schism.etcd.spi.server.EtcdBuild;
+import io.schism.etcd.spi.server.EtcdBuilds;
+import io.schism.etcd.spi.settings.EtcdFlags;
+import io.schism.etcd.spi.settings.EtcdIssue;
+import io.schism.etcd.spi.settings.EtcdSettings;
+import io.schism.nemesis.control.Node;
+import io.schism.nemesis.plan.Parameter;
+import io.schism.workloads.client.RevisionedStore.StreamingStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** An etcd build and its settings, for lock-step. Thread-safe. */
+final class SteppedEtcd implements LockStep.Servers {
+    /** The settings that change only how a member runs. The others select clients, encryption or faults. */
+    private static final Set<String> SUPPORTED = Stream.of(
+                    EtcdSettings.READ,
+                    EtcdSettings.HEARTBEAT,
+                    EtcdSettings.ELECTION_TIMEOUT,
+                    EtcdSettings.SNAPSHOT_THRESHOLD,
+                    EtcdSettings.CATCH_UP_ENTRIES,
+                    EtcdSettings.WAL_SEGMENT_BYTES,
+                    EtcdSettings.VERIFY,
+                    EtcdSettings.CORRUPT_CHECK,
+                    EtcdSettings.PRE_VOTE,
+                    EtcdSettings.UNSAFE_NO_FSYNC,
+                    EtcdSettings.KNOWN_BUGS,
+                    EtcdSettings.FEATURE_GATES,
+                    EtcdSettings.NATIVE,
+                    EtcdSettings.FLAG)
+            .map(Parameter::name)
+            .collect(Collectors.toUnmodifiableSet());
+
+    /** With one processor and no garbage collection, goroutines run in nearly the same order every time. */
+    private static final Map<String, String> GO_RUNTIME = Map.of("GOMAXPROCS", "1", "GOGC", "off");
+
+    private static final Map<String, String> FREQUENT_SNAPSHOTS =
+            Map.of(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "3", EtcdSettings.CATCH_UP_ENTRIES.name(), "1");
+
+    /** The optional settings with which a short episode rotates and purges files, and runs etcd's own checks. */
+    private static final List<Map<String, String>> OPTIONS = List.of(
+            Map.of(EtcdSettings.WAL_SEGMENT_BYTES.name(), "2048", "etcd.max-wals", "2", "etcd.max-snapshots", "2"),
+            Map.of("etcd.compaction-batch-limit", "10"),
+            Map.of(EtcdSettings.VERIFY.name(), "on"),
+            Map.of(EtcdSettings.CORRUPT_CHECK.name(), "3s"));
+
+    private final EtcdBuild build;
+    private final Settings settings;
+
+    SteppedEtcd(EtcdBuilds builds, SystemOptions options) {
+        settings = EtcdSettings.of(options.settings());
+        for (Parameter<?> parameter : EtcdSettings.ALL) {
+            if (!SUPPORTED.contains(parameter.name())
+                    && !settings.text(parameter).equals(parameter.defaultValue())) {
+                throw new UsageException("--set " + parameter.name() + " is not supported in lock-step, which"
+                        + " needs plain connections and its own client; remove it, or use schism test");
+            }
+        }
+        build = builds.build(options);
+    }
+
+    /** Returns the shortest election timeout that etcd allows, with and without pre-vote and frequent snapshots. */
+    static SettingSpace variants() {
+        SettingSpace space = EtcdFlags.withStorageVariants(SettingSpace.EMPTY)
+                .always(EtcdSettings.ELECTION_TIMEOUT.name(), "500ms")
+                .always(EtcdSettings.PRE_VOTE.name(), "on", "off")
+                .always(List.of(Map.of(), FREQUENT_SNAPSHOTS));
+        for (Map<String, String> option : OPTIONS) {
+            space = space.sometimes(List.of(option));
+        }
+        return space;
+    }
+
+    @Override
+    public Map<String, String> description() {
+        return build.description();
+    }
+
+    @Override
+    public Duration tick() {
+        return settings.get(EtcdSettings.HEARTBEAT);
+    }
+
+    @Override
+    public boolean skipsMissedTicks() {
+        return true;
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return settings.get(EtcdSettings.ELECTION_TIMEOUT);
+    }
+
+    @Override
+    public Decoder raftDecoder() {
+        return new EtcdDecoder();
+    }
+
+    @Override
+    public Optional<SteppedStore.Support> storeSupport() {
+        Set<Class<?>> capabilities = new HashSet<>(EtcdStore.CAPABILITIES);
+        if (build.version().atLeast(3, 7)) {
+            capabilities.add(StreamingStore.class);
+        }
+        return Optional.of(new SteppedStore.Support(capabilities, build.storeFeatures(), Optional.empty()));
+    }
+
+    @Override
+    public LockStep.Driver drive(List<Node> voters, LockStep.Host host) throws IOException {
+        // The members run in another working directory.
+        String program = build.program();
+        List<String> command = new ArrayList<>();
+        command.add(program.contains("/") ? Path.of(program).toAbsolutePath().toString() : program);
+        // The check rejects changes during the first 5 s of a connection, which outlast most episodes. A later flag
+        // wins.
+        command.add("--strict-reconfig-check=false");
+        command.addAll(EtcdFlags.ofSettings(build.version(), settings));
+        boolean serializable = settings.get(EtcdSettings.READ) == EtcdSettings.Read.SERIALIZABLE;
+        return new EtcdDriver(
+                new EtcdDriver.Program(new LaunchSpec(command, environment()), variables()),
+                build.version().text(),
+                serializable,
+                EtcdIssue.checkedIssues(build.version(), settings.get(EtcdSettings.KNOWN_BUGS)),
+                voters,
+                host);
+    }
+
+    private Map<String, String> environment() {
+        Map<String, String> environment = new HashMap<>(GO_RUNTIME);
+        if (settings.get(EtcdSettings.VERIFY)) {
+            environment.put("ETCD_VERIFY", "all");
+        }
+        return environment;
+    }
+
+    private Map<Long, Long> variables() {
+        long released = Long.parseLong(EtcdSettings.WAL_SEGMENT_BYTES.defaultValue());
+        long chosen = settings.get(EtcdSettings.WAL_SEGMENT_BYTES);
+        return chosen == released ? Map.of() : Map.of(released, chosen);
+    }
+
+    @Override
+    public Map<String, String> tourSettings() {
+        Map<String, String> all = new HashMap<>(FREQUENT_SNAPSHOTS);
+        OPTIONS.forEach(all::putAll);
+        all.put("etcd.strict-reconfig-check", "true");
+        return all;
+    }
+
+    @Override
+    public Map<String, String> backpressureSettings() {
+        return Map.of("etcd.backend-batch-limit", "4");
+    }
+
+    /** The default would be slow, because each repair copies the whole preallocated segment. */
+    @Override
+    public Optional<Map<String, String>> logRepairSettings() {
+        return Optional.of(Map.of(EtcdSettings.WAL_SEGMENT_BYTES.name(), "1500000"));
+    }
+
+    @Override
+    public Set<LockStep.Guarantee> guarantees() {
+        Set<LockStep.Guarantee> guarantees = EnumSet.of(
+                LockStep.Guarantee.AWAITS_TRANSFERS,
+                LockStep.Guarantee.CHECKS_QUORUM,
+                LockStep.Guarantee.FAILS_OVER,
+                LockStep.Guarantee.COMPLETES_ADMINISTRATION,
+                LockStep.Guarantee.FOLLOWERS_CAMPAIGN,
+                LockStep.Guarantee.FOLLOWERS_SERVE_READS,
+                LockStep.Guarantee.FOLLOWERS_SERVE_WRITES);
+        // Earlier versions set aside a snapshot file that they have failed to read.
+        if (build.version().atLeast(3, 7)) {
+            guarantees.add(LockStep.Guarantee.SURVIVES_READ_ERRORS);
+        }
+        // A native flag can override the setting.
+        if (EtcdFlags.ofSettings(build.version(), settings).stream()
+                .filter(flag -> flag.contains("-pre-vote"))
+                .allMatch("--pre-vote=true"::equals)) {
+            guarantees.add(LockStep.Guarantee.PRE_VOTES);
+        }
+        return guarantees;
+    }
+
+    @Override
+    public List<String> maintenance() {
+        return EtcdDriver.maintenance();
+    }
+}

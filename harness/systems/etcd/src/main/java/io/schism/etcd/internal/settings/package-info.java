@@ -1,5 +1,0 @@
-/** The {@code --set} settings of etcd, and the flags that they become in each version. */
-@NullMarked
-package io.schism.etcd.internal.settings;
-
-import org.jspecify.annotations.NullMarked;

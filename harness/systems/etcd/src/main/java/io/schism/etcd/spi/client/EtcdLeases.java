@@ -1,0 +1,154 @@
+package io.schism.etcd.spi.client;
+
+import io.etcd.jetcd.api.ClusterGrpc;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.LeaseGrantRequest;
+import io.etcd.jetcd.api.LeaseGrantResponse;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseKeepAliveRequest;
+import io.etcd.jetcd.api.LeaseKeepAliveResponse;
+import io.etcd.jetcd.api.LeaseRevokeRequest;
+import io.etcd.jetcd.api.LeaseRevokeResponse;
+import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
+import io.etcd.jetcd.api.Member;
+import io.etcd.jetcd.api.MemberListRequest;
+import io.etcd.jetcd.api.MemberListResponse;
+import io.etcd.jetcd.api.ResponseHeader;
+import io.etcd.jetcd.api.StatusResponse;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.schism.checkers.store.StoreRequest.Put;
+import io.schism.checkers.store.StoreResponse.LeaseList;
+import io.schism.grpc.spi.PinnedChannel;
+import io.schism.workloads.client.Leases;
+import io.schism.workloads.client.StoreException;
+import io.schism.workloads.client.StoreException.Kind;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Client for etcd's Lease API. Leases are never kept alive automatically. */
+public final class EtcdLeases implements Leases {
+    /** jetcd has no stub for LeaseLeases, whose messages are wire-compatible with those of MemberList. */
+    public static final MethodDescriptor<MemberListRequest, MemberListResponse> LEASES =
+            ClusterGrpc.getMemberListMethod().toBuilder()
+                    .setFullMethodName(MethodDescriptor.generateFullMethodName(LeaseGrpc.SERVICE_NAME, "LeaseLeases"))
+                    .build();
+
+    private final PinnedChannel channel;
+
+    public EtcdLeases(PinnedChannel channel) {
+        this.channel = channel;
+    }
+
+    @Override
+    public Lease grant(Duration timeToLive) {
+        LeaseGrantRequest request =
+                LeaseGrantRequest.newBuilder().setTTL(timeToLive.toSeconds()).build();
+        LeaseGrantResponse response = channel.call(LeaseGrpc.getLeaseGrantMethod(), request);
+        return new Lease(response.getID(), Duration.ofSeconds(response.getTTL()));
+    }
+
+    @Override
+    public Duration keepAlive(long lease) {
+        return Duration.ofSeconds(keepAliveOnce(lease).getTTL());
+    }
+
+    /**
+     * Sends one keep-alive. etcd only offers a stream, so this opens one for a single request and response, with the
+     * usual timeout.
+     */
+    LeaseKeepAliveResponse keepAliveOnce(long lease) {
+        CompletableFuture<LeaseKeepAliveResponse> future = new CompletableFuture<>();
+        ClientCallStreamObserver<LeaseKeepAliveRequest> stream =
+                channel.stream(LeaseGrpc.getLeaseKeepAliveMethod(), future::complete, future::completeExceptionally);
+        try {
+            stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+            return requireAlive(awaitResponse(future, channel.timeout().toNanos()));
+        } finally {
+            stream.cancel("keep-alive finished", null);
+        }
+    }
+
+    /**
+     * Lists the member's leases between two linearizable reads. Only a member that leads throughout reports the keys of
+     * the given lease: any other forwards LeaseTimeToLive to a leader, which may have applied fewer entries.
+     */
+    LeaseList list(long lease) {
+        ResponseHeader before = EtcdMembers.readHeader(channel);
+        List<Long> leases = ids();
+        StatusResponse status = EtcdMembers.status(channel);
+        List<String> keys = status.getLeader() == status.getHeader().getMemberId() ? keys(lease) : null;
+        ResponseHeader after = EtcdMembers.readHeader(channel);
+        return new LeaseList(
+                after.getRevision(),
+                before.getRevision(),
+                leases,
+                before.getRaftTerm() == after.getRaftTerm() ? keys : null);
+    }
+
+    /** Returns the leases that the member has applied. */
+    public List<Long> ids() {
+        return channel.call(LEASES, MemberListRequest.getDefaultInstance()).getMembersList().stream()
+                .map(Member::getID)
+                .toList();
+    }
+
+    /** etcd reports a missing lease as a TTL of 0. */
+    static LeaseKeepAliveResponse requireAlive(LeaseKeepAliveResponse response) {
+        if (response.getTTL() <= 0) {
+            throw new StoreException(
+                    Kind.NOT_FOUND,
+                    "lease " + Long.toHexString(response.getID()) + " has expired or was revoked",
+                    null);
+        }
+        return response;
+    }
+
+    private List<String> keys(long lease) {
+        var request =
+                LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build();
+        return channel.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request).getKeysList().stream()
+                .map(Bytes::toKey)
+                .toList();
+    }
+
+    private static <T> T awaitResponse(CompletableFuture<T> future, long nanos) {
+        try {
+            return future.get(Math.max(0, nanos), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof StoreException failure
+                    ? failure
+                    : new StoreException(Kind.OTHER, String.valueOf(e.getCause()), e);
+        } catch (TimeoutException e) {
+            throw new StoreException(Kind.TIMEOUT, "keep-alive timed out", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreException(Kind.TIMEOUT, "interrupted during a keep-alive", e);
+        }
+    }
+
+    /** Revokes the leases concurrently, ignoring those that no longer exist. */
+    public void revokeAll(List<Long> leases) {
+        List<LeaseRevokeRequest> requests = leases.stream()
+                .map(lease -> LeaseRevokeRequest.newBuilder().setID(lease).build())
+                .toList();
+        var unused = channel.callAll(LeaseGrpc.getLeaseRevokeMethod(), requests, EtcdLeases::ignoreNotFound);
+    }
+
+    private static LeaseRevokeResponse ignoreNotFound(StoreException failure) {
+        if (failure.kind() == Kind.NOT_FOUND) {
+            return LeaseRevokeResponse.getDefaultInstance();
+        }
+        // Other leases in the batch may have been revoked, so the outcome is indeterminate.
+        throw new StoreException(Kind.OTHER, String.valueOf(failure.getMessage()), failure);
+    }
+
+    @Override
+    public void put(String key, String value, long lease) {
+        var unused = channel.call(KVGrpc.getPutMethod(), StoreRpcs.put(new Put(key, value, lease, false)));
+    }
+}

@@ -1,0 +1,50 @@
+package io.schism.etcd.spi.raft;
+
+import io.schism.api.system.RaftProtocol;
+import io.schism.checkers.raft.Quorums;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.nemesis.control.Node;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** Decodes the Raft messages and log records of one etcd cluster. */
+public final class EtcdDecoder implements RaftProtocol.Decoder {
+    private final RaftPb raft;
+
+    /** Creates a decoder that learns the names of members from their connections. */
+    public EtcdDecoder() {
+        this(new RaftPb(description -> Optional.empty()));
+    }
+
+    /** Creates a decoder that shares the names of members with the caller. */
+    public EtcdDecoder(RaftPb raft) {
+        this.raft = raft;
+    }
+
+    @Override
+    public Quorums quorums() {
+        return Quorums.majorities(Quorums.Changes.ON_APPLY);
+    }
+
+    @Override
+    public String member(Node node) {
+        return raft.member(node);
+    }
+
+    @Override
+    public RaftProtocol.ConnectionDecoder connection(Node client, Node server, Consumer<RaftMessage> messages) {
+        return new RaftHttpConnection(raft, client, server, messages);
+    }
+
+    /** The directory and each segment are first written under temporary names. */
+    @Override
+    public Pattern files() {
+        return Pattern.compile("member/wal.*\\.(wal|tmp)");
+    }
+
+    @Override
+    public RaftProtocol.FileDecoder file(Node node, String path, RaftProtocol.FileContent content) {
+        return new WalSegment(raft, node, content);
+    }
+}

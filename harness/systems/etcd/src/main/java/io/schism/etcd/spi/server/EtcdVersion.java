@@ -1,0 +1,129 @@
+package io.schism.etcd.spi.server;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.Subprocess;
+import io.schism.results.spi.report.CommandLine;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An etcd version.
+ *
+ * @param major the major version, currently always 3
+ * @param minor the minor version
+ * @param text the full version as the binary prints it
+ */
+public record EtcdVersion(int major, int minor, String text) implements Comparable<EtcdVersion> {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)(?:-([a-z]+)\\.?(\\d*))?\\S*");
+    private static final Comparator<EtcdVersion> ORDER = Comparator.comparingInt(EtcdVersion::major)
+            .thenComparingInt(EtcdVersion::minor)
+            .thenComparingInt(EtcdVersion::patch)
+            .thenComparing(EtcdVersion::released)
+            .thenComparing(EtcdVersion::stage)
+            .thenComparingInt(EtcdVersion::candidate)
+            .thenComparing(EtcdVersion::text);
+    private static final Pattern COMMIT_OUTPUT = Pattern.compile("Git SHA: ([0-9a-f]{7,12})");
+    private static final Pattern VERSION_OUTPUT = Pattern.compile("etcd Version: ((\\d+)\\.(\\d+)\\S*)");
+
+    /**
+     * Runs the binary to read its version.
+     *
+     * @throws EnvironmentException if the binary is missing or is not etcd
+     */
+    public static EtcdVersion of(String binary) {
+        return parse(binary, versionOutput(binary));
+    }
+
+    /** Runs the binary to read the commit that etcd's build script has recorded in it. */
+    public static Optional<String> commitOf(String binary) {
+        return COMMIT_OUTPUT
+                .matcher(versionOutput(binary))
+                .results()
+                .map(found -> found.group(1))
+                .findFirst();
+    }
+
+    /** Returns the version without the suffix of a fork: {@code 3.7.5} for {@code 3.7.5-acme.2}. */
+    public String upstream() {
+        return text.replaceFirst("^([\\d.]+(-(alpha|beta|rc)\\.\\d+)?).*", "$1");
+    }
+
+    private static String versionOutput(String binary) {
+        try {
+            return Subprocess.run(TIMEOUT, binary, "--version").output();
+        } catch (Subprocess.TimedOutException e) {
+            throw new EnvironmentException(e.getMessage() + "; is it etcd?", e);
+        } catch (IOException e) {
+            throw new EnvironmentException(
+                    binary + " cannot be run; install etcd (Debian: apt-get install etcd-server), or run "
+                            + CommandLine.schism(List.of("fetch", "etcd", "3.7")) + " and give --binary 3.7",
+                    e);
+        }
+    }
+
+    public static EtcdVersion parse(String binary, String output) {
+        Matcher matcher = VERSION_OUTPUT.matcher(output);
+        if (!matcher.find()) {
+            throw new EnvironmentException(binary + " --version does not print \"etcd Version: …\"; is it etcd?");
+        }
+        return new EtcdVersion(
+                Integer.parseInt(matcher.group(2)), Integer.parseInt(matcher.group(3)), matcher.group(1));
+    }
+
+    public boolean atLeast(int otherMajor, int otherMinor) {
+        return major > otherMajor || (major == otherMajor && minor >= otherMinor);
+    }
+
+    /** Parses a full version such as {@code 3.5.16}. Returns empty for any other text. */
+    public static Optional<EtcdVersion> tryParse(String text) {
+        Matcher matcher = VERSION.matcher(text);
+        return matcher.matches()
+                ? Optional.of(
+                        new EtcdVersion(Integer.parseInt(matcher.group(1)), Integer.parseInt(matcher.group(2)), text))
+                : Optional.empty();
+    }
+
+    /** Returns whether this version is exactly one minor version after {@code other}, as 3.6 is after 3.5. */
+    public boolean follows(EtcdVersion other) {
+        return major == other.major && minor == other.minor + 1;
+    }
+
+    private int patch() {
+        return number(3);
+    }
+
+    /** Returns whether this is a final release, which sorts after its pre-releases. */
+    private boolean released() {
+        return stage().isEmpty();
+    }
+
+    /** Returns {@code alpha}, {@code beta} or {@code rc}, or an empty string for a final release. */
+    private String stage() {
+        return part(4);
+    }
+
+    private int candidate() {
+        return number(5);
+    }
+
+    private int number(int group) {
+        String part = part(group);
+        return part.isEmpty() ? 0 : Integer.parseInt(part);
+    }
+
+    private String part(int group) {
+        Matcher matcher = VERSION.matcher(text);
+        return matcher.matches() && matcher.group(group) != null ? matcher.group(group) : "";
+    }
+
+    @Override
+    public int compareTo(EtcdVersion other) {
+        return ORDER.compare(this, other);
+    }
+}

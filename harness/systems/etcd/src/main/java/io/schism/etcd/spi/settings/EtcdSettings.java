@@ -1,0 +1,262 @@
+package io.schism.etcd.spi.settings;
+
+import io.schism.api.system.Settings;
+import io.schism.api.system.SystemOptions;
+import io.schism.checkers.UsageException;
+import io.schism.nemesis.plan.Parameter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The {@code --set} settings of etcd. Heartbeat, election timeout and snapshot threshold use etcd's defaults. */
+public final class EtcdSettings {
+    /** The {@code upgrade-to} value that selects the target automatically. */
+    public static final String NEWEST = "newest";
+
+    public static final Parameter<Read> READ = Parameter.choice(
+            "read",
+            Read.LINEARIZABLE,
+            "Consistency of reads. Serializable reads are served from the member's local state and may be stale.");
+    public static final Parameter<Duration> HEARTBEAT = Parameter.duration(
+            "heartbeat",
+            "100ms",
+            Duration.ofMillis(5),
+            Duration.ofSeconds(10),
+            "Interval between the leader's heartbeats.");
+    public static final Parameter<Duration> ELECTION_TIMEOUT = Parameter.duration(
+            "election-timeout",
+            "1s",
+            Duration.ofMillis(25),
+            Duration.ofSeconds(50),
+            "How long a follower waits for a heartbeat before it starts an election. At least five heartbeat intervals.");
+    public static final Parameter<Long> SNAPSHOT_THRESHOLD = Parameter.number(
+            "snapshot-threshold",
+            10_000,
+            1,
+            100_000_000,
+            "Log entries between two snapshots (etcd's `--snapshot-count`).");
+    public static final Parameter<Long> CATCH_UP_ENTRIES = Parameter.number(
+            "catch-up-entries",
+            5_000,
+            1,
+            100_000_000,
+            "Log entries retained for lagging members; a member that is further behind gets a snapshot. Fixed at 5,000 before 3.5.14.");
+    public static final Parameter<Long> WAL_SEGMENT_BYTES = Parameter.number(
+            "wal-segment-bytes",
+            64_000_000,
+            512,
+            64_000_000,
+            "In lock-step, the size at which a member starts a new WAL file. etcd has no flag for it, so Schism sets the variable"
+                    + " `wal.SegmentSizeBytes` in memory. It has no effect on a build with another default.");
+    public static final Parameter<PreVote> PRE_VOTE = Parameter.choice(
+            "pre-vote",
+            PreVote.AS_RELEASED,
+            "Whether a member starts an election only if a majority would vote for it. etcd's default (`as-released`) is off in 3.4 and on since 3.5.");
+    public static final Parameter<Boolean> UNSAFE_NO_FSYNC = Parameter.onOff(
+            "unsafe-no-fsync", false, "Acknowledge writes before they are on disk (etcd's `--unsafe-no-fsync`).");
+    public static final Parameter<Tls> TLS = Parameter.choice(
+            "tls",
+            Tls.NONE,
+            "With `mutual`, members and clients authenticate each other with TLS certificates. The certificates are generated"
+                    + " in the run's `tls/` directory, readable only by their owner.");
+    public static final Parameter<Boolean> AUTH = Parameter.onOff(
+            "auth",
+            false,
+            "Enable authentication with JWTs. Clients act as a user without the root role. Three in four local targeted runs and sweeps turn it on, by their seed.");
+    public static final Parameter<String> UPGRADE_TO = Parameter.text(
+            "upgrade-to",
+            NEWEST,
+            "Target of the `upgrade` fault: a version, a path, or `newest` for the newest installed release of the next minor"
+                    + " version. Since 3.6, the previous minor version is also allowed (a downgrade).");
+    public static final Parameter<Client> CLIENT = Parameter.choice(
+            "client",
+            Client.PINNED,
+            "Client library. Schism's own client (`pinned`) sends each request once, to one member. `jetcd` is release "
+                    + Client.JETCD.release + " with all endpoints and its default options; it selects the `application`"
+                    + " workload by default. jetcd 0.8.2 also retries writes, unless retries are disabled;"
+                    + " install it with `schism fetch jetcd 0.8.2`.");
+    public static final Parameter<Set<EtcdIssue>> KNOWN_BUGS = Parameter.enumSet(
+            "known-bugs",
+            EtcdIssue.class,
+            "Known bugs to check for anyway, by etcd issue number. By default, `store` and its narrower mixes avoid"
+                    + " known bugs of the tested version, so that they do not hide new ones.");
+    public static final Parameter<String> FEATURE_GATES = Parameter.text(
+            "feature-gates",
+            "",
+            "etcd's feature gates, named as in 3.6 and later: `--set feature-gates=FastLeaseKeepAlive=false,InitialCorruptCheck=true`."
+                    + " On 3.5, they are translated to the equivalent flags where those exist.");
+    public static final Parameter<Boolean> VERIFY = Parameter.onOff(
+            "verify",
+            false,
+            "Enable etcd's internal assertions, which stop a member when they fail (`ETCD_VERIFY=all`, as in etcd's own tests).");
+    public static final Parameter<Duration> CORRUPT_CHECK = Parameter.duration(
+            "corrupt-check",
+            "0s",
+            Duration.ZERO,
+            Duration.ofHours(1),
+            "Interval of etcd's periodic and compaction hash checks, or `0s` for none. Each reads the whole store. Local targeted runs and sweeps use 10 s.");
+    public static final Parameter<String> FLAG = Parameter.text(
+            "flag",
+            "",
+            "Extra flags for every member: `--set flag=\"--max-wals=3 --snapshot-catchup-entries=10\"`. Flags that were experimental"
+                    + " before 3.6 are translated to each version's spelling.");
+    public static final Parameter<String> NATIVE = new Parameter<>(
+            "etcd.*",
+            "",
+            "Any flag or feature gate of etcd, such as `etcd.max-wals=3` or `etcd.LeaseCheckpoint=true`. The seed varies some. Use `flag` for paths and other text.",
+            "a number, a duration, true or false",
+            text -> Optional.of(text).filter(value -> value.matches("\\d+[a-z]{0,2}|true|false")));
+    public static final Parameter<Proxy> PROXY = Parameter.choice(
+            "proxy",
+            Proxy.NONE,
+            "With `grpc`, an `etcd grpc-proxy` runs in front of each member, clients connect to the proxies, and the default"
+                    + " workload is `store`.");
+    public static final Parameter<String> PREFIX = Parameter.text(
+            "prefix",
+            "/schism/",
+            "With `--endpoints`: the key prefix under which each run creates a random prefix of its own.");
+
+    public static final List<Parameter<?>> ALL = List.of(
+            READ,
+            HEARTBEAT,
+            ELECTION_TIMEOUT,
+            SNAPSHOT_THRESHOLD,
+            CATCH_UP_ENTRIES,
+            WAL_SEGMENT_BYTES,
+            PRE_VOTE,
+            UNSAFE_NO_FSYNC,
+            TLS,
+            AUTH,
+            UPGRADE_TO,
+            CLIENT,
+            KNOWN_BUGS,
+            FEATURE_GATES,
+            VERIFY,
+            CORRUPT_CHECK,
+            NATIVE,
+            FLAG,
+            PROXY,
+            PREFIX);
+
+    /**
+     * The settings that apply when Schism does not start the members. The election timeout scales the faults if the
+     * members do not log theirs.
+     */
+    public static final List<String> OF_CLIENTS =
+            List.of(READ.name(), CLIENT.name(), KNOWN_BUGS.name(), ELECTION_TIMEOUT.name());
+
+    private EtcdSettings() {}
+
+    /** Rejects the settings that have no effect on the servers of a Compose file. */
+    public static void requireOnly(List<String> allowed, SystemOptions options) {
+        for (String name : options.settings().keySet()) {
+            if (!allowed.contains(name)) {
+                throw new UsageException("--set " + name
+                        + " has no effect with --compose or your own containers; configure the servers there");
+            }
+        }
+    }
+
+    /** Returns whether Schism's own client connects to the members directly. */
+    static boolean clientsUseMembers(Settings settings) {
+        return settings.get(CLIENT) == Client.PINNED && settings.get(PROXY) == Proxy.NONE;
+    }
+
+    /** Returns whether the user's settings leave it to Schism how clients reach the members and authenticate. */
+    public static boolean allowsAuth(Map<String, String> explicit) {
+        return Stream.of(CLIENT, PROXY, TLS, FLAG).map(Parameter::name).noneMatch(explicit::containsKey);
+    }
+
+    public enum Read {
+        LINEARIZABLE,
+        SERIALIZABLE
+    }
+
+    public enum PreVote {
+        AS_RELEASED,
+        ON,
+        OFF
+    }
+
+    public enum Proxy {
+        NONE,
+        GRPC
+    }
+
+    public enum Tls {
+        NONE,
+        MUTUAL
+    }
+
+    public enum Client {
+        PINNED("pinned", ""),
+        JETCD("jetcd", "0.8.7"),
+        RETRYING("jetcd-0.8.2", "0.8.2"),
+        NOT_RETRYING("jetcd-0.8.2-without-retries", "0.8.2");
+
+        /** The version of jetcd, or empty for Schism's own client. */
+        public final String release;
+
+        private final String id;
+
+        Client(String id, String release) {
+            this.id = id;
+            this.release = release;
+        }
+
+        @Override
+        public String toString() {
+            return id;
+        }
+    }
+
+    /**
+     * Validates the given values and returns the effective settings.
+     *
+     * @throws UsageException if a key is unknown, a value is invalid, or two values conflict
+     */
+    public static Settings of(Map<String, String> overrides) {
+        overrides.forEach(EtcdSettings::rejectTextFlag);
+        Settings settings = Settings.of(ALL, overrides);
+        if (settings.get(ELECTION_TIMEOUT).compareTo(settings.get(HEARTBEAT).multipliedBy(5)) < 0) {
+            throw new UsageException("--set election-timeout=" + settings.text(ELECTION_TIMEOUT)
+                    + " must be at least five times the heartbeat (" + settings.text(HEARTBEAT)
+                    + "); etcd requires this");
+        }
+        boolean defaultReadAndTls = settings.get(READ) == Read.LINEARIZABLE && settings.get(TLS) == Tls.NONE;
+        if (settings.get(CLIENT) != Client.PINNED && !defaultReadAndTls) {
+            throw new UsageException("--set client=" + settings.text(CLIENT)
+                    + " supports only linearizable reads without TLS; remove --set read and --set tls, or use client="
+                    + Client.PINNED);
+        }
+        if (settings.get(PROXY) == Proxy.GRPC
+                && (settings.get(TLS) != Tls.NONE || settings.get(CLIENT) != Client.PINNED)) {
+            throw new UsageException(
+                    "--set proxy=grpc cannot be combined with --set tls or client; remove those settings");
+        }
+        if (settings.get(AUTH) && !clientsUseMembers(settings)) {
+            throw new UsageException(
+                    "--set auth=on cannot be combined with --set client or proxy; remove those settings");
+        }
+        for (String name : settings.matching(NATIVE).keySet()) {
+            // A replayed file may set these without asking, so they must not reach the file system.
+            if (name.matches(".*(-dir|-file|-outputs?)")) {
+                throw new UsageException("--set " + name + " names a file; use --set flag=--NAME=PATH");
+            }
+        }
+        var unused = EtcdFeature.parse(settings.get(FEATURE_GATES));
+        return settings;
+    }
+
+    /** The setting can come from a file or the command line. Feature gates are capitalized, and never take text. */
+    private static void rejectTextFlag(String name, String value) {
+        if (name.matches("etcd\\.[a-z][\\w-]*") && !NATIVE.accepts(value)) {
+            String flag = "--" + name.substring("etcd.".length()) + "=" + value;
+            throw new UsageException("the setting " + name + " takes only " + NATIVE.range()
+                    + "; remove it, and add --set flag=" + flag + " to the command line");
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.schism.etcd.spi.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Guarantee;
+import io.schism.etcd.spi.server.EtcdVersion;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class EtcdIssueTest {
+    @ParameterizedTest
+    @CsvSource({
+        "3.3.27, 22209",
+        "3.4.23, 22209",
+        "3.4.25, 15220 22209",
+        "3.4.44, 15220 15247 17529 18089 20221 22209",
+        "3.5.16, 11456 15220 15247 17529 22209",
+        "3.5.30, 11456 15220 15247 17529 18089 20221 22209",
+        "3.6.1, 11456 15220 15247 17529 18089 22209",
+        "3.7.1, 11456 15220 15247 17529 18089 18667 20221 21736",
+        "3.7.0-rc.0, 11456 15220 15247 17529 18089 20221 21736",
+    })
+    void checksIssuesThatDoNotAffectVersion(String version, String checkedIssues) {
+        assertThat(checkedIssues(version, Set.of())).isEqualTo(checkedIssues);
+    }
+
+    @Test
+    void checksIssuesEnabledByUser() {
+        assertThat(checkedIssues("3.4.23", Set.of(EtcdIssue.OLD_READS))).isEqualTo("18667 22209");
+    }
+
+    @Test
+    void reportsTheAvoidedIssuesThatAWorkloadCouldTrigger() {
+        Set<EtcdIssue> checked =
+                EtcdIssue.checkedIssues(EtcdVersion.tryParse("3.7.0").orElseThrow(), Set.of());
+
+        assertThat(EtcdIssue.avoided("store", checked))
+                .map(Guarantee::describe)
+                .containsExactly(
+                        "etcd-22209: 0 checked, 1 excused by avoided-bug",
+                        "etcd-range-options: 0 checked, 1 excused by avoided-bug",
+                        "etcd-empty-txn: 0 checked, 1 excused by avoided-bug",
+                        "etcd-early-progress: 0 checked, 1 excused by avoided-bug");
+        assertThat(EtcdIssue.avoided("register", checked)).isEmpty();
+    }
+
+    private static String checkedIssues(String version, Set<EtcdIssue> enabledByUser) {
+        return EtcdIssue.checkedIssues(EtcdVersion.tryParse(version).orElseThrow(), enabledByUser).stream()
+                .map(EtcdIssue::toString)
+                .collect(Collectors.joining(" "));
+    }
+}
