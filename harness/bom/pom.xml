@@ -145,6 +145,11 @@
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
+        <artifactId>schism-sofajraft-driver</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
         <artifactId>schism-ssh</artifactId>
         <version>${project.version}</version>
       </dependency>

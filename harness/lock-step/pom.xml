@@ -15,5 +15,6 @@
     <module>engine</module>
     <module>search</module>
     <module>drivers/etcd</module>
+    <module>drivers/sofajraft</module>
   </modules>
 </project>

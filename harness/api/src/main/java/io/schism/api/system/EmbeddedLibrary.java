@@ -15,7 +15,15 @@ import java.util.Set;
  * <p>The methods are called after {@link DatabaseProvider#create} with the settings of an episode, so they may depend
  * on those settings.
  */
-public interface EmbeddedLibrary extends DatabaseProvider, LockStep {
+public interface EmbeddedLibrary extends LockStep {
+    /**
+     * Returns the system that the nodes belong to. By default it is this object, which must then implement {@link
+     * DatabaseProvider}. Override it in a library that a {@link LockStepProvider} supplies.
+     */
+    default DatabaseProvider provider() {
+        return (DatabaseProvider) this;
+    }
+
     /** Returns the class of the nodes. */
     Class<? extends EmbeddedNode> nodeClass();
 

@@ -32,9 +32,10 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
 
     LibraryServers(EmbeddedLibrary library, SystemOptions options) {
         this.library = library;
+        DatabaseProvider system = library.provider();
         // A system may hold the settings of its latest creation, and episodes with other settings run in parallel.
-        synchronized (library) {
-            description = new LinkedHashMap<>(library.create(options).description());
+        synchronized (system) {
+            description = new LinkedHashMap<>(system.create(options).description());
             tick = library.heartbeatInterval();
             electionTimeout = library.electionTimeout();
             quorums = library.quorums();
@@ -43,7 +44,7 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
         build.ifPresent(other -> description.computeIfAbsent("sha256", key -> other.sha256()));
         if (tick.isNegative() || tick.isZero() || electionTimeout.compareTo(tick) < 0) {
             throw new UsageException("the heartbeat interval (" + tick.toMillis() + " ms) of "
-                    + library.name() + " must be positive, and at most its election timeout ("
+                    + system.name() + " must be positive, and at most its election timeout ("
                     + electionTimeout.toMillis() + " ms)");
         }
     }

@@ -6,7 +6,7 @@ import io.schism.api.application.Application.StateMachineFactory;
 import io.schism.sofajraft.binding.ClosureFactory;
 import io.schism.sofajraft.binding.NodeSetter;
 import io.schism.sofajraft.binding.QueryHandler;
-import io.schism.sofajraft.internal.JraftLibrary;
+import io.schism.sofajraft.spi.JraftLibrary;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

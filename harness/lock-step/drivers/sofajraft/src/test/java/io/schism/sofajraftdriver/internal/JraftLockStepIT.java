@@ -1,0 +1,43 @@
+package io.schism.sofajraftdriver.internal;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.api.application.Application;
+import io.schism.explore.Explorer;
+import io.schism.sofajraft.bank.JraftBanks;
+import io.schism.sofajraft.spi.JraftStore;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class JraftLockStepIT {
+    @TempDir
+    Path runs;
+
+    @Test
+    void correctBankPasses() {
+        explorer(JraftBanks.correct()).timeLimit(Duration.ofSeconds(30)).explore();
+    }
+
+    @Test
+    void detectsAConsumedBuffer() {
+        assertThatThrownBy(explorer(JraftBanks.consuming())::explore).hasMessageContaining("getData().duplicate()");
+    }
+
+    @Test
+    void keyValueStoreReproducesTheStaleReadOfTheLibrary() {
+        Path schedule = Path.of("../../../../docs/found/jraft-stale-reads-while-replacing.schedule");
+
+        assertThatThrownBy(() -> Explorer.of(new JraftStore()).runs(runs).replay(schedule))
+                .hasMessageContaining("read-index-confirmed");
+    }
+
+    private Explorer explorer(Application<?> bank) {
+        return Explorer.of(bank)
+                .seed(1)
+                .timeLimit(Duration.ofSeconds(15))
+                .shrinkLimit(Duration.ofSeconds(3))
+                .runs(runs);
+    }
+}

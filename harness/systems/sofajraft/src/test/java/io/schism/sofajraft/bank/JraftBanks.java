@@ -1,0 +1,25 @@
+package io.schism.sofajraft.bank;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.schism.api.application.Application;
+import java.nio.ByteBuffer;
+
+/** The applications of the cluster tests, which other modules run too. */
+public final class JraftBanks {
+    private JraftBanks() {}
+
+    public static Application<?> correct() {
+        return JraftBank.application(directory -> new JraftBank());
+    }
+
+    /** Only followers decode, so the harness does not meet this bug when it replays the log as a leader. */
+    public static Application<?> consuming() {
+        return JraftBank.application(directory -> new JraftBank() {
+            @Override
+            String decode(ByteBuffer data) {
+                return UTF_8.decode(data).toString();
+            }
+        });
+    }
+}
